@@ -123,6 +123,10 @@ final class PlanGenerator {
             // The scrub should find bit rot, not only the restart after healing.
             shape = shape.with("repair.auditInterval", "3s");
         }
+        if (random.fork("hedges").nextInt(2) == 0) {
+            // Simulated clients are too few to make a shard busy.
+            shape = shape.with("replication.hedgeReadsFrom", "0");
+        }
         if (random.nextInt(4) == 0) {
             shape = shape.withStore(16 << 10, 1 << 20);
         }

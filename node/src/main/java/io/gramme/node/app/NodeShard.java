@@ -228,7 +228,8 @@ final class NodeShard {
                 replication.pw(),
                 replication.sloppy(),
                 (int) config.timeouts().replica().toMillis(),
-                SLOW_MILLIS);
+                SLOW_MILLIS,
+                replication.hedgeReadsFrom());
     }
 
     LoopPorts loop() {

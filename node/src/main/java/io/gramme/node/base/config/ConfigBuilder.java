@@ -96,7 +96,8 @@ final class ConfigBuilder {
                 values.get(Schema.PR),
                 values.get(Schema.PW),
                 values.get(Schema.SLOPPY),
-                values.get(Schema.PARTITIONS));
+                values.get(Schema.PARTITIONS),
+                values.get(Schema.HEDGE_READS_FROM));
     }
 
     static int majority(int copies) {

@@ -143,7 +143,8 @@ public record GrammeConfig(
     }
 
     /** Replication and quorums. Q, N and the hash function are fixed at bootstrap. */
-    public record Replication(int n, int r, int w, int pr, int pw, boolean sloppy, int partitions) {}
+    public record Replication(
+            int n, int r, int w, int pr, int pw, boolean sloppy, int partitions, int hedgeReadsFrom) {}
 
     /** The timeouts for a whole request and for one replica's response. */
     public record Timeouts(Duration request, Duration replica) {}

@@ -173,6 +173,12 @@ final class Schema {
             ValueTypes.truth(),
             "true",
             "Enables sloppy quorums: fallbacks take the place of unreachable owners and store hints for them.");
+    static final Setting<Integer> HEDGE_READS_FROM = add(
+            "replication.hedgeReadsFrom",
+            ValueTypes.whole(0, 1_000_000),
+            "1000",
+            "Reads per second from which a shard first queries only `r` owners. It queries the others if a response"
+                    + " is late, fails or differs.");
     static final Setting<Integer> PARTITIONS = add(
             "replication.partitions",
             ValueTypes.powerOfTwo(1, 4_096),

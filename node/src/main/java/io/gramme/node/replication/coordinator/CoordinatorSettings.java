@@ -10,8 +10,10 @@ package io.gramme.node.replication.coordinator;
  * @param sloppy whether fallbacks may replace unreachable owners
  * @param replicaMillis the timeout for one replica
  * @param slowMillis how long to wait for owners before fallbacks are contacted
+ * @param hedgeReadsFrom the reads per second from which a shard first queries only R owners
  */
-public record CoordinatorSettings(int r, int w, int pr, int pw, boolean sloppy, int replicaMillis, int slowMillis) {
+public record CoordinatorSettings(
+        int r, int w, int pr, int pw, boolean sloppy, int replicaMillis, int slowMillis, int hedgeReadsFrom) {
     /** N=3, R=W=2, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
-    public static final CoordinatorSettings DEFAULT = new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250);
+    public static final CoordinatorSettings DEFAULT = new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250, 1_000);
 }

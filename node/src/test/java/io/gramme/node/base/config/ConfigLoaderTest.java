@@ -21,7 +21,7 @@ class ConfigLoaderTest {
     @Test
     void everythingHasADefault() {
         GrammeConfig config = loaded("", Map.of(), Map.of()).config();
-        assertThat(config.replication()).isEqualTo(new GrammeConfig.Replication(3, 2, 2, 0, 0, true, 256));
+        assertThat(config.replication()).isEqualTo(new GrammeConfig.Replication(3, 2, 2, 0, 0, true, 256, 1000));
         assertThat(config.timeouts().request()).isEqualTo(Duration.ofSeconds(2));
         assertThat(config.timeouts().replica()).isEqualTo(Duration.ofMillis(1_500));
         assertThat(config.storage().segmentBytes()).isEqualTo(64L << 20);

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A vote is a response that counts towards R. An owner votes with a record or a not-found. A fallback votes only
  * with a hint, and only for that hint's owners; its not-found proves nothing. A digest votes once it matches a known
  * record; otherwise the full record is fetched. An error never votes.
+ *
+ * <p>A read may leave out spare owners, which its quorum does not need. It queries them as soon as a response is an
+ * error or differs from another, or when the others take too long.
  */
 public final class ReadCore {
     /** The maximum number of fallbacks queried for hints, per owner in the replica set. */
@@ -43,6 +46,8 @@ public final class ReadCore {
     private @Nullable KeyRecord writtenBack;
     private Phase phase = Phase.ASKING;
     private boolean slow;
+    /** The owner slots that have not been queried yet, as a bit set. */
+    private int spareSlots;
 
     /**
      * Requirements on the result in addition to R.
@@ -81,13 +86,21 @@ public final class ReadCore {
         return votes.refusal();
     }
 
-    /** Queries every usable owner, and a fallback in place of each other owner. */
-    List<ReadEffect> start() {
+    /**
+     * Queries every usable owner, and a fallback in place of each other owner.
+     *
+     * @param spare the slots of usable owners to leave out, as a bit set; the others must suffice for the quorum
+     */
+    List<ReadEffect> start(int spare) {
+        spareSlots = spare;
         List<ReadEffect> effects = new ArrayList<>(4);
         ReplicaSet row = preferences.current();
         boolean full = !preferences.selfIsOwner();
         for (int slot = 0; slot < row.size(); slot++) {
             int owner = row.owner(slot);
+            if ((spare & (1 << slot)) != 0) {
+                continue;
+            }
             if (preferences.isUsable(owner)) {
                 boolean wanted = full || owner == preferences.self() || !options.digests();
                 full &= !wanted;
@@ -176,10 +189,18 @@ public final class ReadCore {
         return decide();
     }
 
+    /** Queries the spare owners because the response is late. */
+    List<ReadEffect> onHedge() {
+        List<ReadEffect> effects = new ArrayList<>(1);
+        askSpares(effects);
+        return effects;
+    }
+
     /** Handles slow owners by querying fallbacks, which may hold hints for them. */
     List<ReadEffect> onSlow() {
         List<ReadEffect> effects = new ArrayList<>(1);
         slow = true;
+        askSpares(effects);
         if (phase == Phase.ASKING && level.sloppy()) {
             for (int missing = level.count() - votes.count(); missing > 0; missing--) {
                 askFallback(effects);
@@ -214,6 +235,25 @@ public final class ReadCore {
         return fallback >= 0;
     }
 
+    private void askSpares(List<ReadEffect> effects) {
+        for (; spareSlots != 0 && phase != Phase.ANSWERED; spareSlots &= spareSlots - 1) {
+            int owner = preferences.current().owner(Integer.numberOfTrailingZeros(spareSlots));
+            votes.ask(QueriedReplica.owner(owner, !options.digests()));
+            effects.add(new Ask(owner, !options.digests()));
+        }
+    }
+
+    /** Whether the responses so far include an error, disagree, or lack a version that the client has seen. */
+    private boolean needsSpares() {
+        for (QueriedReplica replica : votes.replicas()) {
+            boolean differs = replica.state != State.PENDING && merged != null && !replica.holds(merged);
+            if (differs || replica.state == State.FAILED) {
+                return true;
+            }
+        }
+        return votes.isReached() && !isCovered();
+    }
+
     private void vote(QueriedReplica replica) {
         if (!replica.voted) {
             replica.voted = true;
@@ -224,6 +264,9 @@ public final class ReadCore {
     private List<ReadEffect> decide() {
         List<ReadEffect> effects = new ArrayList<>(2);
         matchDigests();
+        if (spareSlots != 0 && needsSpares()) {
+            askSpares(effects);
+        }
         if (phase == Phase.ASKING) {
             decideVotes(effects);
         }

@@ -44,12 +44,16 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Time reserved for a replica's response to arrive before the request's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
+    /** Spare owners are queried at the first tick of the request timer after this time. */
+    private static final long HEDGE_NANOS = 3_000_000;
+
     private final Shard shard;
     private final Route route;
     private final Key key;
     private final boolean consistent;
     private final ReadCore core;
     private final Consumer<QuorumRead> onRead;
+    private final long hedgeNanos;
     private final long slowNanos;
     private final long deadlineNanos;
     private final Query query;
@@ -83,6 +87,7 @@ public final class ReadOperation implements RequestTimer.Timed {
                 options,
                 store == null ? record -> 0 : record -> hashOf(store, record));
         long now = shard.nowNanos();
+        this.hedgeNanos = now + HEDGE_NANOS;
         this.slowNanos = now + shard.settings.slowMillis() * 1_000_000L;
         this.deadlineNanos = now + query.budgetMillis() * 1_000_000L;
     }
@@ -107,14 +112,20 @@ public final class ReadOperation implements RequestTimer.Timed {
         return query.phases().ask(deed, route.view().name(node), shard.nowNanos());
     }
 
+    /** Starts a read that queries all owners. */
     public void start() {
+        start(0);
+    }
+
+    /** @param spareSlots the owners to query only if the others fail, disagree or are late; see {@link SpareOwners} */
+    public void start(int spareSlots) {
         QuorumResult refusal = core.refusal();
         if (refusal != null) {
             miss(refusal);
             return;
         }
         shard.timer.add(this);
-        List<ReadEffect> effects = core.start();
+        List<ReadEffect> effects = core.start(spareSlots);
         ReadEffect own = null;
         for (ReadEffect effect : effects) {
             if (effect instanceof Ask ask && ask.node() == route.preferences().self()) {
@@ -341,6 +352,9 @@ public final class ReadOperation implements RequestTimer.Timed {
     public boolean onTick(long nowNanos) {
         if (restarted) {
             return false;
+        }
+        if (!core.isAnswered() && nowNanos - hedgeNanos >= 0) {
+            apply(core.onHedge());
         }
         if (!slow && nowNanos - slowNanos >= 0) {
             slow = true;

@@ -10,6 +10,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.read.SpareOwners;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
@@ -19,9 +20,11 @@ import java.util.function.Consumer;
 /** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
 final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     private final Shard shard;
+    private final SpareOwners spareOwners;
 
     ReadHandler(Shard shard) {
         this.shard = shard;
+        this.spareOwners = new SpareOwners(shard.settings.hedgeReadsFrom(), shard::outstanding);
     }
 
     @Override
@@ -36,6 +39,8 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
+        int spare = spareOwners.choose(
+                route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
         new ReadOperation(shard, route, query, outcome -> {
                     ReadResult result = resultOf(outcome, bucket);
                     long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
@@ -44,7 +49,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                             .asked(request.key(), false, bytes, request.phases().begunNanos());
                     onResult.accept(result);
                 })
-                .start();
+                .start(spare);
     }
 
     private static long bytes(ReadResult.Found found) {

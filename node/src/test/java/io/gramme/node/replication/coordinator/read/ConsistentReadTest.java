@@ -43,7 +43,7 @@ class ConsistentReadTest {
                 preferences,
                 new ReadCore.Options(true, null, true),
                 record -> record.hlc());
-        core.start();
+        core.start(0);
         return core;
     }
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -219,7 +220,8 @@ class ReadCorePropertyTest {
         if (core.refusal() != null) {
             return false;
         }
-        Answer answer = twin.apply(core.start());
+        int spare = spareSlots(given, usable, choices);
+        Answer answer = twin.apply(core.start(spare));
         assertThat(answer).isNull();
         boolean reached = false;
         while (!twin.pending().isEmpty()) {
@@ -240,7 +242,37 @@ class ReadCorePropertyTest {
         }
         assertThat(answer).as("%s: everybody spoke", name).isNotNull();
         checkRepairs(name, twin);
+        if (spare != 0) {
+            checkSpares(name, twin, spare, reached);
+        }
         return reached;
+    }
+
+    /** Leaves out the last owners in half of the reads whose owners are all usable. */
+    private static int spareSlots(Case given, Set<Integer> usable, Choices choices) {
+        boolean allUsable = IntStream.range(0, given.replicas).allMatch(usable::contains);
+        return allUsable && choices.next(2) == 0 ? (1 << given.replicas) - (1 << given.level.count()) : 0;
+    }
+
+    /** The spare owners stay unqueried if and only if the first owners agree and satisfy the read. */
+    private static void checkSpares(String name, Twin twin, int spare, boolean reached) {
+        List<Copy> first = IntStream.range(0, twin.given.level.count())
+                .mapToObj(twin.copies::get)
+                .toList();
+        Copy one = first.get(0);
+        CausalContext wanted = twin.given.options.readAfter();
+        boolean suffice = first.stream().allMatch(one::equals)
+                && one.kind != Kind.BROKEN
+                && (wanted == null
+                        || (one.record != null && one.record.context().covers(wanted)));
+        for (int owner = 0; owner < twin.given.replicas; owner++) {
+            if ((spare & (1 << owner)) != 0) {
+                assertThat(twin.asked.containsKey(owner))
+                        .as("%s: %s", name, twin.copies)
+                        .isEqualTo(!suffice);
+            }
+        }
+        assertThat(reached || !suffice).as(name).isTrue();
     }
 
     /** Exactly those owners are repaired that spoke and are behind what all of them know together. */

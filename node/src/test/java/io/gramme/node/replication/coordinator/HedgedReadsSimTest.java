@@ -1,0 +1,112 @@
+package io.gramme.node.replication.coordinator;
+
+import static io.gramme.node.replication.coordinator.CoordinationSimTest.values;
+import static io.gramme.node.replication.coordinator.CoordinationSimTest.written;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A busy coordinator first queries only R owners. */
+class HedgedReadsSimTest {
+    private static final Key KEY = Key.of("cart", "alice");
+    private static final Key OTHER = Key.of("cart", "bob");
+
+    private final TestCluster cluster = new TestCluster(3);
+    private final TestNode coordinator = cluster.owner(KEY, 0);
+    private final TestNode second = cluster.owner(KEY, 1);
+    private final TestNode third = cluster.owner(KEY, 2);
+    private CausalContext context;
+    private int replicaReads;
+
+    @BeforeEach
+    void write() {
+        context = written(coordinator.put(KEY, "old", null)).context();
+        cluster.runFor(50);
+        cluster.network.tap((message, bytes) -> replicaReads += message instanceof ReplicaRead ? 1 : 0);
+    }
+
+    /** Starts reads at a fixed rate, and returns how long each took, in milliseconds. */
+    private List<Long> read(Key key, int count, int perMilli, String expected) {
+        List<Long> millis = new ArrayList<>();
+        for (int i = 1; i <= count; i++) {
+            long start = cluster.loop.nowNanos();
+            coordinator.coordinator.execute(new ReadRequest(key, null, null, 2_000, false, null, "r"), result -> {
+                assertThat(result).isNotInstanceOf(RequestFailure.class);
+                if (key.equals(KEY)) {
+                    assertThat(values(result)).containsExactly(expected);
+                }
+                millis.add((cluster.loop.nowNanos() - start) / 1_000_000);
+            });
+            if (i % perMilli == 0) {
+                cluster.runFor(1);
+            }
+        }
+        cluster.runFor(20);
+        assertThat(millis).hasSize(count);
+        return millis;
+    }
+
+    private void becomeBusy() {
+        read(OTHER, 600, 2, "");
+        replicaReads = 0;
+    }
+
+    @Test
+    void aQuietCoordinatorQueriesAllOwners() {
+        for (int i = 0; i < 50; i++) {
+            read(KEY, 1, 1, "old");
+        }
+        assertThat(replicaReads).isEqualTo(100);
+    }
+
+    @Test
+    void aBusyCoordinatorQueriesOneOtherOwnerUntilItIsQuietAgain() {
+        becomeBusy();
+        read(KEY, 320, 2, "old");
+        assertThat(replicaReads).isBetween(335, 345);
+
+        cluster.runFor(300);
+        replicaReads = 0;
+        read(KEY, 10, 1, "old");
+        assertThat(replicaReads).isEqualTo(20);
+    }
+
+    @Test
+    void anUnresponsiveOwnerDelaysFewReadsAndOnlyUntilTheNextTick() {
+        becomeBusy();
+        cluster.network.fault(coordinator.id, second.id, FakeNetwork.Fault.REQUEST_LOST);
+
+        List<Long> millis = read(KEY, 300, 6, "old");
+
+        assertThat(millis).allMatch(each -> each <= 15);
+        assertThat(millis.stream().filter(each -> each > 2).count()).isBetween(1L, 10L);
+    }
+
+    @Test
+    void anUnreachableOwnerIsReplacedAtOnce() {
+        becomeBusy();
+        cluster.kill(second);
+        assertThat(read(KEY, 100, 2, "old")).allMatch(each -> each <= 3);
+    }
+
+    @Test
+    void readRepairReachesAnOwnerThatIsAlwaysTheBusiest() {
+        cluster.network.fault(coordinator.id, third.id, FakeNetwork.Fault.REQUEST_LOST);
+        written(coordinator.put(KEY, "new", context));
+        becomeBusy();
+        // The lost requests remain in flight, so this owner is left out whenever one is.
+        cluster.network.fault(coordinator.id, third.id, FakeNetwork.Fault.NONE);
+        assertThat(third.held(KEY)).isNotEqualTo(coordinator.held(KEY));
+
+        read(KEY, 32, 2, "new");
+
+        assertThat(third.held(KEY)).isEqualTo(coordinator.held(KEY));
+    }
+}
