@@ -69,7 +69,12 @@ public final class RecordCodec {
 
     /** @throws MalformedRecordException for anything but the canonical encoding of a stored record */
     public static StoredRecord decodeStored(byte[] payload) throws MalformedRecordException {
-        ByteSource source = new ByteSource(payload, 0);
+        return decodeStored(payload, payload.length);
+    }
+
+    /** Like {@link #decodeStored(byte[])} for the start of an array. */
+    public static StoredRecord decodeStored(byte[] array, int length) throws MalformedRecordException {
+        ByteSource source = new ByteSource(array, 0, length);
         Marker marker = readMarker(source);
         return new StoredRecord(marker, read(source));
     }

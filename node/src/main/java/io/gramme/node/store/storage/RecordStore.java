@@ -10,6 +10,7 @@ import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Storage.Copied;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Found;
@@ -49,7 +50,12 @@ public final class RecordStore {
     /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
     private static final int REUSED_BYTES = 128 << 10;
 
+    private static final int MERGE_BUFFER_BYTES = 16 << 10;
+
     private final ByteSink encoder = new ByteSink(0);
+    /** Holds the local record during a merge, after which nothing refers to its bytes. */
+    private final byte[] mergeBuffer = new byte[MERGE_BUFFER_BYTES];
+
     private final Storage storage;
     private final ActorIdentity identity;
     private final SipHash treeKey;
@@ -146,14 +152,16 @@ public final class RecordStore {
     public sealed interface Received {}
 
     /** The local record changed. The durability callback follows. */
-    public record Merged(KeyRecord record) implements Received {}
+    public record Merged() implements Received {
+        public static final Merged MERGED = new Merged();
+    }
 
     /**
      * The local record already covers the incoming one.
      *
      * @param durability the durability already reached, or {@code null} if the durability callback follows
      */
-    public record AlreadyHeld(KeyRecord record, @Nullable Durability durability) implements Received {}
+    public record AlreadyHeld(@Nullable Durability durability) implements Received {}
 
     /** All of the record's versions were purged, so nothing needs to be stored. */
     public record Dead() implements Received {
@@ -210,8 +218,12 @@ public final class RecordStore {
         try {
             return new Held(RecordCodec.decodeStored(entry.payload()), entry);
         } catch (MalformedRecordException e) {
-            return new Broken("the record does not decode: " + e.getMessage());
+            return new Broken(undecodable(e));
         }
+    }
+
+    private static String undecodable(MalformedRecordException fault) {
+        return "the record does not decode: " + fault.getMessage();
     }
 
     /** The version hash by which replicas compare records. */
@@ -301,20 +313,41 @@ public final class RecordStore {
         return merge(WriteKind.RELIEF, cause, key, own, durability -> {});
     }
 
+    /** A local record that may refer to {@link #mergeBuffer}. */
+    private record Local(StoredRecord stored, Header header) {}
+
+    private @Nullable Local localOf(ReadOutcome outcome) throws MalformedRecordException {
+        if (outcome instanceof Copied copied) {
+            return new Local(RecordCodec.decodeStored(mergeBuffer, copied.payloadBytes()), copied.header());
+        }
+        return outcome instanceof Found found
+                ? new Local(
+                        RecordCodec.decodeStored(found.entry().payload()),
+                        found.entry().header())
+                : null;
+    }
+
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
     private Received merge(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
-        Lookup lookup = lookup(Space.LIVE, key);
-        if (lookup instanceof Broken broken) {
-            return new NotReadable(broken.reason());
+        ReadOutcome outcome = storage.read(Space.LIVE, key, mergeBuffer);
+        if (outcome instanceof Unreadable unreadable) {
+            return new NotReadable(unreadable.reason());
+        }
+        Local held;
+        try {
+            held = localOf(outcome);
+        } catch (MalformedRecordException e) {
+            return new NotReadable(undecodable(e));
         }
         LedgerEntry purged = ledger.entry(key);
-        StoredRecord local = lookup instanceof Held held ? held.stored() : null;
         if (purged != null) {
-            return receivePurged(kind, cause, key, new Arrival(local, incoming, purged), onDurable);
+            Arrival arrival = new Arrival(held == null ? null : held.stored, incoming, purged);
+            return receivePurged(kind, cause, key, arrival, onDurable);
         }
-        if (local == null) {
+        if (held == null) {
             return write(kind, cause, key, new StoredRecord(null, incoming), onDurable);
         }
+        StoredRecord local = held.stored;
         StoredRecord.Received received = local.receiveCounting(incoming, identity);
         StoredRecord merged = received.stored();
         if (received.discarded() > 0) {
@@ -323,8 +356,8 @@ public final class RecordStore {
         if (local.marker() != null && merged.marker() == null) {
             onMarkerEnded.run();
         }
-        if (merged == local && isHashed((Held) lookup)) {
-            return new AlreadyHeld(local.record(), storage.settled(Space.LIVE, key, onDurable));
+        if (merged == local && held.header.versionHash() == versionHash(local.record())) {
+            return new AlreadyHeld(storage.settled(Space.LIVE, key, onDurable));
         }
         return write(kind, cause, key, merged, onDurable);
     }
@@ -348,7 +381,7 @@ public final class RecordStore {
             return Dead.DEAD;
         }
         if (local != null && merged.sameVersions(local.record())) {
-            return new AlreadyHeld(local.record(), storage.settled(Space.LIVE, key, onDurable));
+            return new AlreadyHeld(storage.settled(Space.LIVE, key, onDurable));
         }
         return write(kind, cause, key, new StoredRecord(markerAfter(arrival), merged), onDurable);
     }
@@ -368,6 +401,6 @@ public final class RecordStore {
             return new NoRoom(refused.reason());
         }
         store(((Reserved) room).reservation(), cause, key, entryOf(stored), onDurable);
-        return new Merged(stored.record());
+        return Merged.MERGED;
     }
 }

@@ -16,6 +16,14 @@ public interface Storage {
     /** The newest applied record of a key in a space. */
     ReadOutcome read(Space space, Key key);
 
+    /**
+     * Like {@link #read(Space, Key)}, but may return {@link Copied} instead of {@link Found}, which saves an array for
+     * a caller that does not keep the payload.
+     */
+    default ReadOutcome read(Space space, Key key, byte[] buffer) {
+        return read(space, key);
+    }
+
     /** The newest applied header, without touching the value. */
     HeaderOutcome header(Space space, Key key);
 
@@ -129,6 +137,9 @@ public interface Storage {
 
     /** The newest applied record. */
     record Found(Entry entry) implements ReadOutcome {}
+
+    /** The newest applied record, whose payload is at the start of the caller's buffer. */
+    record Copied(Header header, int payloadBytes) implements ReadOutcome {}
 
     /** The stored form of a key: a header for the index and a payload for the log. The array is not copied. */
     record Entry(Header header, byte[] payload) {}

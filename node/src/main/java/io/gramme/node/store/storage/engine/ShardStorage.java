@@ -143,6 +143,11 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
+    public ReadOutcome read(Space space, Key key, byte[] buffer) {
+        return closed ? CLOSED : read(group(key), IndexKey.of(partitions, space, key), space, key, buffer);
+    }
+
+    @Override
     public Prefetcher prefetcher() {
         return prefetcher;
     }
@@ -172,19 +177,23 @@ final class ShardStorage implements Storage, Trees {
     }
 
     ReadOutcome read(GroupStore group, byte[] indexKey, Space space, Key key) {
+        return read(group, indexKey, space, key, null);
+    }
+
+    private ReadOutcome read(GroupStore group, byte[] indexKey, Space space, Key key, byte @Nullable [] into) {
         PendingWrite pending = group.pending(indexKey);
         if (pending != null) {
             return pending.entry == null ? Absent.ABSENT : new Found(pending.entry);
         }
         long began = clock.monotonicNanos();
-        ReadOutcome outcome = readStored(group, indexKey, space, key);
+        ReadOutcome outcome = readStored(group, indexKey, space, key, into);
         long nanos = clock.monotonicNanos() - began;
         metrics.read(nanos);
         prefetcher.onRead(nanos);
         return outcome;
     }
 
-    private ReadOutcome readStored(GroupStore group, byte[] indexKey, Space space, Key key) {
+    private ReadOutcome readStored(GroupStore group, byte[] indexKey, Space space, Key key, byte @Nullable [] into) {
         IndexLookup found = group.lookup(indexKey);
         if (found instanceof IndexLookup.Damaged damage) {
             return unreadable(group, damage.damage());
@@ -192,7 +201,7 @@ final class ShardStorage implements Storage, Trees {
         if (!(found instanceof IndexLookup.Hit hit)) {
             return Absent.ABSENT;
         }
-        ReadOutcome outcome = reads.read(hit.entry(), space, key);
+        ReadOutcome outcome = reads.read(hit.entry(), space, key, into);
         if (outcome instanceof Unreadable) {
             metrics.unreadable();
         }

@@ -143,7 +143,7 @@ public final class SnapshotReader implements AutoCloseable {
 
         /** The stored bytes, or {@code null} if they are unreadable. */
         public byte @Nullable [] payload() {
-            if (reads.read(index.entry(), space, key()) instanceof Storage.Found found) {
+            if (reads.read(index.entry(), space, key(), null) instanceof Storage.Found found) {
                 return found.entry().payload();
             }
             damages[0]++;

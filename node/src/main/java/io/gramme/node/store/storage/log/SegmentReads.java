@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.FileRange;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage.Copied;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Storage.Found;
 import io.gramme.node.store.storage.Storage.ReadOutcome;
@@ -65,8 +66,12 @@ public final class SegmentReads {
                 : FileRange.ifUncached(file, entry.offset(), entry.length() + FrameFormat.SOURCE_BYTES);
     }
 
-    /** The record that an index entry points to. */
-    public ReadOutcome read(IndexEntry entry, Space space, Key key) {
+    /**
+     * The record that an index entry points to.
+     *
+     * @param into receives the payload if it fits; otherwise the payload gets a new array
+     */
+    public ReadOutcome read(IndexEntry entry, Space space, Key key, byte @Nullable [] into) {
         Files.ReadFile file = file(entry.segment());
         if (file == null) {
             return unreadable(entry, "the segment is missing");
@@ -91,7 +96,12 @@ public final class SegmentReads {
         }
         buffer.limit(frameBytes).position(keyAt + FrameFormat.keyBytes(key));
         var header = FrameFormat.header(buffer);
-        byte[] payload = new byte[buffer.remaining()];
+        int payloadBytes = buffer.remaining();
+        if (into != null && payloadBytes <= into.length) {
+            buffer.get(into, 0, payloadBytes);
+            return new Copied(header, payloadBytes);
+        }
+        byte[] payload = new byte[payloadBytes];
         buffer.get(payload);
         return new Found(new Entry(header, payload));
     }
