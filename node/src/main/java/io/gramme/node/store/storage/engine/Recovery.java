@@ -50,7 +50,8 @@ final class Recovery {
     Recovered recover(boolean clean) throws IOException {
         List<Integer> segments = SegmentFile.segments(ports.files().list(SegmentFile.DIRECTORY));
         readManifest(!segments.isEmpty());
-        openGroups(segments.isEmpty() || segments.get(0) == 1);
+        // Segments are numbered from 1, and compaction deletes them in any order.
+        openGroups(segments.isEmpty() || segments.get(segments.size() - 1) == segments.size());
         long end = replay(segments, clean);
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {

@@ -42,12 +42,15 @@ class IndexRebuildTest {
                 expected.put(name, "value " + i);
             }
         }
-        disk.engine.compact((segments, bytes) -> {});
-        disk.loops.settle();
+        compact(disk);
         // The live records fit into one segment, so start a second.
+        compact(disk);
+        return deleteIndex(disk);
+    }
+
+    private static void compact(EngineOnDisk disk) {
         disk.engine.compact((segments, bytes) -> {});
         disk.loops.settle();
-        return deleteIndex(disk);
     }
 
     private static SimFiles deleteIndex(EngineOnDisk disk) throws IOException {
@@ -118,6 +121,25 @@ class IndexRebuildTest {
 
         assertThat(next.progress).isNotEmpty().allMatch(progress -> progress.rebuiltGroups() == 0);
         assertComplete(next);
+    }
+
+    @Test
+    void aCrashRightAfterARebuildKeepsRecordsThatWereMovedOutOfALaterSegment() throws IOException {
+        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1, SMALL_HEAP);
+        disk.put(NAMES.get(0), "x".repeat(1_000));
+        compact(disk);
+        disk.put(NAMES.get(1), "moved");
+        disk.put(NAMES.get(2), "x".repeat(1_000));
+        disk.put(NAMES.get(2), "new");
+        compact(disk);
+        assertThat(SegmentFile.segments(disk.files.list(SegmentFile.DIRECTORY)))
+                .contains(1)
+                .doesNotContain(2);
+        EngineOnDisk rebuilt = new EngineOnDisk(deleteIndex(disk), 3, SMALL_HEAP);
+
+        EngineOnDisk next = new EngineOnDisk(rebuilt.files.crash(Crash.everything()), 4, SMALL_HEAP);
+
+        assertThat(next.get(NAMES.get(1))).isEqualTo("moved");
     }
 
     @Test
