@@ -12,11 +12,22 @@ import io.gramme.node.base.runtime.sim.SimPageCache;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.Content;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -75,6 +86,53 @@ class SlowReadsTest {
 
         assertThat(sum(4, SimPageCache::blockingMisses)).isLessThanOrEqualTo(4);
         assertThat(sum(4, SimPageCache::prefetchedMisses)).isGreaterThanOrEqualTo(3 * KEYS.size() - 4);
+    }
+
+    @Test
+    void aReplicaThatDisagreesWithTheCoordinatorBlocksOnlyOnce() throws IOException {
+        start(3);
+        putAll();
+        evict();
+
+        KEYS.forEach(key -> assertThat(readWithAnotherHash(key)).isInstanceOf(ReadDigest.class));
+
+        assertThat(sum(3, SimPageCache::blockingMisses)).isEqualTo(1);
+        assertThat(sum(3, SimPageCache::prefetchedMisses)).isEqualTo(KEYS.size() - 1);
+    }
+
+    /** Sends the second node the request of a coordinator that holds other versions of a key. */
+    private Object readWithAnotherHash(Key key) {
+        RunningNode sender = cluster.node(0);
+        Ring ring = sender.ring();
+        int partition = ring.partition(key);
+        ReplicaRead read =
+                new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.UNLESS_KNOWN, 1, key);
+        List<Object> outcomes = new ArrayList<>();
+        sender.loops()
+                .get(0)
+                .execute(
+                        () -> sender.node().transport(0).request(cluster.node(1).id(), read, 1_000, outcomes::add));
+        cluster.runUntil(Duration.ofSeconds(2), () -> !outcomes.isEmpty());
+        return outcomes.get(0);
+    }
+
+    @Test
+    void aWriteWhoseTimeoutEndsDuringThePrefetchIsNotApplied() throws IOException {
+        start(3);
+        putAll();
+        cluster.machine(0).disk(DiskSpeed.FAST.withSlowReads(Duration.ofMillis(100), 100_000));
+        cluster.await(cluster.read(0, KEYS.get(0)));
+        Key key = KEYS.get(KEYS.size() - 1);
+        Mutation delete = Mutation.of(Content.deletion(cluster.node(0).wallMillis()), true);
+        WriteRequest write = new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 50, "late");
+
+        WriteResult result = cluster.await(cluster.node(0).write(write, unused -> {}));
+
+        assertThat(result).isInstanceOfSatisfying(RequestFailure.class, failure -> {
+            assertThat(failure.reason()).isEqualTo(RequestFailure.Reason.QUORUM_TIMEOUT);
+            assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
+        });
+        assertThat(cluster.await(cluster.read(0, key))).isInstanceOf(ReadResult.Found.class);
     }
 
     @Test

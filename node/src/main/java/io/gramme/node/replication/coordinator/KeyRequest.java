@@ -20,6 +20,12 @@ public interface KeyRequest<R> {
     /** Records the request's timings. */
     Phases phases();
 
+    /** The remaining time. */
+    int budgetMillis();
+
+    /** Returns a copy of this request with another remaining time. */
+    KeyRequest<R> withBudget(int millis);
+
     /** Returns the failure as a result of this request. */
     R failed(RequestFailure failure);
 }

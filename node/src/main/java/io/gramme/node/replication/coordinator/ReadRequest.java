@@ -46,6 +46,11 @@ public record ReadRequest(
     }
 
     @Override
+    public ReadRequest withBudget(int millis) {
+        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, phases);
+    }
+
+    @Override
     public ReadResult failed(RequestFailure failure) {
         return failure;
     }

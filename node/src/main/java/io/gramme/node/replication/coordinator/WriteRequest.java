@@ -48,6 +48,11 @@ public record WriteRequest(
     }
 
     @Override
+    public WriteRequest withBudget(int millis) {
+        return new WriteRequest(key, mutation, context, id, options, millis, requestId, phases);
+    }
+
+    @Override
     public WriteResult failed(RequestFailure failure) {
         return failure;
     }

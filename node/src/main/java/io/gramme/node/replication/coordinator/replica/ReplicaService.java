@@ -266,13 +266,28 @@ public final class ReplicaService {
     }
 
     void onRead(ReplicaRead read, Responder responder) {
-        // Replicas nearly always agree, and then the index entry is enough to confirm the coordinator's copy.
-        Part part = read.mode() == ReadMode.UNLESS_KNOWN ? Part.HEADER : Part.RECORD;
-        if (shard.prefetcher().mustWait(read.key(), part)) {
-            shard.prefetcher().whenCached(read.key(), part, 0, () -> serveRead(read, responder));
-        } else {
+        if (!shard.prefetcher().mustWait(read.key(), Part.RECORD)) {
             serveRead(read, responder);
+            return;
         }
+        // Replicas nearly always agree, and then the index entry is enough to confirm the coordinator's copy.
+        shard.prefetcher().whenCached(read.key(), Part.HEADER, 0, () -> {
+            ShardStore store = shard.store();
+            if (store == null || knownEntry(store, read) != null) {
+                serveRead(read, responder);
+            } else {
+                shard.prefetcher().whenCached(read.key(), Part.RECORD, 0, () -> serveRead(read, responder));
+            }
+        });
+    }
+
+    /** The key's index entry if the coordinator already has the same versions; otherwise {@code null}. */
+    private static Storage.@Nullable HeaderFound knownEntry(ShardStore store, ReplicaRead read) {
+        return read.mode() == ReadMode.UNLESS_KNOWN
+                        && store.records().storage().header(Space.LIVE, read.key()) instanceof Storage.HeaderFound found
+                        && found.header().versionHash() == read.known()
+                ? found
+                : null;
     }
 
     private void serveRead(ReplicaRead read, Responder responder) {
@@ -298,11 +313,10 @@ public final class ReplicaService {
      * is sufficient and the record is not read.
      */
     private static Reply owned(ShardStore store, ReplicaRead read) {
-        if (read.mode() == ReadMode.UNLESS_KNOWN
-                && store.records().storage().header(Space.LIVE, read.key()) instanceof Storage.HeaderFound found
-                && found.header().versionHash() == read.known()) {
+        Storage.HeaderFound known = knownEntry(store, read);
+        if (known != null) {
             return new ReadDigest(
-                    OWNER, read.known(), found.payloadBytes(), found.header().hlc());
+                    OWNER, read.known(), known.payloadBytes(), known.header().hlc());
         }
         Storage.ReadOutcome outcome = store.records().storage().read(Space.LIVE, read.key());
         if (outcome instanceof Storage.Absent) {

@@ -131,10 +131,25 @@ public final class ShardCoordinator {
         if (finish == null) {
             onResult.accept(request.failed(admission.rejected()));
         } else if (shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
-            shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, () -> start(request, finish));
+            startWhenCached(request, finish);
         } else {
             start(request, finish);
         }
+    }
+
+    /** The wait for the disk counts towards the client's timeout. */
+    private <R> void startWhenCached(KeyRequest<R> request, Consumer<R> finish) {
+        long queuedNanos = shard.nowNanos();
+        shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, () -> {
+            long leftMillis = request.budgetMillis() - (shard.nowNanos() - queuedNanos) / 1_000_000;
+            if (leftMillis > 0) {
+                start(request.withBudget((int) leftMillis), finish);
+            } else {
+                String detail = "the timeout of " + request.budgetMillis()
+                        + " ms expired while the coordinator read the key from its disk; retry, and check that disk";
+                finish.accept(request.failed(RequestFailure.of(Reason.QUORUM_TIMEOUT, Outcome.NONE, detail)));
+            }
+        });
     }
 
     private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
