@@ -135,6 +135,15 @@ class SwitchRulesTest {
     }
 
     @Test
+    void ignoresSealsInResponsesFromBeforeTheTargetChanged() {
+        Owned earlier = new Owned(PARTITION, attempt - 1, 5, 0, true);
+        for (int node = 0; node < 3; node++) {
+            states.put(node, new MovesState(ring.epoch(), true, -1, List.of(), List.of(earlier)));
+        }
+        assertThat(next(ALL).sealed()).isEmpty();
+    }
+
+    @Test
     void whereARowGetsShorterThoseWhoStayAreComparedToo() {
         Ring shrinking = moving(ReplicaSet.of(0, 1));
         assertThat(SwitchRules.stayersCheck(shrinking, PARTITION)).isTrue();
