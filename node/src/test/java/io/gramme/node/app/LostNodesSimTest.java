@@ -169,6 +169,25 @@ class LostNodesSimTest {
     }
 
     @Test
+    void theOnlyVoterRecoversAloneFromASnapshot() throws Exception {
+        LostNodesScene scene = filled(11);
+        scene.lose(3);
+        scene.leave(3);
+        scene.awaitNoTransfers();
+        assertThat(scene.ring().group().nodes()).containsExactly(RingMoves.index(scene.node(1)));
+        SimFiles snapshot = scene.backUp(1);
+        scene.lose(1, 2);
+        scene.startOn(1, snapshot);
+        scene.cluster.run(Duration.ofSeconds(20));
+
+        scene.recover(SimHealth.advisedAsLost(scene.first().node));
+        scene.leave(2);
+
+        scene.awaitNoTransfers();
+        scene.awaitFound(KEYS);
+    }
+
+    @Test
     void namesADeadNewOwnerThatBlocksAMove() throws Exception {
         LostNodesScene scene = new LostNodesScene(10, Map.of());
         scene.add(4);

@@ -60,7 +60,7 @@ public final class RingProposer {
 
     /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> silent(Ring ring) {
-        return register.silent(ring);
+        return register.abstaining(ring);
     }
 
     /** Applies {@code step} to the newest ring and proposes the result. */

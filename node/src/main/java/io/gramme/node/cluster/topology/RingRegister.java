@@ -252,8 +252,21 @@ public final class RingRegister {
                 && (isSilent(known.ring()) || !known.ring().group().outlives(silent(known.ring())));
     }
 
+    /**
+     * Like {@link #silent}, but includes this node while it still waits for a peer's epoch after a restore. The only
+     * survivor of a cluster would wait forever, so a recovery must not count on its vote.
+     */
+    Set<Integer> abstaining(Ring ring) {
+        Set<Integer> voters = silent(ring);
+        int self = ownIndexIn(ring);
+        if (ring.group().contains(self) && ports.identity().current().votesAfter() == DiskIdentity.VOTES_OPEN) {
+            voters.add(self);
+        }
+        return voters;
+    }
+
     /** Returns the live voters that cannot vote because their disks were restored. */
-    Set<Integer> silent(Ring ring) {
+    private Set<Integer> silent(Ring ring) {
         Set<Integer> silent = new TreeSet<>();
         for (int voter : ring.group().nodes()) {
             Member member = ring.member(voter);
