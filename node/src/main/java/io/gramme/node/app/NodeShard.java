@@ -339,7 +339,7 @@ final class NodeShard {
         return new ShardService(
                 store -> {
                     repair.open(store.records(), store.trees(), partitions, own);
-                    trust.open(store.records(), openHints());
+                    trust.open(store.records(), openHints(), purge.ledgerCopy(store.records()));
                 },
                 (before, after) -> {
                     repair.onView(before, after);

@@ -17,6 +17,8 @@ import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -123,19 +125,104 @@ class AbsentMemberPurgeSimTest {
         assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
     }
 
-    @Test
-    void repairsARestoredOwnerAsSoonAsItsCopyReachesAnotherOwner() throws Exception {
-        scene = PurgeScene.of(31, 4, FeatureLevel.SPOKEN, "repair.ledgerKeep", "1d", "repair.interval", "20s");
+    /** Purges the key while the member is down, and returns the owners' disks from before it was written. */
+    private List<SimFiles> purgeWithLongLedger(String repairInterval) throws Exception {
+        scene = PurgeScene.of(31, 4, FeatureLevel.SPOKEN, "repair.ledgerKeep", "1d", "repair.interval", repairInterval);
         key = keyWhereAbsentNodeOwns(false);
-        SimFiles backup = scene.nodes.get(2).spec.files.image(Crash.syncedOnly());
+        List<SimFiles> backups = IntStream.range(0, 3)
+                .mapToObj(node -> scene.nodes.get(node).spec.files.image(Crash.syncedOnly()))
+                .toList();
         dieWithHintForNodeTwo(put());
         scene.delete(0, key);
         scene.run(PURGE);
-        scene.kill(2);
-        scene.nodes.get(2).spec.files = backup;
-        scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
+        assertThat(scene.isGone(key)).isTrue();
+        return backups;
+    }
+
+    private void restoreUntilTrusted(int node, SimFiles backup) throws Exception {
+        scene.kill(node);
+        scene.nodes.get(node).spec.files = backup;
+        scene.nodes.set(node, scene.cluster.start(scene.nodes.get(node).spec));
         scene.run(Duration.ofSeconds(30));
-        assertThat(scene.isListed(2, key)).isFalse();
+        assertThat(scene.nodes.get(node).node.shards.get(0).trust().untrusted())
+                .doesNotContain(scene.ring().partition(key));
+    }
+
+    private void loseEntry(int node) {
+        Storage storage = scene.records(node).storage();
+        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
+        storage.remove(room.reservation(), Space.LEDGER, key, durability -> {});
+    }
+
+    @Test
+    void keepsTheDeleteWhenEveryOwnerIsRestoredInTurn() throws Exception {
+        List<SimFiles> backups = purgeWithLongLedger("1d");
+        for (int node = 0; node < 3; node++) {
+            restoreUntilTrusted(node, backups.get(node));
+        }
+
+        scene.restart(ABSENT);
+        scene.run(Duration.ofSeconds(30));
+
+        assertThat(scene.read(2, key, 1)).isInstanceOf(ReadResult.NotFound.class);
+        assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+    }
+
+    @Test
+    void copiesEveryLedgerPageAfterDamage() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        int partition = scene.ring().partition(key);
+        List<Key> keys = IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> Key.of("cart", "x".repeat(500) + i))
+                .filter(each -> scene.ring().partition(each) == partition)
+                .limit(80)
+                .toList();
+        scene.kill(ABSENT);
+        for (Key each : keys) {
+            scene.put(0, each, "deleted");
+            scene.delete(0, each);
+        }
+        scene.run(PURGE);
+        for (Key each : keys) {
+            key = each;
+            loseEntry(2);
+        }
+
+        Node damaged = scene.nodes.get(2).node;
+        damaged.control().execute(() -> damaged.shards.trust().onLogDamage());
+        scene.run(Duration.ofSeconds(30));
+
+        assertThat(keys).allMatch(each -> scene.isListed(2, each));
+    }
+
+    @Test
+    void givesANewOwnerAnEntryThatOnlyOneOwnerHas() throws Exception {
+        purgeWithLongLedger("1d");
+        int partition = scene.ring().partition(key);
+        int streaming = scene.ring().current(partition).owner(partition % 3);
+        int replaced = IntStream.range(0, 3)
+                .filter(node -> RingMoves.index(scene.nodes.get(node)) != streaming)
+                .findFirst()
+                .orElseThrow();
+        IntStream.range(0, 3).filter(node -> node != replaced).forEach(this::loseEntry);
+        SimCluster.Spec spec = new SimCluster.Spec("n5", 7472, PurgeScene.PORTS);
+        spec.speaks = FeatureLevel.SPOKEN;
+        SimCluster.Process joining = scene.cluster.start(spec);
+        scene.cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
+        scene.nodes.add(joining);
+
+        Edit replace = new Edit.Replace(RingMoves.index(scene.nodes.get(replaced)), RingMoves.card(joining));
+        RingMoves.commit(scene.cluster, scene.nodes.get(2), new PlanRequest(List.of(replace), false));
+        scene.cluster.runUntil(
+                "the partition has moved", () -> scene.ring().target(partition).isEmpty());
+
+        assertThat(scene.isListed(4, key)).isTrue();
+    }
+
+    @Test
+    void repairsAnOwnerThatLostItsLedgerEntryAsSoonAsItsCopyReachesAnotherOwner() throws Exception {
+        purgeWithLongLedger("20s");
+        loseEntry(2);
 
         scene.restart(ABSENT);
         scene.run(Duration.ofSeconds(40));
@@ -150,9 +237,7 @@ class AbsentMemberPurgeSimTest {
         dieWithHintForNodeTwo(put());
         scene.delete(0, key);
         scene.run(PURGE_AND_EXPIRY);
-        Storage storage = scene.records(2).storage();
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
-        storage.remove(room.reservation(), Space.LEDGER, key, durability -> {});
+        loseEntry(2);
 
         scene.restart(ABSENT);
         scene.run(PURGE);

@@ -5,6 +5,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
@@ -137,6 +138,39 @@ public final class PurgeLedger implements LedgerLookup {
         }
         store(room.reservation(), key, entry, durability -> {});
         return meet(records, key, theirs);
+    }
+
+    /**
+     * Like {@link #adopt}, but writes no entry that this ledger already covers. It skips what only a purge by all members
+     * produces, because no member holds an older copy then: trims, and the entries of last-writer-wins tombstones that
+     * are still stored here, whose timestamps may be superseding a write.
+     */
+    boolean adoptIfMissing(RecordStore records, Key key, long versionHash, byte[] payload) {
+        LedgerEntry theirs;
+        try {
+            theirs = PurgeLedgerCodec.decode(payload);
+        } catch (MalformedRecordException malformed) {
+            // Like an unreadable entry, which the other owner would not have sent.
+            return true;
+        }
+        if (theirs.kind() != LedgerEntry.Kind.PURGED || holdsLwwTombstone(records, key, theirs)) {
+            return true;
+        }
+        LedgerEntry own = entry(key);
+        boolean covered =
+                own != null && own.kind() == theirs.kind() && own.context().covers(theirs.context());
+        return covered ? meet(records, key, theirs) : adopt(records, key, versionHash, payload);
+    }
+
+    private static boolean holdsLwwTombstone(RecordStore records, Key key, LedgerEntry entry) {
+        if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
+            return false;
+        }
+        KeyRecord local = held.stored().record();
+        return local.mode() == SiblingsMode.LWW
+                && local.siblings().stream()
+                        .anyMatch(each ->
+                                each.content().tombstone() && entry.context().covers(each.dot()));
     }
 
     private boolean meet(RecordStore records, Key key, LedgerEntry entry) {

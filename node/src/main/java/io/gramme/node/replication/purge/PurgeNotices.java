@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Sends purge ledger entries to the other owners, which remove any copies of the purged versions. Confined to the
  * shard's event loop.
  *
- * <p>Anti-entropy does not replicate the ledger, so an owner that was restored or damaged may lack an entry and accept
- * an old copy from a member that missed the purge. Any owner that still has the entry undoes this. It sends the entry
- * when the copy reaches it, and again before it drops the entry.
+ * <p>An owner whose entry is unreadable, or that has not yet completed a {@link LedgerCopy}, may accept an old copy
+ * from a member that missed the purge. Any owner that still has the entry undoes this. It sends the entry when the
+ * copy reaches it, and again before it drops the entry.
  */
 final class PurgeNotices {
     private static final long GATHER_MILLIS = 200;

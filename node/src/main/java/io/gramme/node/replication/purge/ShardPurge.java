@@ -25,6 +25,7 @@ public final class ShardPurge {
     private final PurgePeers peers;
     private @Nullable PurgeLedger ledger;
     private @Nullable PurgeService service;
+    private boolean stopped;
 
     /** The dependencies. All are confined to the shard's event loop. */
     public record Ports(
@@ -75,6 +76,11 @@ public final class ShardPurge {
         return ledger != null && ledger.adopt(records, key, versionHash, payload);
     }
 
+    /** Returns the operation that completes this shard's ledger from the ledgers of other owners. */
+    public LedgerCopy ledgerCopy(RecordStore records) {
+        return new LedgerCopy(ports, peers, ledger(records.storage()), records, () -> stopped);
+    }
+
     /**
      * Sets or replaces the shard's records. The first call starts purging.
      *
@@ -110,6 +116,7 @@ public final class ShardPurge {
 
     /** Stops purging before the store closes. */
     public void stop() {
+        stopped = true;
         if (service != null) {
             service.stop();
         }

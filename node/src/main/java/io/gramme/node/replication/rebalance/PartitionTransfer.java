@@ -11,8 +11,10 @@ import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class PartitionTransfer {
     private final long attempt;
     private final boolean streams;
     private final Map<Integer, Proof> proofs = new TreeMap<>();
+    private final Set<Integer> ledgersCopied = new HashSet<>();
     private State state = State.WAITING;
     private @Nullable TransferVerification check;
     private long restUntilMillis;
@@ -150,6 +153,8 @@ final class PartitionTransfer {
                 .orElse(null);
         if (next == null) {
             rest(State.CHECKED);
+        } else if (copies && !ledgersCopied.contains(next.node())) {
+            copyLedger(next);
         } else {
             compare(next);
         }
@@ -259,6 +264,22 @@ final class PartitionTransfer {
     private void onStreamed() {
         state = State.WAITING;
         ports.loop().execute(this::turn);
+    }
+
+    /** The streaming owner may have lacked ledger entries, and Merkle trees do not cover them. */
+    private void copyLedger(RemoteOwner source) {
+        state = State.CHECKING;
+        parts.store().trust().copyLedger(partition, source.node(), copied -> {
+            if (state != State.CHECKING) {
+                return;
+            }
+            if (copied) {
+                ledgersCopied.add(source.node());
+                compare(source);
+            } else {
+                rest(State.WAITING);
+            }
+        });
     }
 
     private void compare(RemoteOwner source) {

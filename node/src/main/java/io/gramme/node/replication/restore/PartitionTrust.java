@@ -60,6 +60,12 @@ public final class PartitionTrust {
         onChange.run();
     }
 
+    /** Whether a partition is untrusted and has not completed an exchange with this peer. */
+    boolean lacksRound(int partition, int peer) {
+        UntrustedPartition doubt = doubts.get(partition);
+        return doubt != null && !doubt.done.contains(peer);
+    }
+
     /**
      * Records a complete exchange with another owner.
      *

@@ -10,6 +10,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.replication.purge.LedgerCopy;
 import io.gramme.node.replication.purge.PurgePeers;
 import io.gramme.node.replication.restore.PartitionTrust.Level;
 import io.gramme.node.replication.restore.RestoredCheck.Check;
@@ -17,7 +18,9 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +30,16 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop.
  */
 public final class ShardTrust implements ReadTrust {
+    private static final long RETRY_MILLIS = 2_000;
+
     private final Ports ports;
     private final int[] partitions;
     private final PartitionTrust trust = new PartitionTrust();
     private final RestoredCheck restored;
+    /** The ledger copies in progress. A copy counts only if its token is still here when it ends. */
+    private final Map<Source, Object> copying = new HashMap<>();
+
+    private @Nullable LedgerCopy ledgerCopy;
     private IntConsumer onDue = partition -> {};
     private int toldUntrusted;
     private boolean returned;
@@ -51,6 +60,8 @@ public final class ShardTrust implements ReadTrust {
             PurgeMetrics purged,
             AntiEntropyMetrics untrusted) {}
 
+    private record Source(int partition, int owner) {}
+
     /** @param own this shard's partitions, ascending */
     public ShardTrust(Ports ports, int[] own) {
         this.ports = ports;
@@ -64,7 +75,8 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /** Sets or replaces the shard's records, and starts checking those that may be outdated. */
-    public void open(RecordStore records, Hints hints) {
+    public void open(RecordStore records, Hints hints, LedgerCopy copy) {
+        ledgerCopy = copy;
         onView(ports.views().current());
         restored.with(Check.inOrder(List.of(
                 new Rehash(records, ports.background(), () -> stopped),
@@ -95,6 +107,19 @@ public final class ShardTrust implements ReadTrust {
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
         recall(new KeySpaceRecords(records, Space.RETIRED)).start(partition, onEnd);
+    }
+
+    /**
+     * Copies the purge ledger entries that this node lacks from another owner.
+     *
+     * @param onEnd called once, possibly within this call, with whether the copy completed; if not, it must be restarted
+     */
+    public void copyLedger(int partition, int owner, Consumer<Boolean> onEnd) {
+        if (ledgerCopy == null) {
+            onEnd.accept(false);
+        } else {
+            ledgerCopy.start(partition, owner, onEnd);
+        }
     }
 
     /** Stops before the store closes. A check in progress never completes. */
@@ -136,6 +161,7 @@ public final class ShardTrust implements ReadTrust {
 
     /** Marks all of the shard's partitions as untrusted until they are repaired. */
     void doubt(Level level) {
+        copying.clear();
         trust.doubt(partitions, level);
         begin();
     }
@@ -182,8 +208,33 @@ public final class ShardTrust implements ReadTrust {
         onView(ports.views().current());
     }
 
-    /** Records a complete exchange with another owner, in which all differences were repaired. */
+    /**
+     * Handles a complete exchange with another owner, in which all differences were repaired. It counts once that
+     * owner's purge ledger has been copied too. In this order, a concurrent purge cannot hide a delete: the owner had
+     * either the tombstone during the exchange or the ledger entry afterwards.
+     */
     public void onRound(int partition, int peer) {
+        Source source = new Source(partition, peer);
+        Object token = new Object();
+        if (!trust.lacksRound(partition, peer) || copying.putIfAbsent(source, token) != null) {
+            return;
+        }
+        copyLedger(partition, peer, copied -> {
+            if (copying.remove(source, token) && copied) {
+                countRound(partition, peer);
+            } else {
+                ports.timers().schedule(RETRY_MILLIS, () -> retry(partition));
+            }
+        });
+    }
+
+    private void retry(int partition) {
+        if (!stopped && trust.level(partition) != Level.FULL) {
+            onDue.accept(partition);
+        }
+    }
+
+    private void countRound(int partition, int peer) {
         int[] others = others(partition);
         if (others != null) {
             trust.onRound(partition, peer, others);

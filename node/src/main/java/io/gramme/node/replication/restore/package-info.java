@@ -11,7 +11,8 @@
  *   <li>{@code RestoredCheck} processes the partition. Records hashed with another cluster's key are rehashed
  *       ({@code Rehash}), and {@code PurgedRecordCheck} queries the other owners about every record. Records that they may
  *       have purged are moved from the store to quarantine ({@code QuarantineFiles}).
- *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner.
+ *   <li>Anti-entropy may now compare the partition. It is trusted after one complete exchange with each other owner,
+ *       followed by a copy of that owner's purge ledger ({@code LedgerCopy}).
  * </ol>
  *
  * <p>After damage, only the last step applies: readable records are served, but a not-found does not count until the
