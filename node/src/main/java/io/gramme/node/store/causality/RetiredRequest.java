@@ -39,9 +39,9 @@ public record RetiredRequest(long idHigh, long idLow, long valueHash, long hlc, 
     }
 
     /** Orders like {@link Dot#compareTo}. */
-    static int byDot(RetiredRequest one, RetiredRequest other) {
-        int byActor = Long.compareUnsigned(one.actor, other.actor);
-        return byActor != 0 ? byActor : Long.compare(one.counter, other.counter);
+    static int byDot(RetiredRequest left, RetiredRequest right) {
+        int byActor = Long.compareUnsigned(left.actor, right.actor);
+        return byActor != 0 ? byActor : Long.compare(left.counter, right.counter);
     }
 
     static RetiredRequest of(Sibling sibling, RequestTag request) {

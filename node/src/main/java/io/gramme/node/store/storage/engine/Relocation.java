@@ -116,7 +116,7 @@ final class Relocation {
     }
 
     private int bufferBytes() {
-        return (int) Math.min(CHUNK_BYTES, segment.bytes);
+        return Math.min(CHUNK_BYTES, segment.bytes);
     }
 
     private void send(List<Frame> frames, ByteBuffer buffer, int bytes) {
