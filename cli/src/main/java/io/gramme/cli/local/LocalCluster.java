@@ -35,9 +35,12 @@ public final class LocalCluster {
     /** The readiness condition that a drained node reports. */
     private static final String DRAINED = "gramme node undrain";
 
-    /** A small heap and the serial collector, because several nodes share this machine. */
+    /**
+     * A small heap and the serial collector, because several nodes share this machine. With a smaller initial heap, a
+     * node under load would stop for a full collection every few seconds.
+     */
     private static final String JVM =
-            "-Xms64m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
+            "-Xms256m -Xmx512m -XX:MetaspaceSize=64m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError";
 
     private final Path directory;
     private final int initialMembers;
