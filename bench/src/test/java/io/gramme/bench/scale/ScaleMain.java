@@ -18,11 +18,10 @@ public final class ScaleMain {
                     "keys=5000000 value-bytes=1000 rate=1000 warm=60 seconds=30 max-seconds=300",
                     ReplaceScene::run),
             new Scene("keys", "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15", SpeedScenes::keys),
-            new Scene("allocation", "keys=50000 value-bytes=1000 warm=90 rounds=3 seconds=20", SpeedScenes::allocation),
             new Scene(
-                    "latency",
-                    "keys=50000 value-bytes=1000 rate=2500 warm=90 rounds=5 seconds=30",
-                    SpeedScenes::latency));
+                    "requests",
+                    "keys=50000 value-bytes=1000 rate=2500 warm=120 rounds=3 seconds=25",
+                    SpeedScenes::requests));
 
     private ScaleMain() {}
 

@@ -79,8 +79,14 @@ final class SpeedScenes {
         return all;
     }
 
-    static void allocation(Run run) throws IOException, InterruptedException {
+    /** Measures allocation at full speed, and then latency at a fixed rate. Both need the same long warm-up. */
+    static void requests(Run run) throws IOException, InterruptedException {
         List<Warm> all = warmClusters(run);
+        allocation(run, all);
+        latency(run, all);
+    }
+
+    private static void allocation(Run run, List<Warm> all) throws IOException, InterruptedException {
         for (int round = 0; round < run.number("rounds"); round++) {
             for (Warm one : all) {
                 long allocatedBefore = allocatedBytes(one.cluster);
@@ -109,8 +115,7 @@ final class SpeedScenes {
         return bytes;
     }
 
-    static void latency(Run run) throws InterruptedException {
-        List<Warm> all = warmClusters(run);
+    private static void latency(Run run, List<Warm> all) throws InterruptedException {
         int rate = Math.max(1, run.number("rate") / 2);
         for (int round = 0; round < run.number("rounds"); round++) {
             for (Warm one : all) {
