@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -116,6 +117,11 @@ class MoveRulesSimTest {
         assertThat(RingMoves.put(cluster, cutOff, key, "only here", 1)).isInstanceOf(WriteResult.Written.class);
         RingMoves.untilBalanced(cluster, others);
         assertThat(RingMoves.get(cluster, three.get(0), key, null)).isInstanceOf(ReadResult.NotFound.class);
+        // Otherwise hinted handoff could deliver the write before the push does.
+        RecordStore records = Objects.requireNonNull(cutOff.node.records(0));
+        assertThat(keys(cutOff, Space.HINT, moving.partition(key))).containsExactly(key);
+        assertThat(records.remove(Cause.HANDOFF, Space.HINT, key, durability -> {}))
+                .isTrue();
         cluster.net.heal();
         cluster.runUntil(
                 "pushed",
