@@ -356,7 +356,7 @@ public final class RecordStore {
         if (local.marker() != null && merged.marker() == null) {
             onMarkerEnded.run();
         }
-        if (merged == local && held.header.versionHash() == versionHash(local.record())) {
+        if (merged == local && isHashed(held.header, local)) {
             return new AlreadyHeld(storage.settled(Space.LIVE, key, onDurable));
         }
         return write(kind, cause, key, merged, onDurable);
@@ -368,7 +368,11 @@ public final class RecordStore {
      * identical copies.
      */
     public boolean isHashed(Held held) {
-        return held.entry().header().versionHash() == versionHash(held.stored().record());
+        return isHashed(held.entry().header(), held.stored());
+    }
+
+    private boolean isHashed(Header header, StoredRecord stored) {
+        return header.versionHash() == versionHash(stored.record());
     }
 
     private record Arrival(@Nullable StoredRecord local, KeyRecord incoming, LedgerEntry purged) {}
