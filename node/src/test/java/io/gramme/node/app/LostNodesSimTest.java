@@ -156,16 +156,7 @@ class LostNodesSimTest {
     @Test
     void advisesARecoveryIfOneVoterIsLostAndAnotherWasRestored() throws Exception {
         LostNodesScene scene = filled(9);
-        SimFiles snapshot = scene.backUp(2);
-        scene.lose(2, 3);
-        scene.startOn(2, snapshot);
-        scene.cluster.run(Duration.ofSeconds(20));
-
-        scene.recover(SimHealth.advisedAsLost(scene.first().node));
-        scene.leave(3);
-
-        scene.awaitNoTransfers();
-        scene.awaitFound(KEYS);
+        assertRecovers(scene, 2, 3);
     }
 
     @Test
@@ -175,13 +166,18 @@ class LostNodesSimTest {
         scene.leave(3);
         scene.awaitNoTransfers();
         assertThat(scene.ring().group().nodes()).containsExactly(RingMoves.index(scene.node(1)));
-        SimFiles snapshot = scene.backUp(1);
-        scene.lose(1, 2);
-        scene.startOn(1, snapshot);
+        assertRecovers(scene, 1, 2);
+    }
+
+    /** Loses two nodes, restores one from a snapshot, and expects the advised recovery to keep all keys. */
+    private static void assertRecovers(LostNodesScene scene, int restored, int lost) throws Exception {
+        SimFiles snapshot = scene.backUp(restored);
+        scene.lose(restored, lost);
+        scene.startOn(restored, snapshot);
         scene.cluster.run(Duration.ofSeconds(20));
 
         scene.recover(SimHealth.advisedAsLost(scene.first().node));
-        scene.leave(2);
+        scene.leave(lost);
 
         scene.awaitNoTransfers();
         scene.awaitFound(KEYS);
