@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.gramme.ring.Key;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -29,42 +27,51 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncBucket<K, V> {
     private static final int UPDATE_TRIES = 5;
     private static final String NO_OPTIONS = "options are null: use defaults()";
+    private static final String NO_QUERY = "the query is null: use KeyQuery.all() to select every key";
 
     private final Calls calls;
-    private final byte[] name;
+    private final Scope scope;
     private final Codec<K> keys;
     private final Codec<V> values;
     private final Policy<V> policy;
 
+    /**
+     * The namespace of the keys. {@link AsyncItems} delegates to an instance whose keys are the sort keys of one
+     * collection, so items and plain keys share all code for requests on a single value.
+     *
+     * @param collection {@code null} for the plain keys of the bucket
+     */
+    record Scope(byte[] bucket, @Nullable Key collection) {}
+
     /** The resolver for siblings and the session that reads must be consistent with; both are optional. */
     record Policy<V>(
             @Nullable Resolver<V> resolver, @Nullable Session session) {
-        Context seen(Key key) {
+        Context seen(Address key) {
             return session == null ? Context.none() : session.seen(key);
         }
 
-        void onSeen(Key key, Context context) {
+        void onSeen(Address key, Context context) {
             if (session != null) {
                 session.onSeen(key, context);
             }
         }
     }
 
-    AsyncBucket(Calls calls, byte[] name, Codec<K> keys, Codec<V> values, Policy<V> policy) {
+    AsyncBucket(Calls calls, Scope scope, Codec<K> keys, Codec<V> values, Policy<V> policy) {
         this.calls = calls;
-        this.name = name;
+        this.scope = scope;
         this.keys = keys;
         this.values = values;
         this.policy = policy;
     }
 
     AsyncBucket<K, V> with(Policy<V> other) {
-        return new AsyncBucket<>(calls, name, keys, values, other);
+        return new AsyncBucket<>(calls, scope, keys, values, other);
     }
 
     /** Returns a view of this bucket that runs codecs, resolvers and callbacks on the given executor. */
     AsyncBucket<K, V> on(Executor users) {
-        return new AsyncBucket<>(calls.on(users), name, keys, values, policy);
+        return new AsyncBucket<>(calls.on(users), scope, keys, values, policy);
     }
 
     /** Returns an executor that runs the callbacks of one synchronous call on the current thread. */
@@ -74,6 +81,18 @@ public final class AsyncBucket<K, V> {
 
     Policy<V> policy() {
         return policy;
+    }
+
+    Calls calls() {
+        return calls;
+    }
+
+    /** Returns the collection with the given key; see {@link Bucket#items}. */
+    public <S> AsyncItems<S, V> items(K key, Codec<S> sortCodec) {
+        requireNonNull(sortCodec, "the codec of the sort keys is null");
+        Key collection = full(key).key();
+        Scope items = new Scope(scope.bucket, collection);
+        return new AsyncItems<>(new AsyncBucket<>(calls, items, sortCodec, values, policy), collection, sortCodec);
     }
 
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
@@ -106,13 +125,13 @@ public final class AsyncBucket<K, V> {
     }
 
     private <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
-        Key full = full(key);
+        Address full = full(key);
         Call call = call(full)
                 .header("Accept", "*/*")
                 .context("Gramme-Read-After", policy.seen(full))
                 .options(requireNonNull(options, NO_OPTIONS))
                 .get();
-        return calls.ask("get", name, call, answered -> {
+        return calls.ask("get", scope.bucket, call, answered -> {
             Siblings<V> siblings = Values.siblings(answered, values);
             policy.onSeen(full, siblings.context());
             return then.apply(siblings, answered);
@@ -131,7 +150,7 @@ public final class AsyncBucket<K, V> {
      * @param context the causal context from an earlier read or write of this key
      */
     public CompletableFuture<WriteResult> put(K key, V value, Context context, WriteOptions options) {
-        Key full = full(key);
+        Address full = full(key);
         requireNonNull(context, "the context is null: use Context.none() if the key has no value to replace");
         KvCall call = call(full).context("Gramme-Context", context);
         return write("put", full, put(call, value, options));
@@ -159,7 +178,7 @@ public final class AsyncBucket<K, V> {
      * <p>Do not use it as a lock, or where two winners would do harm.
      */
     public CompletableFuture<WriteResult> create(K key, V value, WriteOptions options) {
-        Key full = full(key);
+        Address full = full(key);
         return write("create", full, put(call(full).header("If-None-Match", "*"), value, options));
     }
 
@@ -179,7 +198,7 @@ public final class AsyncBucket<K, V> {
      * @throws IllegalArgumentException if the context is {@link Context#none()}, which covers no version
      */
     public CompletableFuture<WriteResult> delete(K key, Context context, WriteOptions options) {
-        Key full = full(key);
+        Address full = full(key);
         KvCall call = call(full).context("Gramme-Context", ofDeleted(context));
         return write(
                 "delete",
@@ -196,8 +215,8 @@ public final class AsyncBucket<K, V> {
         return context;
     }
 
-    private CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
-        return calls.ask(operation, name, call, answered -> {
+    private CompletableFuture<WriteResult> write(String operation, Address key, Call call) {
+        return calls.ask(operation, scope.bucket, call, answered -> {
             WriteResult written = Values.written(answered);
             policy.onSeen(key, written.context());
             return written;
@@ -265,7 +284,7 @@ public final class AsyncBucket<K, V> {
         return new Changed<>(after, replaced);
     }
 
-    private CompletableFuture<WriteResult> replace(Key key, Changed<V> changed, WriteOptions options) {
+    private CompletableFuture<WriteResult> replace(Address key, Changed<V> changed, WriteOptions options) {
         Replaced replaced = changed.replaced;
         byte[] body = values instanceof StructuredCodec<V> structured
                 ? structured.encodeReplacing(changed.value, replaced.values())
@@ -283,12 +302,9 @@ public final class AsyncBucket<K, V> {
     }
 
     private CompletableFuture<KeyPage<K>> page(KeyQuery query, UnaryOperator<KeyPage<K>> then) {
-        Map<String, String> headers = new HashMap<>(common());
-        headers.put("Accept", "application/json");
-        String text = requireNonNull(query, "the query is null: use KeyQuery.all() to list every key")
-                .text();
-        Call call = new Call("GET", "/v1/kv/" + Paths.segment(name), text, headers, new byte[0], null);
-        return calls.ask("keys", name, call, answered -> then.apply(Values.keys(answered, keys)));
+        String text = requireNonNull(query, NO_QUERY).text();
+        Call call = calls.json("GET", "/v1/kv/" + Paths.segment(scope.bucket), text, null);
+        return calls.ask("keys", scope.bucket, call, answered -> then.apply(Values.keys(answered, keys)));
     }
 
     /**
@@ -321,6 +337,49 @@ public final class AsyncBucket<K, V> {
         });
     }
 
+    /** Calls {@link #clear(KeyQuery, Consumer)} without progress reports. */
+    public CompletableFuture<Cleared> clear(KeyQuery query) {
+        return clear(query, progress -> {});
+    }
+
+    /**
+     * Deletes the plain keys and the items of all collections whose key matches the query's prefix. The bucket's settings
+     * stay. Needs read and write permission.
+     *
+     * <p>Clearing is not atomic. It proceeds in steps, each with its own request timeout, and deletes only the versions
+     * that a step has read, so a concurrent write may survive. A step that fails with a retryable error is tried three
+     * times. After a failure, whatever its {@link Outcome}, the earlier steps remain in effect: call this method again,
+     * either with the same query or {@linkplain KeyQuery#from from} the last reported cursor. Cancelling the future stops
+     * the clear after the current step.
+     *
+     * @param onProgress called on the callback executor after each step; if it throws, the clear stops and fails
+     * @throws IllegalArgumentException if the query has a limit other than the default
+     */
+    public CompletableFuture<Cleared> clear(KeyQuery query, Consumer<? super Cleared> onProgress) {
+        return steps(query).clear(query.hasLimit(), onProgress);
+    }
+
+    /** Calls {@link #count(KeyQuery, Consumer)} without progress reports. */
+    public CompletableFuture<Count> count(KeyQuery query) {
+        return count(query, progress -> {});
+    }
+
+    /**
+     * Counts the plain keys and the items of all collections whose key matches the query's prefix, ignoring its limit.
+     * The count is read at quorum, in steps like a {@linkplain #clear(KeyQuery, Consumer) clear}. It is not a snapshot, and
+     * takes time in proportion to the result.
+     *
+     * @param onProgress called on the callback executor after each step, with the totals so far
+     */
+    public CompletableFuture<Count> count(KeyQuery query, Consumer<? super Count> onProgress) {
+        return steps(query).count(onProgress);
+    }
+
+    private Steps steps(KeyQuery query) {
+        return new Steps(
+                calls, scope.bucket, null, requireNonNull(query, NO_QUERY).selection(), query.cursor());
+    }
+
     /**
      * Watches a key. The listener receives the current siblings, which are empty if the key has no value, and is then
      * called after each change. Rapid changes may be coalesced, but the latest state is always delivered. Siblings are
@@ -350,7 +409,7 @@ public final class AsyncBucket<K, V> {
                 .start();
     }
 
-    private Optional<Versioned<V>> resolved(Siblings<V> siblings) {
+    Optional<Versioned<V>> resolved(Siblings<V> siblings) {
         if (siblings.isEmpty()) {
             return Optional.empty();
         }
@@ -372,12 +431,8 @@ public final class AsyncBucket<K, V> {
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
-    private Map<String, String> common() {
-        return calls.requests().settings().commonHeaders();
-    }
-
-    private KvCall call(Key key) {
-        return new KvCall(common(), key);
+    private KvCall call(Address key) {
+        return new KvCall(calls.requests().settings().commonHeaders(), key);
     }
 
     private String newId() {
@@ -392,9 +447,14 @@ public final class AsyncBucket<K, V> {
         return values.encode(requireNonNull(value, "the value is null: to remove the stored value, delete the key"));
     }
 
-    Key full(K key) {
-        requireNonNull(key, "the key is null");
-        return Key.of(
-                name, keys instanceof StructuredCodec<K> structured ? structured.encodeKey(key) : keys.encode(key));
+    Address full(K key) {
+        Key collection = scope.collection;
+        return collection == null
+                ? Address.plain(Key.of(scope.bucket, encodedKey(requireNonNull(key, "the key is null"), keys)))
+                : Address.item(collection, encodedKey(requireNonNull(key, "the sort key is null"), keys));
+    }
+
+    static <T> byte[] encodedKey(T key, Codec<T> codec) {
+        return codec instanceof StructuredCodec<T> structured ? structured.encodeKey(key) : codec.encode(key);
     }
 }

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * first non-retryable response wins. All attempts of a write share one idempotency key, so it remains one write however
  * many nodes execute it.
  *
+ * <p>A step of a clear or a count is slow by design. It gets no parallel attempt, and its duration does not count
+ * towards the latencies that guide hedging and the choice of a node.
+ *
  * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
  * budget, because they put no load on the cluster. Timers are cancelled when the request ends, because they retain its
  * value.
@@ -172,7 +175,7 @@ final class Attempts {
         prompt++;
         underWay.add(attempt);
         Duration patience = requests.settings().attemptTimeout();
-        if (patience.toMillis() < remainingMillis) {
+        if (patience.toMillis() < remainingMillis && !call.isStep()) {
             attempt.patienceOver = requests.wire().after(patience, attempt);
         }
         Map<String, String> own = attempt.trace == null ? Map.of() : attempt.trace.headers();
@@ -197,7 +200,7 @@ final class Attempts {
 
     private void armHedge() {
         long p95 = requests.latencies().p95();
-        if (!call.isRead() || !requests.settings().hedging() || p95 < 0) {
+        if (!call.isRead() || call.isStep() || !requests.settings().hedging() || p95 < 0) {
             return;
         }
         int sentSoFar = sent;
@@ -237,7 +240,7 @@ final class Attempts {
             node.onAway(begun, now);
             requests.nodes().onAway();
         } else {
-            if (Problems.isRetryable(status)) {
+            if (Problems.isRetryable(status) || call.isStep()) {
                 node.onAnswer();
                 if (status == Problems.NO_ROOM) {
                     node.onFull(now);
@@ -248,7 +251,7 @@ final class Attempts {
             }
             requests.nodes().onEpoch(answer.header("gramme-ring-epoch"));
         }
-        if (answer != null && call.isRead()) {
+        if (answer != null && call.isRead() && !call.isStep()) {
             requests.latencies().record(now - begun);
         }
         judge(attempt, answer, failure);
@@ -270,7 +273,7 @@ final class Attempts {
             return;
         }
         if (answer != null && !Problems.isRetryable(answer.status())) {
-            FinalResponse good = new FinalResponse(answer, before(), attempt.node.address());
+            FinalResponse good = new FinalResponse(answer, before(), attempt.node.address(), call.path());
             end();
             result.complete(good);
             return;

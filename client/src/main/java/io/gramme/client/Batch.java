@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import io.gramme.client.json.Json;
 import io.gramme.client.json.JsonObject;
-import io.gramme.ring.Key;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends up to 1000 reads and writes together. A batch is not atomic: each operation has its own result.
- * Operations on the same key run in order; operations on different keys run concurrently. A batch that
+ * Operations on the same key or item run in order; others run concurrently. A batch that
  * exceeds 1 MiB is sent as several requests, one after another, each with its own timeout.
  *
  * <p>A batch can be sent only once. Like any request, it may be retried on another node; its writes carry idempotency
@@ -109,7 +108,39 @@ public final class Batch {
                 bucket, key, json.put("context", AsyncBucket.ofDeleted(context).token()));
     }
 
-    private JsonObject write(String name, Key key, WriteOptions options) {
+    /** Adds a read of all siblings of an item. */
+    public <S, V> CompletableFuture<Siblings<V>> get(Items<S, V> items, S sort) {
+        return get(items.single(), sort);
+    }
+
+    /** Calls {@link #put(Items, Object, Object, Context, WriteOptions)} with the bucket's default settings. */
+    public <S, V> CompletableFuture<WriteResult> put(Items<S, V> items, S sort, V value, Context context) {
+        return put(items.single(), sort, value, context);
+    }
+
+    /** Adds a write of an item that replaces the versions the context covers. */
+    public <S, V> CompletableFuture<WriteResult> put(
+            Items<S, V> items, S sort, V value, Context context, WriteOptions options) {
+        return put(items.single(), sort, value, context, options);
+    }
+
+    /** Adds a write that requires the item to have no value. */
+    public <S, V> CompletableFuture<WriteResult> create(Items<S, V> items, S sort, V value, WriteOptions options) {
+        return create(items.single(), sort, value, options);
+    }
+
+    /** Calls {@link #delete(Items, Object, Context, WriteOptions)} with the bucket's default settings. */
+    public <S, V> CompletableFuture<WriteResult> delete(Items<S, V> items, S sort, Context context) {
+        return delete(items.single(), sort, context);
+    }
+
+    /** Adds a delete of the versions of an item that the context covers. */
+    public <S, V> CompletableFuture<WriteResult> delete(
+            Items<S, V> items, S sort, Context context, WriteOptions options) {
+        return delete(items.single(), sort, context, options);
+    }
+
+    private JsonObject write(String name, Address key, WriteOptions options) {
         JsonObject json = operation(name, key);
         String id = options.requestId();
         json.put("idempotencyKey", id == null ? calls.requests().wire().newId() : id);
@@ -123,17 +154,19 @@ public final class Batch {
         json.put("siblings", options.rejectSiblings() ? "reject" : null);
     }
 
-    private static JsonObject operation(String name, Key key) {
+    private static JsonObject operation(String name, Address address) {
         Base64.Encoder base64 = Base64.getEncoder();
+        byte[] sort = address.sort();
         return new JsonObject()
                 .put("op", name)
-                .put("bucketBase64", base64.encodeToString(key.bucket()))
-                .put("keyBase64", base64.encodeToString(key.name()));
+                .put("bucketBase64", base64.encodeToString(address.key().bucket()))
+                .put("keyBase64", base64.encodeToString(address.key().name()))
+                .put("sortBase64", sort == null ? null : base64.encodeToString(sort));
     }
 
     private <K, V> CompletableFuture<WriteResult> written(Bucket<K, V> bucket, K key, JsonObject json) {
         AsyncBucket<K, V> async = bucket.async();
-        Key full = async.full(key);
+        Address full = async.full(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
         add(json, future, (result, node) -> {
             if (BatchResults.status(result) < 300) {

@@ -41,6 +41,17 @@ public final class Bucket<K, V> {
         return new Bucket<>(async.with(new AsyncBucket.Policy<>(async.policy().resolver(), session)));
     }
 
+    /**
+     * Returns the collection with the given key, without sending a request. It has this bucket's value codec, resolver
+     * and session, and is independent of the plain key with the same name.
+     *
+     * @param sortCodec encodes the sort keys; items are ordered by the encoded bytes, so use {@link Codec#utf8()} for
+     *     text and {@link SortKeys} for numbers and times
+     */
+    public <S> Items<S, V> items(K key, Codec<S> sortCodec) {
+        return new Items<>(async.items(key, sortCodec));
+    }
+
     /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
     public Optional<Versioned<V>> get(K key) {
         return get(key, ReadOptions.defaults());
@@ -131,6 +142,28 @@ public final class Bucket<K, V> {
 
     private KeyPage<K> page(KeyQuery query) {
         return keys(query).whole();
+    }
+
+    /** Calls {@link #clear(KeyQuery, Consumer)} without progress reports. */
+    public Cleared clear(KeyQuery query) {
+        return clear(query, progress -> {});
+    }
+
+    /** Deletes the plain keys and items that match the query; see {@link AsyncBucket#clear(KeyQuery, Consumer)}. */
+    public Cleared clear(KeyQuery query, Consumer<? super Cleared> onProgress) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).clear(query, onProgress));
+    }
+
+    /** Calls {@link #count(KeyQuery, Consumer)} without progress reports. */
+    public Count count(KeyQuery query) {
+        return count(query, progress -> {});
+    }
+
+    /** Counts the plain keys and items that match the query; see {@link AsyncBucket#count(KeyQuery, Consumer)}. */
+    public Count count(KeyQuery query, Consumer<? super Count> onProgress) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).count(query, onProgress));
     }
 
     /** Calls a listener with a key's current siblings and after each change; see {@link AsyncBucket#watch}. */

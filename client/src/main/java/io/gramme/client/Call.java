@@ -27,6 +27,11 @@ public record Call(
         return method.equals("GET") || method.equals("HEAD");
     }
 
+    /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
+    boolean isStep() {
+        return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);
+    }
+
     /** Whether this is a write with a precondition, which the key's first owner evaluates. */
     boolean isConditionalWrite() {
         return !isRead() && (headers.containsKey("If-None-Match") || query.contains("siblings=reject"));

@@ -1,7 +1,10 @@
 package io.gramme.client;
 
+import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -20,6 +23,17 @@ record Calls(Requests requests, Executor users) {
     /** Returns a copy that runs application code on another executor. */
     Calls on(Executor other) {
         return new Calls(requests, other);
+    }
+
+    /**
+     * Builds a call without a body whose response is a JSON document.
+     *
+     * @param key the key to route by, or {@code null}
+     */
+    Call json(String method, String path, String query, @Nullable Key key) {
+        Map<String, String> headers = new HashMap<>(requests.settings().commonHeaders());
+        headers.put("Accept", "application/json");
+        return new Call(method, path, query, headers, new byte[0], key);
     }
 
     /**

@@ -24,8 +24,9 @@ public interface ClientListener {
     /**
      * Called after a request has ended, including its retries and backoff.
      *
-     * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code batch} or
-     *     {@code ring}; an update is reported as a get and a put
+     * @param operation {@code get}, {@code put}, {@code create}, {@code delete}, {@code keys}, {@code range},
+     *     {@code clear}, {@code count}, {@code batch} or {@code ring}; an update is reported as a get and a put, and each
+     *     page or step as one request
      * @param result {@code ok}, {@code not-found}, the {@linkplain Failure#type() failure's type} such as
      *     {@code quorum-timeout}, or {@code failed} if a codec or resolver threw an exception
      */

@@ -57,6 +57,11 @@ public record Failure(
         return with(known, extras);
     }
 
+    Failure withDetail(String other) {
+        return new Failure(
+                status, type, other, outcome, retryable, requestId, required, received, retryAfter, context, extras);
+    }
+
     Failure withNode(@Nullable URI node) {
         return with(outcome, extras.with(NODE, node));
     }

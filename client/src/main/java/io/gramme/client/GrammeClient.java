@@ -74,7 +74,8 @@ public final class GrammeClient implements AutoCloseable {
         requireNonNull(keys, "the codec of the keys is null");
         requireNonNull(values, "the codec of the values is null");
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-        return new Bucket<>(new AsyncBucket<>(calls, bytes, keys, values, new AsyncBucket.Policy<>(null, null)));
+        return new Bucket<>(new AsyncBucket<>(
+                calls, new AsyncBucket.Scope(bytes, null), keys, values, new AsyncBucket.Policy<>(null, null)));
     }
 
     /** Creates an empty batch. */

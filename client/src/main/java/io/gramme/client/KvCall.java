@@ -1,21 +1,20 @@
 package io.gramme.client;
 
-import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the HTTP request for an operation on one key. Not thread-safe. */
+/** Builds the HTTP request for an operation on one key or item. Not thread-safe. */
 final class KvCall {
     private static final byte[] NOTHING = new byte[0];
 
-    private final Key key;
+    private final Address address;
     private final Map<String, String> headers;
     private final StringBuilder query = new StringBuilder();
 
     /** @param common the headers sent with every request */
-    KvCall(Map<String, String> common, Key key) {
-        this.key = key;
+    KvCall(Map<String, String> common, Address address) {
+        this.address = address;
         this.headers = new HashMap<>(common);
     }
 
@@ -70,6 +69,6 @@ final class KvCall {
     }
 
     private Call call(String method, byte[] body) {
-        return new Call(method, Paths.of("/v1/kv/", key), query.toString(), headers, body, key);
+        return new Call(method, address.path(), query.toString(), headers, body, address.key());
     }
 }

@@ -273,7 +273,7 @@ final class Nodes implements NodeNews {
             heard(node, begun, answer);
             if (answer != null && Problems.foreign(answer) == null) {
                 try {
-                    read(new FinalResponse(answer, Outcome.NONE, node.address()));
+                    read(new FinalResponse(answer, Outcome.NONE, node.address(), RING));
                 } catch (RuntimeException untold) {
                     wanted = true;
                 }

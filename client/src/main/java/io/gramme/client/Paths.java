@@ -5,6 +5,10 @@ import java.nio.charset.StandardCharsets;
 
 /** Encodes keys in request paths. Dots and all bytes that are not unreserved (RFC 3986 §2.3) are percent-encoded. */
 final class Paths {
+    static final String ITEMS = "/v1/items/";
+    static final String CLEAR = "/v1/clear/";
+    static final String COUNT = "/v1/count/";
+
     private static final String HEX = "0123456789ABCDEF";
     private static final String UNRESERVED_MARKS = "-_~";
 

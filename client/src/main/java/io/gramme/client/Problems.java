@@ -70,7 +70,11 @@ final class Problems {
         failure = failure.withOutcome(failure.outcome().and(before));
         return switch (answer.status()) {
             case 401, 403 -> new AuthException(failure);
-            case 409 -> new ConflictException(failure);
+            // Applications respond to a conflict by merging and writing again, which cannot raise the feature level.
+            case 409 ->
+                failure.type().equals("older-members")
+                        ? new InvalidRequestException(failure)
+                        : new ConflictException(failure);
             case 412 -> new PreconditionFailedException(failure);
             case 428 -> new ContextRequiredException(failure);
             case RATE_LIMITED -> new OverloadedException(failure);

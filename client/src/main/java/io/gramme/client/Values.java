@@ -45,10 +45,14 @@ final class Values {
         try {
             return Json.of(answered.answer().body());
         } catch (IOException e) {
-            throw new TransportException(
-                    Failure.local("bad-answer", "the response cannot be parsed: " + e.getMessage(), Outcome.NONE, true)
-                            .withNode(answered.node()));
+            throw unreadable(answered, String.valueOf(e.getMessage()));
         }
+    }
+
+    static TransportException unreadable(FinalResponse answered, String why) {
+        return new TransportException(
+                Failure.local("bad-answer", "the response cannot be parsed: " + why, Outcome.NONE, true)
+                        .withNode(answered.node()));
     }
 
     /**
@@ -72,6 +76,14 @@ final class Values {
         }
         Optional<String> next = Optional.of(page.at("cursor").text("")).filter(cursor -> !cursor.isEmpty());
         return new KeyPage<>(keys, next, header(answer, "gramme-coverage").equals("full"));
+    }
+
+    /** Returns the sort key of an entry in a page. */
+    static byte[] sort(Json entry) {
+        Json coded = entry.at("sortBase64");
+        return coded.isMissing()
+                ? entry.at("sort").text("").getBytes(StandardCharsets.UTF_8)
+                : Base64.getDecoder().decode(coded.text(""));
     }
 
     /** Decodes the siblings in a 300 response or a batch result. */

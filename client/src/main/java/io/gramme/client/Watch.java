@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
-import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches one key by long polling, until {@link #close} is called or the client is closed. Thread-safe.
+ * Watches one key or item by long polling, until {@link #close} is called or the client is closed. Thread-safe.
  *
  * <p>The listener first receives the current state and is then called after each change. Rapid changes may be
  * coalesced, but the latest state is always delivered. If a node does not respond, the watch fails over to another node
@@ -34,7 +33,7 @@ public final class Watch implements AutoCloseable {
 
     private final Calls calls;
     private final Requests requests;
-    private final Key key;
+    private final Address address;
     private final Consumer<FinalResponse> onChange;
     private final Consumer<? super RuntimeException> onFailure;
     private final Set<Node> failed = new HashSet<>();
@@ -46,11 +45,15 @@ public final class Watch implements AutoCloseable {
     private @Nullable CompletableFuture<RawAnswer> asked;
 
     /** @param onChange receives each response that shows a change: 200, 300 or 404 */
-    Watch(Calls calls, Key key, Consumer<FinalResponse> onChange, Consumer<? super RuntimeException> onFailure) {
+    Watch(
+            Calls calls,
+            Address address,
+            Consumer<FinalResponse> onChange,
+            Consumer<? super RuntimeException> onFailure) {
         this.onFailure = onFailure;
         this.calls = calls;
         this.requests = calls.requests();
-        this.key = key;
+        this.address = address;
         this.onChange = onChange;
     }
 
@@ -86,7 +89,7 @@ public final class Watch implements AutoCloseable {
                 return;
             }
             requests.nodes().renew();
-            node = requests.nodes().choose(key, failed);
+            node = requests.nodes().choose(address.key(), failed);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
@@ -104,7 +107,7 @@ public final class Watch implements AutoCloseable {
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
         Duration timeout = WAIT.plus(requests.settings().attemptTimeout());
         CompletableFuture<RawAnswer> poll =
-                requests.wire().send(node.address(), RawRequest.of("GET", Paths.of("/v1/kv/", key), headers), timeout);
+                requests.wire().send(node.address(), RawRequest.of("GET", address.path(), headers), timeout);
         boolean late;
         synchronized (this) {
             asked = poll;
@@ -122,7 +125,7 @@ public final class Watch implements AutoCloseable {
         }
         FinalResponse answered = answer == null || Problems.foreign(answer) != null
                 ? null
-                : new FinalResponse(answer, Outcome.NONE, node.address());
+                : new FinalResponse(answer, Outcome.NONE, node.address(), address.path());
         boolean unchanged = answered != null && answered.answer().status() == 304;
         if (answered == null || !(unchanged || answered.answer().status() < 304 || answered.isNotFound())) {
             Throwable cause = answer == null ? failure : Problems.foreign(answer);
@@ -178,7 +181,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private String bucket() {
-        return Paths.segment(key.bucket());
+        return Paths.segment(address.key().bucket());
     }
 
     private void report(RuntimeException failure) {

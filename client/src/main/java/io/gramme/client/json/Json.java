@@ -157,6 +157,15 @@ public final class Json {
         return isMissing() || number != (int) number ? otherwise : (int) number;
     }
 
+    /** Returns the value if it is an integer that fits in a {@code long}. */
+    public long longNumber(long otherwise) {
+        try {
+            return is('"') ? otherwise : Long.parseLong(text(""));
+        } catch (NumberFormatException notInteger) {
+            return otherwise;
+        }
+    }
+
     public boolean truth(boolean otherwise) {
         return is('t') || (otherwise && !is('f'));
     }

@@ -1,0 +1,215 @@
+package io.gramme.client;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects items of a collection by their sort keys, which are ordered as unsigned bytes. Immutable.
+ *
+ * <pre>{@code
+ * Range.all().reversed().withLimit(50)                            // pages of 50, highest sort key first
+ * Range.prefix("2026-03")
+ * Range.all().from(noon, SortKeys.instants()).to(midnight, SortKeys.instants())
+ * }</pre>
+ *
+ * <p>A prefix and bounds may be combined, and select the same items in both directions. Text is encoded as UTF-8. An
+ * empty prefix or bound is the same as none.
+ */
+public final class Range {
+    private static final int MAX_LIMIT = 1000;
+    private static final byte[] NONE = {};
+    private static final Range ALL = new Range(new Bounds(NONE, NONE, NONE), false, null, null, null);
+
+    private final Bounds bounds;
+    private final boolean reverse;
+    private final @Nullable Integer limit;
+    private final @Nullable String cursor;
+    private final @Nullable Integer r;
+
+    private record Bounds(byte[] prefix, byte[] from, byte[] to) {
+        Bounds {
+            if (to.length > 0 && Arrays.compareUnsigned(from, to) > 0) {
+                throw new IllegalArgumentException("the lower bound '" + Paths.segment(from)
+                        + "' is above the upper bound '" + Paths.segment(to)
+                        + "'; swap them, and use reversed() for descending order");
+            }
+        }
+    }
+
+    private Range(
+            Bounds bounds, boolean reverse, @Nullable Integer limit, @Nullable String cursor, @Nullable Integer r) {
+        this.bounds = bounds;
+        this.reverse = reverse;
+        this.limit = limit;
+        this.cursor = cursor;
+        this.r = r;
+    }
+
+    /** Returns the range of all items, in ascending order and in pages of up to 100. */
+    public static Range all() {
+        return ALL;
+    }
+
+    /** Returns the range of the items whose sort key starts with the given text. */
+    public static Range prefix(String prefix) {
+        return prefix(utf8(prefix));
+    }
+
+    /** Returns the range of the items whose sort key starts with the given bytes. */
+    public static Range prefix(byte[] prefix) {
+        return ALL.with(new Bounds(prefix.clone(), NONE, NONE));
+    }
+
+    /** Returns the range of the items whose sort key starts with an encoded value; see {@link SortKeys#leading}. */
+    public static <S> Range prefix(S prefix, Codec<S> codec) {
+        return prefix(encoded(prefix, codec));
+    }
+
+    /** Returns a copy with an inclusive lower bound. */
+    public Range from(String lowest) {
+        return from(utf8(lowest));
+    }
+
+    /**
+     * Returns a copy with an inclusive lower bound.
+     *
+     * @throws IllegalArgumentException if it is above the upper bound
+     */
+    public Range from(byte[] lowest) {
+        return with(new Bounds(bounds.prefix, lowest.clone(), bounds.to));
+    }
+
+    /** Returns a copy with an inclusive lower bound. */
+    public <S> Range from(S lowest, Codec<S> codec) {
+        return from(encoded(lowest, codec));
+    }
+
+    /**
+     * Returns a copy with an exclusive lower bound, such as the last sort key that a reader has processed. Pass a whole
+     * sort key: longer sort keys that start with the bound are above it.
+     */
+    public <S> Range after(S sort, Codec<S> codec) {
+        byte[] bytes = encoded(sort, codec);
+        return from(Arrays.copyOf(bytes, bytes.length + 1));
+    }
+
+    /** Returns a copy with an exclusive upper bound. */
+    public Range to(String end) {
+        return to(utf8(end));
+    }
+
+    /**
+     * Returns a copy with an exclusive upper bound.
+     *
+     * @throws IllegalArgumentException if it is below the lower bound
+     */
+    public Range to(byte[] end) {
+        return with(new Bounds(bounds.prefix, bounds.from, end.clone()));
+    }
+
+    /** Returns a copy with an exclusive upper bound. */
+    public <S> Range to(S end, Codec<S> codec) {
+        return to(encoded(end, codec));
+    }
+
+    /** Returns a copy that selects the same items in the opposite order. */
+    public Range reversed() {
+        return new Range(bounds, !reverse, limit, cursor, r);
+    }
+
+    /**
+     * Returns a copy with the given maximum number of items <em>per page</em>, from 1 to 1000. A stream continues with
+     * the next page; use {@link java.util.stream.Stream#limit} to limit the total.
+     */
+    public Range withLimit(int itemsPerPage) {
+        if (itemsPerPage < 1 || itemsPerPage > MAX_LIMIT) {
+            throw new IllegalArgumentException("the limit is " + itemsPerPage + ", but a page holds 1 to " + MAX_LIMIT
+                    + " items; to read more, use a stream over all pages");
+        }
+        return new Range(bounds, reverse, itemsPerPage, cursor, r);
+    }
+
+    /**
+     * Returns a copy that continues an earlier request with the same prefix, bounds and direction.
+     *
+     * @param next {@link ItemPage#next()} or {@link Cleared#next()}; {@code null} or empty starts at the beginning
+     */
+    public Range withCursor(@Nullable String next) {
+        return new Range(bounds, reverse, limit, next == null || next.isEmpty() ? null : next, r);
+    }
+
+    /** Returns a copy that requires responses from the given number of owners (R) instead of the bucket's setting. */
+    public Range withR(int owners) {
+        return new Range(bounds, reverse, limit, cursor, owners);
+    }
+
+    private Range with(Bounds other) {
+        return new Range(other, reverse, limit, cursor, r);
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static <S> byte[] encoded(S value, Codec<S> codec) {
+        return AsyncBucket.encodedKey(requireNonNull(value, "the prefix or bound is null: omit it instead"), codec);
+    }
+
+    boolean hasLimit() {
+        return limit != null;
+    }
+
+    @Nullable
+    String cursor() {
+        return cursor;
+    }
+
+    /** Returns the query string that selects the items, without the direction, limit and cursor. */
+    String selection() {
+        return selecting().toString();
+    }
+
+    /** Returns the query string of a request for one page. */
+    String query(boolean withValues) {
+        StringJoiner query = selecting();
+        add(query, "reverse", reverse ? true : null);
+        add(query, "limit", limit);
+        add(query, "values", withValues ? null : false);
+        add(query, "cursor", cursor == null ? null : Paths.text(cursor));
+        return query.toString();
+    }
+
+    private StringJoiner selecting() {
+        StringJoiner query = new StringJoiner("&");
+        add(query, "prefix", bounds.prefix.length == 0 ? null : Paths.segment(bounds.prefix));
+        add(query, "from", bounds.from.length == 0 ? null : Paths.segment(bounds.from));
+        add(query, "to", bounds.to.length == 0 ? null : Paths.segment(bounds.to));
+        add(query, "r", r);
+        return query;
+    }
+
+    private static void add(StringJoiner query, String name, @Nullable Object value) {
+        if (value != null) {
+            query.add(name + "=" + value);
+        }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Range range && query(true).equals(range.query(true));
+    }
+
+    @Override
+    public int hashCode() {
+        return query(true).hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "Range[" + query(true) + "]";
+    }
+}

@@ -1,0 +1,127 @@
+package io.gramme.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.gramme.client.json.Json;
+import io.gramme.ring.Key;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clears or counts a selection of keys. A node performs one bounded step per request and returns a cursor; this class
+ * requests the steps one after another and adds up their results. Immutable and thread-safe.
+ *
+ * @param collection the collection, or {@code null} for the whole bucket
+ * @param selection the query string that selects the keys
+ * @param start the cursor of the first step, or {@code null}
+ */
+record Steps(
+        Calls calls,
+        byte[] bucket,
+        @Nullable Key collection,
+        String selection,
+        @Nullable String start) {
+    /** The number of requests for one step. Each of them has its own timeout and retries. */
+    static final int TRIES = 3;
+
+    /** @param hasLimit whether the caller's query has a limit, which must not be mistaken for the number to delete */
+    CompletableFuture<Cleared> clear(boolean hasLimit, Consumer<? super Cleared> onProgress) {
+        requireNonNull(onProgress, "onProgress is null");
+        if (hasLimit) {
+            throw new IllegalArgumentException("clear takes no limit, because it deletes everything that the prefix "
+                    + "and bounds select; remove withLimit, or read the keys and delete them in a batch");
+        }
+        return new Run<Cleared>(this, "clear", "POST", Paths.CLEAR, (total, step) -> {
+                    Cleared sum =
+                            new Cleared(total.deleted() + step.at("deleted").longNumber(0), next(step));
+                    onProgress.accept(sum);
+                    return sum;
+                })
+                .start(new Cleared(0, Optional.empty()));
+    }
+
+    CompletableFuture<Count> count(Consumer<? super Count> onProgress) {
+        requireNonNull(onProgress, "onProgress is null");
+        return new Run<Count>(this, "count", "GET", Paths.COUNT, (total, step) -> {
+                    Count sum = new Count(
+                            total.keys() + step.at("keys").longNumber(0),
+                            total.items() + step.at("items").longNumber(0),
+                            total.bytes() + step.at("bytes").longNumber(0));
+                    onProgress.accept(sum);
+                    return sum;
+                })
+                .start(new Count(0, 0, 0));
+    }
+
+    private static Optional<String> next(Json step) {
+        return step.at("complete").truth(false)
+                ? Optional.empty()
+                : Optional.of(step.at("next").text(""));
+    }
+
+    /** One execution, which ends early if its future is cancelled. */
+    private static final class Run<T> {
+        private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final Steps steps;
+        private final String operation;
+        private final String method;
+        private final String path;
+        private final BiFunction<T, Json, T> add;
+
+        Run(Steps steps, String operation, String method, String route, BiFunction<T, Json, T> add) {
+            this.steps = steps;
+            this.operation = operation;
+            this.method = method;
+            this.path =
+                    steps.collection == null ? route + Paths.segment(steps.bucket) : Paths.of(route, steps.collection);
+            this.add = add;
+        }
+
+        CompletableFuture<T> start(T zero) {
+            step(zero, steps.start, TRIES);
+            return result;
+        }
+
+        private void step(T total, @Nullable String cursor, int tries) {
+            if (result.isDone()) {
+                return;
+            }
+            String query = cursor == null
+                    ? steps.selection
+                    : steps.selection + (steps.selection.isEmpty() ? "" : "&") + "cursor=" + Paths.text(cursor);
+            Call call = steps.calls.json(method, path, query, steps.collection);
+            steps.calls.ask(operation, steps.bucket, call, Run::document).whenComplete((step, failure) -> {
+                if (failure == null) {
+                    onStep(total, step);
+                } else if (tries > 1 && Bucket.cause(failure) instanceof GrammeException known && known.retryable()) {
+                    step(total, cursor, tries - 1);
+                } else {
+                    result.completeExceptionally(failure);
+                }
+            });
+        }
+
+        private void onStep(T total, Json step) {
+            try {
+                T sum = add.apply(total, step);
+                next(step).ifPresentOrElse(cursor -> step(sum, cursor, TRIES), () -> result.complete(sum));
+            } catch (RuntimeException | Error fault) {
+                result.completeExceptionally(fault);
+            }
+        }
+
+        private static Json document(FinalResponse response) {
+            if (response.answer().status() != 200) {
+                throw response.exception();
+            }
+            Json step = Values.json(response);
+            if (next(step).filter(String::isEmpty).isPresent()) {
+                throw Values.unreadable(response, "the step is not complete and has no cursor");
+            }
+            return step;
+        }
+    }
+}
