@@ -11,6 +11,8 @@ import io.gramme.cli.cluster.RepairCommand;
 import io.gramme.cli.cluster.SnapshotCommand;
 import io.gramme.cli.cluster.TokenCommand;
 import io.gramme.cli.data.BucketCommand;
+import io.gramme.cli.data.ClearCommand;
+import io.gramme.cli.data.CountCommand;
 import io.gramme.cli.data.DeleteCommand;
 import io.gramme.cli.data.ExplainCommand;
 import io.gramme.cli.data.ExportCommand;
@@ -19,6 +21,7 @@ import io.gramme.cli.data.ImportCommand;
 import io.gramme.cli.data.ListCommand;
 import io.gramme.cli.data.LocateCommand;
 import io.gramme.cli.data.PutCommand;
+import io.gramme.cli.data.RangeCommand;
 import io.gramme.cli.data.ResolveCommand;
 import io.gramme.cli.data.WatchCommand;
 import io.gramme.cli.diagnostics.DebugCommand;
@@ -48,6 +51,9 @@ final class Commands {
             "put",
             "delete",
             "list",
+            "range",
+            "count",
+            "clear",
             "watch",
             "resolve",
             "locate",
@@ -108,6 +114,9 @@ final class Commands {
             case "cluster" -> new ClusterCommand(tool).commandLine();
             case "plan" -> new PlanCommand(tool).commandLine();
             case "list" -> new CommandLine(new ListCommand(tool));
+            case "range" -> new CommandLine(new RangeCommand(tool));
+            case "count" -> new CommandLine(new CountCommand(tool));
+            case "clear" -> new CommandLine(new ClearCommand(tool));
             case "watch" -> new CommandLine(new WatchCommand(tool));
             case "resolve" -> new CommandLine(new ResolveCommand(tool));
             case "bucket" -> new BucketCommand(tool).commandLine();

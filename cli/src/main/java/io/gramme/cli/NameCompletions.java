@@ -7,17 +7,17 @@ import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.TargetCluster;
+import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.output.Json;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Best-effort tab completion of bucket and key names. It uses only the one page that a node returns within 400 ms, so
- * the result may be incomplete, and it is empty if no node responds.
+ * Best-effort tab completion of buckets, keys and sort keys. It uses only the first page that a node returns within
+ * 400 ms, so the result may be incomplete, and it is empty if no node responds.
  */
 final class NameCompletions {
     private static final Duration PATIENCE = Duration.ofMillis(400);
@@ -37,15 +37,31 @@ final class NameCompletions {
             return buckets().stream().map(bucket -> bucket + "/").toList();
         }
         String bucket = begun.substring(0, slash);
-        QueryStringBuilder query = new QueryStringBuilder()
-                .add("prefix", begun.substring(slash + 1))
-                .add("limit", MOST)
-                .add("timeout", PATIENCE.toMillis() + "ms");
+        String list = "/v1/kv/" + KeyName.escaped(bucket) + firstPage(begun.substring(slash + 1));
         List<String> names = new ArrayList<>();
-        for (JsonNode key : asked("/v1/kv/" + KeyName.escaped(bucket) + query).path("keys")) {
-            names.add(bucket + "/" + key.path("key").asText());
+        // Plain keys get a list of their own: one collection can fill a page, and older nodes reject items=true.
+        for (String path : List.of(list, list + "&items=true")) {
+            asked(path)
+                    .path("keys")
+                    .forEach(key -> names.add(bucket + "/" + key.path("key").asText()));
         }
         return plain(names);
+    }
+
+    /** Completes a sort key of a collection. */
+    List<String> sortKeys(KeyName collection, String begun) {
+        List<String> names = new ArrayList<>();
+        asked("/v1/items/" + collection.path() + firstPage(begun).add("values", false))
+                .path("items")
+                .forEach(item -> names.add(item.path("sort").asText()));
+        return plain(names);
+    }
+
+    private static QueryStringBuilder firstPage(String prefix) {
+        return new QueryStringBuilder()
+                .add("prefix", prefix)
+                .add("limit", MOST)
+                .add("timeout", PATIENCE.toMillis() + "ms");
     }
 
     /** The buckets that have settings. Other buckets cannot be enumerated. */
@@ -71,7 +87,8 @@ final class NameCompletions {
     private static List<String> plain(List<String> names) {
         return names.stream()
                 .filter(name -> !name.isEmpty() && !name.endsWith("/") && name.matches("[^\\s'\"\\\\]+"))
-                .filter(name -> StandardCharsets.UTF_8.newEncoder().canEncode(name))
+                .filter(ArgumentBytes::isPrintable)
+                .distinct()
                 .sorted()
                 .toList();
     }

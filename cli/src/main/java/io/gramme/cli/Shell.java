@@ -1,6 +1,7 @@
 package io.gramme.cli;
 
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
@@ -29,6 +30,7 @@ import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * An interactive shell that runs one CLI command per line in a single process. It supports history (stored in
@@ -168,7 +170,7 @@ public final class Shell {
                 .execute(words);
     }
 
-    /** Completes subcommands and options from the command tree, and keys and buckets from the cluster. */
+    /** Completes subcommands and options from the command tree, and buckets, keys and sort keys from the cluster. */
     static final class TreeCompleter implements Completer {
         private final CommandSpec root;
         private final NameCompletions names;
@@ -216,14 +218,19 @@ public final class Shell {
                     .toList();
         }
 
-        /** The candidates for a command's first argument; empty at any other position. */
+        /** The candidates for a command's first argument or for a sort key; empty at any other position. */
         private List<String> values(CommandSpec spec, List<String> before, String begin) {
-            boolean first = !before.isEmpty() && before.get(before.size() - 1).equals(spec.name());
-            if (!first || spec.positionalParameters().isEmpty()) {
+            String previous = before.isEmpty() ? "" : before.get(before.size() - 1);
+            OptionSpec option = spec.optionsMap().get(previous);
+            if (option != null && option.paramLabel().equals("SORT")) {
+                String key = before.get(before.indexOf(spec.name()) + 1);
+                return key.matches("[^-/][^/]*/.+") ? names.sortKeys(KeyName.of(key), begin) : List.of();
+            }
+            if (!previous.equals(spec.name()) || spec.positionalParameters().isEmpty()) {
                 return List.of();
             }
             return switch (spec.positionalParameters().get(0).paramLabel()) {
-                case "B/K" -> names.keys(begin);
+                case "B/K", "B[/K]" -> names.keys(begin);
                 case "BUCKET" -> names.buckets();
                 default -> List.of();
             };

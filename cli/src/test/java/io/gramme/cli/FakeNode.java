@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +35,7 @@ public final class FakeNode implements AutoCloseable {
     private volatile boolean hung;
     private volatile String cutFrom = "nobody";
     private final Map<String, Reply> replies = new TreeMap<>();
-    private final Map<String, Reply> later = new TreeMap<>();
+    private final Map<String, Deque<Reply>> later = new TreeMap<>();
     public final List<Request> requests = new CopyOnWriteArrayList<>();
 
     public FakeNode() throws IOException {
@@ -70,10 +72,10 @@ public final class FakeNode implements AutoCloseable {
         return this;
     }
 
-    /** What it says from the second time on, until {@link #on} says otherwise. */
+    /** Queues a response for a later request. The last one repeats until {@link #on} replaces it. */
     public FakeNode afterwards(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
-            later.put(line, new Reply(status, headers, body));
+            later.computeIfAbsent(line, first -> new ArrayDeque<>()).add(new Reply(status, headers, body));
         }
         return this;
     }
@@ -94,8 +96,8 @@ public final class FakeNode implements AutoCloseable {
                 requests.add(new Request(rest.isEmpty() ? line : line + "?" + rest, headers, body, named));
             }
             reply = replies.getOrDefault(line, new Reply(404, Map.of(), "{\"type\":\"x/no-such-route\"}"));
-            if (later.containsKey(line)) {
-                replies.put(line, later.remove(line));
+            if (later.containsKey(line) && !later.get(line).isEmpty()) {
+                replies.put(line, later.get(line).remove());
             }
         }
         if (hung || named.equals(cutFrom)) {

@@ -76,6 +76,10 @@ class IgnoredArgumentsIT {
     @CsvSource({
         "put b/k v --replace --context C, --replace would ignore --context",
         "list b --all --limit 5, --all would ignore --limit 5",
+        "range b/k --all --limit 5, --all would ignore --limit 5",
+        "range b/k --base64, --base64 has no effect",
+        "get b/k --sort a --sort-base64 YQ==, only one of --sort and --sort-base64",
+        "count b --from a, --from and --to select sort keys",
         "watch b/k --count 0, --count is 0",
         "get b/k --key a.key, has no effect without a certificate"
     })

@@ -33,4 +33,27 @@ class NameCompletionsIT {
                     .isEmpty();
         }
     }
+
+    @Test
+    void completesCollectionsAndTheirSortKeys() throws IOException {
+        try (FakeNode node = new FakeNode()) {
+            node.on("GET /v1/kv/chat", 200, Map.of(), "{\"keys\":[{\"key\":\"rules\"}]}");
+            node.afterwards("GET /v1/kv/chat", 200, Map.of(), """
+                    {"keys":[{"key":"room7","sort":"a"},{"key":"room7","sort":"b"}]}
+                    """);
+            node.on("GET /v1/items/chat/room7", 200, Map.of(), """
+                    {"items":[{"sort":"a1"},{"sort":"a\\u001b[2J"},{"sortBase64":"Yf8="}]}
+                    """);
+            Shell.TreeCompleter completer = CliPartsTest.completer(
+                    () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
+            assertThat(completer.candidates(List.of("clear"), "chat/r")).containsExactly("chat/room7", "chat/rules");
+            assertThat(node.requests.get(1).line()).endsWith("&items=true");
+            assertThat(completer.candidates(List.of("get", "chat/room7", "--sort"), "a"))
+                    .containsExactly("a1");
+            assertThat(node.requests.get(2).line()).startsWith("GET /v1/items/chat/room7?prefix=a&");
+            assertThat(completer.candidates(List.of("range", "chat/room7", "--from"), ""))
+                    .containsExactly("a1");
+            assertThat(completer.candidates(List.of("get", "--sort"), "")).isEmpty();
+        }
+    }
 }

@@ -3,12 +3,16 @@ package io.gramme.cli.api;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A bucket and key in command-line form, such as {@code cart/alice}. Everything after the first slash is the key,
- * including further slashes.
+ * including further slashes. All parts may hold any bytes, as {@link ArgumentBytes} represents them.
+ *
+ * @param sort the sort key of an item; {@code null} for a plain key or a whole collection
  */
-public record KeyName(String bucket, String key) {
+public record KeyName(String bucket, String key, @Nullable String sort) {
     /** @throws CommandFailure ({@code USAGE}) if the bucket or the key is missing */
     public static KeyName of(String text) {
         int slash = text.indexOf('/');
@@ -16,7 +20,11 @@ public record KeyName(String bucket, String key) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "'" + text + "' is not a valid key; use BUCKET/KEY, such as cart/alice");
         }
-        return new KeyName(text.substring(0, slash), text.substring(slash + 1));
+        return new KeyName(text.substring(0, slash), text.substring(slash + 1), null);
+    }
+
+    public KeyName withSort(@Nullable String sortKey) {
+        return new KeyName(bucket, key, sortKey);
     }
 
     /** {@code bucket/key}, escaped for a path. */
@@ -24,9 +32,33 @@ public record KeyName(String bucket, String key) {
         return escaped(bucket) + "/" + escaped(key);
     }
 
+    /** The path at which the plain key or the item is read and written. */
+    public String valuePath() {
+        return sort == null ? "/v1/kv/" + path() : "/v1/items/" + path() + "/" + escaped(sort);
+    }
+
+    /** Returns the response, unless this is an item and the cluster does not support collections. */
+    public CliResponse checked(CliResponse response) {
+        return sort == null ? response : CollectionSupport.require(response);
+    }
+
+    /** The arguments that name this key or item in a suggested command. */
+    public String arguments() {
+        return ShellQuoting.quoted(bucket + "/" + key) + sortOption();
+    }
+
     @Override
     public String toString() {
-        return bucket + "/" + key;
+        return bucket + "/" + key + sortOption();
+    }
+
+    private String sortOption() {
+        if (sort == null) {
+            return "";
+        }
+        return ArgumentBytes.isPrintable(sort)
+                ? ShellQuoting.option("--sort", sort)
+                : ShellQuoting.option("--sort-base64", ArgumentBytes.toBase64(sort));
     }
 
     /** Percent-encodes every byte except letters, digits, {@code -}, {@code _} and {@code ~}. */

@@ -1,5 +1,6 @@
 package io.gramme.cli.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -114,6 +115,15 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
     /** Parses an address that a node advertised, using the scheme with which that node was reached. */
     public static URI learnt(String address, URI by) {
         return base(address, by.getScheme(), DATA_PORT);
+    }
+
+    /** The data addresses of a ring's live members, with the scheme with which a node was reached. */
+    public static List<URI> liveMembers(JsonNode ring, URI by) {
+        return ring.path("members")
+                .valueStream()
+                .filter(member -> member.path("state").asText().equals("alive"))
+                .map(member -> learnt(member.path("data").asText(), by))
+                .toList();
     }
 
     /** Parses a user-supplied address. */

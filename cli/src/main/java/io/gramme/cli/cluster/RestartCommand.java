@@ -3,6 +3,7 @@ package io.gramme.cli.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;

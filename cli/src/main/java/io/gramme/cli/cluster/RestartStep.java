@@ -9,6 +9,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShutdownHook;
 import io.gramme.cli.output.Json;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,8 +56,7 @@ final class RestartStep {
                 () -> RestartPlan.hindrance(sights.all(), name));
         RestartStatus before = sight(sights.all(), name);
         long begun = System.nanoTime();
-        Thread interrupted = new Thread(() -> takeBack(name, seconds(begun)), "take-back");
-        Runtime.getRuntime().addShutdownHook(interrupted);
+        ShutdownHook interrupted = new ShutdownHook("take-back", () -> takeBack(name, seconds(begun)));
         try {
             if (before.serves()) {
                 tool.console().note(name + ": draining");
@@ -68,7 +68,7 @@ final class RestartStep {
             takeBack(name, seconds(begun));
             throw fault;
         } finally {
-            forget(interrupted);
+            interrupted.close();
         }
         RestartStatus now = sight(sights.all(), name);
         Done done = new Done(before.version(), now.version(), Math.round(seconds(begun)));
@@ -138,14 +138,6 @@ final class RestartStep {
 
     private static double seconds(long begun) {
         return (System.nanoTime() - begun) / 1e9;
-    }
-
-    private static void forget(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException ending) {
-            // The JVM is shutting down, so the hook is already running.
-        }
     }
 
     /**

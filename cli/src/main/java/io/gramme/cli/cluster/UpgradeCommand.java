@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;

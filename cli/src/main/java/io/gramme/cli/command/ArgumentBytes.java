@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -69,7 +70,8 @@ public final class ArgumentBytes {
         return texts;
     }
 
-    static String text(ByteBuffer bytes) {
+    /** Decodes bytes as UTF-8, escaping those that are invalid. */
+    public static String text(ByteBuffer bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8
                 .newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
@@ -84,6 +86,39 @@ public final class ArgumentBytes {
             decoder.reset();
         }
         return out.flip().toString();
+    }
+
+    /** Whether the text can be printed on one line of a terminal, and copied from there into a command. */
+    public static boolean isPrintable(String text) {
+        return text.codePoints().noneMatch(point -> switch (Character.getType(point)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.SURROGATE,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR -> true;
+            default -> false;
+        });
+    }
+
+    /**
+     * Decodes an argument in Base64. Unlike other arguments, it can hold zero bytes.
+     *
+     * @param name the option that the value belongs to, for the error message
+     */
+    public static String fromBase64(String name, String base64) {
+        try {
+            // The prefix is accepted because tables print it.
+            return text(
+                    ByteBuffer.wrap(Base64.getDecoder().decode(base64.strip().replaceFirst("^base64:", ""))));
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    name + " '" + base64 + "' is not valid Base64; use only A-Z, a-z, 0-9, + and /, with = as padding");
+        }
+    }
+
+    public static String toBase64(String text) {
+        return Base64.getEncoder().encodeToString(bytes(text));
     }
 
     /** Encodes text as UTF-8, restoring escaped bytes. */

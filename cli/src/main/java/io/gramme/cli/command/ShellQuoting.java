@@ -6,6 +6,18 @@ public final class ShellQuoting {
 
     /** Returns the word in single quotes if a POSIX shell would otherwise split or expand it. */
     public static String quoted(String word) {
-        return word.matches("[A-Za-z0-9_.:@%+,/\\[\\]~-]+") ? word : "'" + word.replace("'", "'\"'\"'") + "'";
+        return word.matches("[A-Za-z0-9_.:@%+,/\\[\\]~-]+") ? word : inQuotes(word);
+    }
+
+    /** Formats an option and its value, with a space before them. */
+    public static String option(String name, String value) {
+        // A separate word that starts with a dash could be read as another option.
+        String separator = value.startsWith("-") ? "=" : " ";
+        return " " + name + separator
+                + (value.matches("[A-Za-z0-9_.:@%+,/-][A-Za-z0-9_.:@%+,/=-]*") ? value : inQuotes(value));
+    }
+
+    private static String inQuotes(String word) {
+        return "'" + word.replace("'", "'\"'\"'") + "'";
     }
 }

@@ -19,6 +19,9 @@ public final class DeleteCommand implements Runnable {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     @Option(
             names = "--force",
             description = "Makes the node read the key first and delete exactly the versions that it finds.")
@@ -33,14 +36,16 @@ public final class DeleteCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = KeyName.of(key);
+        KeyName name = sort.name(key);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", write.w)
                 .add("pw", write.pw)
                 .add("timeout", tool.timeout)
                 .add("force", force ? "true" : null);
-        CliRequest ask = new CliRequest("DELETE", "/v1/kv/" + name.path() + query, write.headers(tool), null);
+        CliRequest ask = new CliRequest("DELETE", name.valuePath() + query, write.headers(tool), null);
         WriteOptions.report(
-                tool, "deleted " + name, tool.http().send(tool.bases(), ask).orFail());
+                tool,
+                "deleted " + name,
+                name.checked(tool.http().send(tool.bases(), ask)).orFail());
     }
 }

@@ -6,10 +6,10 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows the state of a key on each replica. */
@@ -25,21 +25,26 @@ public final class ExplainCommand implements Runnable {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     public ExplainCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
-        KeyName name = KeyName.of(key);
+        KeyName name = sort.name(key);
         AdminClient peek = AdminClient.of(tool);
-        QueryStringBuilder query = new QueryStringBuilder().add("timeout", tool.timeout);
+        QueryStringBuilder query =
+                new QueryStringBuilder().add("sort", name.sort()).add("timeout", tool.timeout);
         CliRequest ask = CliRequest.get("/v1/admin/explain/" + name.path() + query);
-        JsonNode account = peek.http().send(peek.admin(), ask).orFail().json();
+        JsonNode account =
+                name.checked(peek.http().send(peek.admin(), ask)).orFail().json();
         tool.console().document(account, () -> text(account));
         if (account.path("agreement").asText().equals("different")) {
             tool.console()
-                    .next("gramme get " + ShellQuoting.quoted(key) + " --r " + owners(account)
+                    .next("gramme get " + name.arguments() + " --r " + owners(account)
                             + " reads all owners and repairs them");
         }
     }

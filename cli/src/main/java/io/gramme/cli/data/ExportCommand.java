@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.CollectionSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,15 +31,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Exports a bucket as NDJSON, with one line per key that holds all its siblings. */
+/** Exports a bucket as NDJSON, with one line per key or item that holds all its siblings. */
 @Command(
         name = "export",
         description = {
-            "Exports a bucket as NDJSON, with one line per key that holds all its siblings.",
+            "Exports a bucket as NDJSON, with one line per key or item that holds all its siblings.",
             "To resume an export to a FILE, run the same command again. Concurrent writes may or may"
                     + " not be included."
         })
 public final class ExportCommand implements Callable<Integer> {
+    private static final Done NOTHING = new Done(0, 0, true);
+
     private final CliContext tool;
 
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
@@ -54,15 +59,20 @@ public final class ExportCommand implements Callable<Integer> {
     @Nullable
     String prefix;
 
+    @Option(names = "--no-items", description = "Exports only plain keys, without the items of collections.")
+    boolean noItems;
+
+    /** Whether the list includes items. Older nodes reject that parameter, and the cursors that depend on it. */
+    private boolean withItems;
+
     public ExportCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() throws IOException {
-        Listing listing = new Listing(tool, bucket, prefix, true);
         if (file == null || file.toString().equals("-")) {
-            return finished(pages(listing, tool.console().out(), null, null));
+            return finished(pages(listing(), tool.console().out(), null, null));
         }
         Path folder = file.toAbsolutePath().getParent();
         if (folder != null && !Files.isDirectory(folder)) {
@@ -73,13 +83,25 @@ public final class ExportCommand implements Callable<Integer> {
         if (kept == null && Files.exists(file) && !tool.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
-        Begun begun = new Begun(progress, kept);
+        Listing listing = listing();
+        if (kept != null && Boolean.parseBoolean(kept.getProperty("withItems")) != withItems) {
+            tool.console()
+                    .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
+                            + " items");
+            kept = null;
+        }
+        Begun begun = new Begun(progress, kept, withItems);
         begun.cut(file);
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             Done done = pages(listing, out, begun, kept == null ? null : kept.getProperty("cursor"));
             progress.end();
             return finished(done);
         }
+    }
+
+    private Listing listing() {
+        withItems = !noItems && CollectionSupport.mayHaveItems(tool, bucket);
+        return new Listing(tool, bucket, prefix, true, withItems);
     }
 
     /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
@@ -107,17 +129,22 @@ public final class ExportCommand implements Callable<Integer> {
                 String.valueOf(prefix));
     }
 
-    private record Done(long keys, boolean full) {}
+    private record Done(long keys, long items, boolean full) {
+        String text() {
+            return keys + " keys" + (items == 0 ? "" : " and " + items + " items");
+        }
+    }
 
     /** The resume state of an export: the valid length of the file and the cursor to continue from. */
     private record Begun(
-            ResumeCheckpoint progress, @Nullable Properties kept) {
-        long keys() {
-            return kept == null ? 0 : Long.parseLong(kept.getProperty("keys", "0"));
-        }
-
-        boolean full() {
-            return kept == null || Boolean.parseBoolean(kept.getProperty("full"));
+            ResumeCheckpoint progress, @Nullable Properties kept, boolean withItems) {
+        Done done() {
+            return kept == null
+                    ? NOTHING
+                    : new Done(
+                            Long.parseLong(kept.getProperty("keys", "0")),
+                            Long.parseLong(kept.getProperty("items", "0")),
+                            Boolean.parseBoolean(kept.getProperty("full")));
         }
 
         void cut(Path file) throws IOException {
@@ -132,6 +159,8 @@ public final class ExportCommand implements Callable<Integer> {
             Properties now = new Properties();
             now.setProperty("cursor", cursor);
             now.setProperty("keys", Long.toString(done.keys()));
+            now.setProperty("items", Long.toString(done.items()));
+            now.setProperty("withItems", Boolean.toString(withItems));
             now.setProperty("full", Boolean.toString(done.full()));
             now.setProperty("bytes", Long.toString(length));
             now.setProperty("end", ResumeCheckpoint.end(file, length));
@@ -141,11 +170,13 @@ public final class ExportCommand implements Callable<Integer> {
 
     private Done pages(Listing listing, OutputStream out, @Nullable Begun begun, @Nullable String from)
             throws IOException {
-        long keys = begun == null ? 0 : begun.keys();
-        if (keys > 0) {
-            tool.console().note("resuming after " + keys + " keys");
+        Done before = begun == null ? NOTHING : begun.done();
+        long keys = before.keys();
+        long items = before.items();
+        if (keys + items > 0) {
+            tool.console().note("resuming after " + before.text());
         }
-        boolean full = begun == null || begun.full();
+        boolean full = before.full();
         String cursor = from;
         try (ProgressBar bar = new ProgressBar(tool.console(), "export " + bucket, "keys")) {
             do {
@@ -154,27 +185,37 @@ public final class ExportCommand implements Callable<Integer> {
                     ObjectNode line = line(key);
                     if (line != null) {
                         out.write((Json.compact(line) + "\n").getBytes(StandardCharsets.UTF_8));
-                        keys++;
+                        if (JsonNames.has(line, "sort")) {
+                            items++;
+                        } else {
+                            keys++;
+                        }
                     }
                 }
                 out.flush();
                 full &= page.complete();
                 cursor = page.cursor();
-                bar.show(keys, 0);
+                bar.show(keys + items, 0);
                 if (begun != null && cursor != null && file != null) {
-                    begun.keep(file, new Done(keys, full), cursor);
+                    begun.keep(file, new Done(keys, items, full), cursor);
                 }
             } while (cursor != null);
         }
-        return new Done(keys, full);
+        return new Done(keys, items, full);
     }
 
     private int finished(Done done) {
-        tool.console().note(done.keys() + " keys of " + bucket + " written");
+        tool.console().note(done.text() + " of " + bucket + " written");
         if (!done.full()) {
             tool.console().warn("some partitions did not respond; keys may be missing");
         }
-        return done.full() ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
+        boolean upgraded = !noItems && !withItems && CollectionSupport.mayHaveItems(tool, bucket);
+        if (upgraded) {
+            tool.console()
+                    .warn(
+                            "the cluster may have gained support for collections during the export, so items may be missing; export again");
+        }
+        return done.full() && !upgraded ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
     /** The key's siblings document without cluster-specific fields, or {@code null} if the key no longer exists. */
@@ -190,9 +231,10 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private @Nullable ObjectNode fetched(JsonNode listed) {
-        String path = "/v1/kv/" + KeyName.escaped(bucket) + "/" + KeyName.escaped(bytes(listed));
-        CliResponse answer = tool.http()
-                .send(tool.bases(), new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null));
+        KeyName name =
+                new KeyName(bucket, ArgumentBytes.text(ByteBuffer.wrap(bytes(listed))), JsonNames.get(listed, "sort"));
+        CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS), null);
+        CliResponse answer = name.checked(tool.http().send(tool.bases(), read));
         return answer.status() == ExitCodes.HTTP_NOT_FOUND
                 ? null
                 : (ObjectNode) answer.orFail().storedJson();

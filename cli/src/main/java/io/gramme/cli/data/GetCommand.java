@@ -7,7 +7,6 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.LinkedHashMap;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -34,6 +34,9 @@ public final class GetCommand implements Callable<Integer> {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
     @Nullable
     Integer r;
@@ -48,7 +51,7 @@ public final class GetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        KeyName name = KeyName.of(key);
+        KeyName name = sort.name(key);
         QueryStringBuilder query =
                 new QueryStringBuilder().add("r", r).add("pr", pr).add("timeout", tool.timeout);
         Map<String, String> headers = new LinkedHashMap<>();
@@ -58,8 +61,8 @@ public final class GetCommand implements Callable<Integer> {
         if (tool.verbose) {
             headers.put(Timing.ASKS, "1");
         }
-        CliRequest ask = new CliRequest("GET", "/v1/kv/" + name.path() + query, headers, null);
-        CliResponse answer = tool.http().send(tool.bases(), ask);
+        CliRequest ask = new CliRequest("GET", name.valuePath() + query, headers, null);
+        CliResponse answer = name.checked(tool.http().send(tool.bases(), ask));
         tool.console().detail("context " + answer.header("Gramme-Context"));
         tool.console().detail("replies " + answer.header("Gramme-Replies"));
         Timing.tell(tool.console(), answer);
@@ -78,8 +81,7 @@ public final class GetCommand implements Callable<Integer> {
         }
         tool.console()
                 .warn(document.path("siblings").size() + " siblings: these writes were concurrent, and all were kept");
-        tool.console()
-                .next("gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG, or --union, --newest, --editor");
+        tool.console().next("gramme resolve " + name.arguments() + " --pick TAG, or --union, --newest, --editor");
         return ExitCodes.CONFLICT;
     }
 

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Imports keys from an NDJSON file in the format of gramme export, preserving siblings.",
+            "Imports keys and items from an NDJSON file in the format of gramme export, preserving siblings.",
             "Existing values are kept as siblings, unless --skip-existing is given. Duplicate values" + " are skipped.",
             "To resume an import, run the same command again."
         })

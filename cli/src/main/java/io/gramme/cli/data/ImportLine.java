@@ -3,10 +3,12 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.Suggestions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,14 +23,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of an import, exported or handwritten: a key with its siblings or with a single value. Invalid lines are
+ * One line of an import, exported or handwritten: a key or an item, with its siblings or with a single value. Invalid lines are
  * rejected, because an empty or altered value would look like a correct one once stored.
- *
- * @param path the bucket and key, URL-escaped
  */
-record ImportLine(String path, List<ImportValue> values) {
-    private static final Set<String> OF_KEY =
-            new TreeSet<>(Set.of("bucket", "bucketBase64", "key", "keyBase64", "siblings", "context", "etag"));
+record ImportLine(KeyName name, List<ImportValue> values) {
+    private static final Set<String> OF_KEY = new TreeSet<>(
+            Set.of("bucket", "bucketBase64", "key", "keyBase64", "sort", "sortBase64", "siblings", "context", "etag"));
 
     private static final Set<String> OF_VALUE = new TreeSet<>(Set.of(
             "value",
@@ -80,8 +80,9 @@ record ImportLine(String path, List<ImportValue> values) {
             known(document, all, unknown);
             values.add(ImportValue.of(document));
         }
-        byte[] into = bucket == null ? name(document, "bucket") : bucket.getBytes(StandardCharsets.UTF_8);
-        return new ImportLine(KeyName.escaped(into) + "/" + KeyName.escaped(name(document, "key")), values);
+        String into = bucket == null ? namePart(document, "bucket") : bucket;
+        String sort = JsonNames.has(document, "sort") ? namePart(document, "sort") : null;
+        return new ImportLine(new KeyName(into, namePart(document, "key"), sort), values);
     }
 
     private static JsonNode document(String line) {
@@ -103,9 +104,7 @@ record ImportLine(String path, List<ImportValue> values) {
                 return;
             }
             String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
-            List<String> near = typed.endsWith("type") || typed.equals("mime")
-                    ? List.of("contenttype")
-                    : Suggestions.closest(typed, lower.keySet());
+            List<String> near = resembled(typed, lower.keySet());
             if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
                 throw new IllegalArgumentException(
                         field + " is not a known field; did you mean: " + lower.get(near.get(0)));
@@ -114,7 +113,19 @@ record ImportLine(String path, List<ImportValue> values) {
         });
     }
 
-    private static byte[] name(JsonNode document, String field) {
+    /** The known fields that a field may be a mistake for. All names are in lower case. */
+    private static List<String> resembled(String typed, Set<String> names) {
+        if (typed.endsWith("type") || typed.equals("mime")) {
+            return List.of("contenttype");
+        }
+        // Ignoring a sort key would turn the items of a collection into siblings of one plain key. Unrelated words,
+        // such as "port", remain ignorable.
+        return Suggestions.closest(typed.replace("sortkey", "sort"), names).stream()
+                .filter(name -> !name.equals("sort") || typed.startsWith("s"))
+                .toList();
+    }
+
+    private static String namePart(JsonNode document, String field) {
         byte[] bytes;
         JsonNode plain = document.path(field);
         if (document.has(field + "Base64")) {
@@ -130,7 +141,7 @@ record ImportLine(String path, List<ImportValue> values) {
         if (bytes.length == 0) {
             throw new IllegalArgumentException(field + " is empty");
         }
-        return bytes;
+        return ArgumentBytes.text(ByteBuffer.wrap(bytes));
     }
 
     static String string(JsonNode object, String field) {

@@ -3,6 +3,7 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
@@ -70,13 +71,7 @@ final class ImportWrites {
     }
 
     private static List<URI> alive(CliContext tool, JsonNode ring) {
-        List<URI> alive = new ArrayList<>();
-        for (JsonNode member : ring.path("members")) {
-            if (member.path("state").asText().equals("alive")) {
-                alive.add(TargetCluster.learnt(
-                        member.path("data").asText(), tool.bases().get(0)));
-            }
-        }
+        List<URI> alive = TargetCluster.liveMembers(ring, tool.bases().get(0));
         return alive.isEmpty() ? tool.bases() : alive;
     }
 
@@ -118,8 +113,8 @@ final class ImportWrites {
     private CompletableFuture<List<Sent>> missing(ImportLine line, List<Sent> wanted) {
         Map<String, String> headers = new LinkedHashMap<>(common);
         headers.put("Accept", GetCommand.SIBLINGS);
-        RawRequest read = RawRequest.of("GET", "/v1/kv/" + line.path(), headers);
-        return attempt(read, 1).thenApply(answer -> {
+        RawRequest read = RawRequest.of("GET", line.name().valuePath(), headers);
+        return attempt(line.name(), read, 1).thenApply(answer -> {
             List<JsonNode> held = new ArrayList<>();
             if (answer.status() <= SEVERAL) {
                 siblings(answer).forEach(held::add);
@@ -183,7 +178,7 @@ final class ImportWrites {
                 : Math.max(1, Duration.between(Instant.now(), value.expires()).toMillis()) + "ms";
         QueryStringBuilder query =
                 new QueryStringBuilder().add("w", settings.w()).add("ttl", ttl);
-        return attempt(new RawRequest("PUT", "/v1/kv/" + line.path() + query, headers, value.bytes()), 1)
+        return attempt(line.name(), new RawRequest("PUT", line.name().valuePath() + query, headers, value.bytes()), 1)
                 .thenApply(answer -> {
                     if (answer.status() < SEVERAL) {
                         written.incrementAndGet();
@@ -192,24 +187,26 @@ final class ImportWrites {
                 });
     }
 
-    private CompletableFuture<RawAnswer> attempt(RawRequest request, int number) {
+    private CompletableFuture<RawAnswer> attempt(KeyName name, RawRequest request, int number) {
         URI node = nodes.get((int) (turn.getAndIncrement() % nodes.size()));
         return client.exchange(node, request, timeout)
                 .handle((answer, failure) -> {
                     boolean mayPass = failure != null || answer.status() >= 503;
-                    return mayPass && number < TRIES ? later(request, number) : given(node, request, answer, failure);
+                    return mayPass && number < TRIES
+                            ? later(name, request, number)
+                            : given(name, node, request, answer, failure);
                 })
                 .thenCompose(next -> next);
     }
 
-    private CompletableFuture<RawAnswer> later(RawRequest request, int number) {
+    private CompletableFuture<RawAnswer> later(KeyName name, RawRequest request, int number) {
         Executor after = CompletableFuture.delayedExecutor(FIRST_PAUSE_MILLIS << number, TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> attempt(request, number + 1), after)
+        return CompletableFuture.supplyAsync(() -> attempt(name, request, number + 1), after)
                 .thenCompose(next -> next);
     }
 
     private static CompletableFuture<RawAnswer> given(
-            URI node, RawRequest request, @Nullable RawAnswer answer, @Nullable Throwable failure) {
+            KeyName name, URI node, RawRequest request, @Nullable RawAnswer answer, @Nullable Throwable failure) {
         if (answer == null) {
             return CompletableFuture.failedFuture(new CommandFailure(ExitCodes.UNAVAILABLE, String.valueOf(failure)));
         }
@@ -223,9 +220,10 @@ final class ImportWrites {
                 || answer.status() == PRECONDITION
                 || (answer.status() == ExitCodes.HTTP_NOT_FOUND
                         && request.method().equals("GET"));
-        return expected
-                ? CompletableFuture.completedFuture(answer)
-                : CompletableFuture.failedFuture(
-                        new CliResponse(node, answer.status(), answer.headers(), answer.body()).failure());
+        if (!expected) {
+            CliResponse response = new CliResponse(node, answer.status(), answer.headers(), answer.body());
+            throw name.checked(response).failure();
+        }
+        return CompletableFuture.completedFuture(answer);
     }
 }

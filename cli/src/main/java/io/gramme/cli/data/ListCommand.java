@@ -4,26 +4,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists the keys of a bucket. This is expensive, because it queries every partition. */
+/** Lists the keys of a bucket, which requires a query to every partition. */
 @Command(
         name = "list",
         description = {
-            "Lists the keys of a bucket, in ring order.",
-            "Queries every partition, so use it for administration, not in an application's request path."
+            "Lists the keys of a bucket, in no overall order.",
+            "Queries every partition. To read entries in order from one partition, store them as a collection and use gramme range."
         })
 public final class ListCommand implements Callable<Integer> {
-    private static final int USUAL = 100;
     private final CliContext tool;
 
     @Parameters(paramLabel = "BUCKET", description = "The bucket.")
@@ -47,42 +46,38 @@ public final class ListCommand implements Callable<Integer> {
     @Option(names = "--values", description = "Includes the values.")
     boolean values;
 
+    @Option(names = "--items", description = "Also lists the items of collections, with their sort keys.")
+    boolean items;
+
     public ListCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
-        if (all && givenLimit != null) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "--all would ignore --limit " + givenLimit + "; pass only one of them");
-        }
-        int limit = givenLimit == null ? USUAL : givenLimit;
-        if (limit < 1) {
-            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
-        }
-        Listing listing = new Listing(tool, bucket, prefix, values);
+        long limit = Listing.limit(givenLimit, all);
+        Listing listing = new Listing(tool, bucket, prefix, values, items);
         ObjectNode whole = Json.object().put("bucket", bucket);
         ArrayNode keys = whole.putArray("keys");
         boolean full = true;
         String next = cursor;
         do {
-            Listing.Page page = listing.page(all ? Listing.PAGE : limit - keys.size(), next);
+            Listing.Page page = listing.page(limit - keys.size(), next);
             page.keys().forEach(keys::add);
             full &= page.complete();
             next = page.cursor();
-        } while (next != null && (all || keys.size() < limit));
+        } while (next != null && keys.size() < limit);
         whole.put("coverage", full ? "full" : "partial").put("cursor", next);
         tool.console().document(whole, () -> text(keys));
         if (!full) {
             tool.console().warn("some partitions did not respond; keys may be missing");
         }
         if (next != null) {
-            // A cursor is valid only with the same prefix.
+            // A cursor is valid only with the same --prefix and --items.
             String same = prefix == null ? "" : " --prefix " + ShellQuoting.quoted(prefix);
             tool.console()
                     .next("gramme list " + ShellQuoting.quoted(bucket) + same + (values ? " --values" : "")
-                            + " --cursor " + next);
+                            + (items ? " --items" : "") + " --cursor " + next);
         } else if (keys.isEmpty() && full && cursor == null) {
             sayEmpty();
         }
@@ -95,21 +90,32 @@ public final class ListCommand implements Callable<Integer> {
         if (slash > 0 && prefix == null) {
             String begin = bucket.substring(slash + 1);
             tool.console()
-                    .next("gramme list " + bucket.substring(0, slash) + (begin.isEmpty() ? "" : " --prefix " + begin));
+                    .next("gramme list " + bucket.substring(0, slash) + (begin.isEmpty() ? "" : " --prefix " + begin)
+                            + (begin.isEmpty()
+                                    ? ""
+                                    : ", or gramme range " + ShellQuoting.quoted(bucket) + " for a collection"));
+        } else if (!items) {
+            tool.console().next("add --items to list the items of its collections");
         }
     }
 
     private String text(ArrayNode keys) {
-        StringBuilder out = new StringBuilder();
-        if (!values) {
-            keys.forEach(key -> out.append(Listing.name(key)).append('\n'));
-            return out.toString();
+        if (!values && !items) {
+            return keys.valueStream().map(key -> Listing.name(key) + "\n").collect(Collectors.joining());
         }
-        TextTable table = new TextTable("KEY", "SIBLINGS", "VALUE");
+        TextTable table = new TextTable(cells("KEY", "SORT", "SIBLINGS", "VALUE"));
         for (JsonNode key : keys) {
-            JsonNode siblings = key.path("siblings");
-            table.row(Listing.name(key), siblings.size(), siblings.isEmpty() ? "-" : GetCommand.value(siblings.get(0)));
+            String siblings = Integer.toString(key.path("siblings").size());
+            table.row((Object[]) cells(Listing.name(key), Listing.sort(key), siblings, Listing.firstValue(key)));
         }
         return table.text();
+    }
+
+    /** The cells of the columns that the options select. */
+    private String[] cells(String key, String sort, String siblings, String value) {
+        if (!values) {
+            return new String[] {key, sort};
+        }
+        return items ? new String[] {key, sort, siblings, value} : new String[] {key, siblings, value};
     }
 }

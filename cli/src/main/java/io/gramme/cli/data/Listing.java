@@ -7,9 +7,13 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.ArgumentBytes;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches a bucket's keys page by page, in ring order. */
+/** Fetches a bucket's keys page by page, one partition after another. */
 final class Listing {
     /** The largest page that a node returns. */
     static final int PAGE = 1000;
@@ -17,16 +21,39 @@ final class Listing {
     /** The page size with values, which may be large and are held in memory. */
     private static final int PAGE_OF_VALUES = 100;
 
+    /** The time to wait for a page or a step, unless {@code --timeout} is given. */
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final int DEFAULT_LIMIT = 100;
+
     private final CliContext tool;
     private final String bucket;
     private final @Nullable String prefix;
     private final boolean values;
+    private final boolean items;
 
-    Listing(CliContext tool, String bucket, @Nullable String prefix, boolean values) {
+    /** @param items whether to list the items of collections as well as plain keys */
+    Listing(CliContext tool, String bucket, @Nullable String prefix, boolean values, boolean items) {
         this.tool = tool;
         this.bucket = bucket;
         this.prefix = prefix;
         this.values = values;
+        this.items = items;
+    }
+
+    /** The total number of entries that {@code --limit} and {@code --all} request. */
+    static long limit(@Nullable Integer given, boolean all) {
+        if (given == null) {
+            return all ? Long.MAX_VALUE : DEFAULT_LIMIT;
+        }
+        if (all) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "--all would ignore --limit " + given + "; pass only one of them");
+        }
+        if (given < 1) {
+            throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
+        }
+        return given;
     }
 
     /**
@@ -48,17 +75,16 @@ final class Listing {
      * @param limit the maximum number of keys
      * @param cursor the previous page's cursor, or {@code null} for the first page
      */
-    Page page(int limit, @Nullable String cursor) {
+    Page page(long limit, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
                 .add("limit", Math.min(limit, values ? PAGE_OF_VALUES : PAGE))
                 .add("cursor", cursor)
                 .add("values", values ? "true" : null)
+                .add("items", items ? "true" : null)
                 .add("timeout", tool.timeout);
         CliRequest ask = CliRequest.get("/v1/kv/" + KeyName.escaped(bucket) + query);
-        CliResponse answer = tool.http(java.time.Duration.ofSeconds(30))
-                .send(tool.bases(), ask)
-                .orFail();
+        CliResponse answer = tool.http(TIMEOUT).send(tool.bases(), ask).orFail();
         ObjectNode document = (ObjectNode) answer.storedJson();
         String next = document.path("cursor").asText("");
         boolean full = !"partial".equals(answer.header("Gramme-Coverage"));
@@ -73,5 +99,20 @@ final class Listing {
         return key.has("key")
                 ? key.path("key").asText()
                 : "base64:" + key.path("keyBase64").asText();
+    }
+
+    /** Formats an entry's sort key for display; empty for a plain key. */
+    static String sort(JsonNode entry) {
+        String sort = JsonNames.get(entry, "sort");
+        if (sort == null) {
+            return "";
+        }
+        return ArgumentBytes.isPrintable(sort) ? sort : "base64:" + ArgumentBytes.toBase64(sort);
+    }
+
+    /** Formats the value of an entry's first sibling for display. */
+    static String firstValue(JsonNode entry) {
+        JsonNode siblings = entry.path("siblings");
+        return siblings.isEmpty() ? "-" : GetCommand.value(siblings.get(0));
     }
 }

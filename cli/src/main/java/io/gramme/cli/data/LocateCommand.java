@@ -2,10 +2,14 @@ package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.CollectionSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.output.TextTable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows the partition and preference list of a key. */
@@ -16,15 +20,24 @@ public final class LocateCommand implements Runnable {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     public LocateCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public void run() {
-        KeyName name = KeyName.of(key);
-        CliRequest ask = CliRequest.get("/v1/locate/" + name.path());
-        JsonNode where = tool.http().send(tool.bases(), ask).orFail().json();
+        KeyName name = sort.name(key);
+        CliRequest ask =
+                CliRequest.get("/v1/locate/" + name.path() + new QueryStringBuilder().add("sort", name.sort()));
+        CliResponse response = name.checked(tool.http().send(tool.bases(), ask)).orFail();
+        JsonNode where = response.json();
+        // Older nodes ignore the parameter and locate the plain key.
+        if (name.sort() != null && !JsonNames.has(where, "sort")) {
+            throw CollectionSupport.olderNode(response);
+        }
         tool.console()
                 .document(
                         where,

@@ -36,6 +36,9 @@ public final class PutCommand implements Runnable {
     @Nullable
     String value;
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
@@ -70,7 +73,7 @@ public final class PutCommand implements Runnable {
 
     @Override
     public void run() {
-        KeyName name = KeyName.of(key);
+        KeyName name = sort.name(key);
         if (replace && write.context != null) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
@@ -94,9 +97,11 @@ public final class PutCommand implements Runnable {
                 .add("pw", write.pw)
                 .add("ttl", ttl)
                 .add("timeout", tool.timeout);
-        CliRequest ask = new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, body);
+        CliRequest ask = new CliRequest("PUT", name.valuePath() + query, headers, body);
         WriteOptions.report(
-                tool, "stored " + name, tool.http().send(tool.bases(), ask).orFail());
+                tool,
+                "stored " + name,
+                name.checked(tool.http().send(tool.bases(), ask)).orFail());
     }
 
     private byte[] body() {

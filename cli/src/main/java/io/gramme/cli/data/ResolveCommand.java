@@ -9,7 +9,6 @@ import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.JsonSyntax;
@@ -29,6 +28,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +50,9 @@ public final class ResolveCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
+
+    @Mixin
+    SortOption sort = new SortOption();
 
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     How how = new How();
@@ -98,12 +101,9 @@ public final class ResolveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        KeyName name = KeyName.of(key);
-        CliResponse answer = tool.http()
-                .send(
-                        tool.bases(),
-                        new CliRequest("GET", "/v1/kv/" + name.path(), Map.of("Accept", GetCommand.SIBLINGS), null))
-                .orFail();
+        KeyName name = sort.name(key);
+        CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS), null);
+        CliResponse answer = name.checked(tool.http().send(tool.bases(), read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
                         answer.storedJson().path("siblings").spliterator(), false)
                 .toList();
@@ -111,17 +111,29 @@ public final class ResolveCommand implements Callable<Integer> {
             tool.console().done(name + " has only one value; nothing to resolve");
             return ExitCodes.OK;
         }
+        int tied = how.newest ? newest(siblings).size() : 1;
+        if (tied > 1) {
+            return unresolved(
+                    tied + " siblings were written in the same second, so the newest cannot be determined",
+                    name.arguments() + " --pick TAG");
+        }
         Chosen chosen = chosen(name, siblings, answer.header(TTL));
         if (chosen == null) {
             JsonNode document = answer.storedJson();
             tool.console().document(document, () -> GetCommand.table(document));
-            throw new CommandFailure(
-                    ExitCodes.CONFLICT,
+            return unresolved(
                     "choose which of the " + siblings.size() + " siblings to keep",
-                    "gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG, or --union, --newest, --editor");
+                    name.arguments() + " --pick TAG, or --union, --newest, --editor");
         }
         put(name, chosen, answer, siblings.size());
         return ExitCodes.OK;
+    }
+
+    /** Prints the command separately, because a failure's text would mask a sort key that resembles a secret. */
+    private int unresolved(String problem, String arguments) {
+        tool.console().fail(new CommandFailure(ExitCodes.CONFLICT, problem));
+        tool.console().next("gramme resolve " + arguments);
+        return ExitCodes.CONFLICT;
     }
 
     private @Nullable Chosen chosen(KeyName name, List<JsonNode> siblings, @Nullable String ttl) {
@@ -129,7 +141,7 @@ public final class ResolveCommand implements Callable<Integer> {
             return exactly(name, picked(siblings, how.pick));
         }
         if (how.newest) {
-            return exactly(name, newest(siblings));
+            return exactly(name, newest(siblings).get(0));
         }
         if (how.union) {
             return union(siblings, ttl);
@@ -148,20 +160,12 @@ public final class ResolveCommand implements Callable<Integer> {
         return fitting.get(0);
     }
 
-    private JsonNode newest(List<JsonNode> siblings) {
+    /** The siblings with the latest timestamp. */
+    private static List<JsonNode> newest(List<JsonNode> siblings) {
         Comparator<JsonNode> byTime =
                 Comparator.comparing(one -> one.path("lastModified").asText());
         JsonNode newest = siblings.stream().max(byTime).orElseThrow();
-        long equals = siblings.stream()
-                .filter(one -> byTime.compare(one, newest) == 0)
-                .count();
-        if (equals > 1) {
-            throw new CommandFailure(
-                    ExitCodes.CONFLICT,
-                    equals + " siblings were written in the same second, so the newest cannot be determined",
-                    "gramme resolve " + ShellQuoting.quoted(key) + " --pick TAG");
-        }
-        return newest;
+        return siblings.stream().filter(one -> byTime.compare(one, newest) == 0).toList();
     }
 
     /** Fetches a sibling's exact bytes, content type, metadata and TTL. */
@@ -169,7 +173,7 @@ public final class ResolveCommand implements Callable<Integer> {
         QueryStringBuilder query =
                 new QueryStringBuilder().add("sibling", sibling.path("tag").asText());
         CliResponse raw = tool.http()
-                .send(tool.bases(), CliRequest.get("/v1/kv/" + name.path() + query))
+                .send(tool.bases(), CliRequest.get(name.valuePath() + query))
                 .orFail();
         Map<String, String> meta = new LinkedHashMap<>();
         raw.headers().forEach((header, value) -> {
@@ -337,7 +341,7 @@ public final class ResolveCommand implements Callable<Integer> {
         QueryStringBuilder query =
                 new QueryStringBuilder().add("w", w).add("ttl", chosen.ttl()).add("timeout", tool.timeout);
         CliResponse answer = tool.http()
-                .send(tool.bases(), new CliRequest("PUT", "/v1/kv/" + name.path() + query, headers, chosen.value()))
+                .send(tool.bases(), new CliRequest("PUT", name.valuePath() + query, headers, chosen.value()))
                 .orFail();
         WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", answer);
     }

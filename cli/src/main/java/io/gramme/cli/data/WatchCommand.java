@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,6 +42,9 @@ public final class WatchCommand implements Callable<Integer> {
     @Parameters(paramLabel = "B/K", description = "Bucket and key.")
     String key = "";
 
+    @Mixin
+    SortOption sort = new SortOption();
+
     @Option(names = "--count", paramLabel = "N", description = "Exits after showing N states (default: never).")
     int count = Integer.MAX_VALUE;
 
@@ -53,7 +57,7 @@ public final class WatchCommand implements Callable<Integer> {
         if (count < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--count is " + count + "; it must be at least 1");
         }
-        KeyName name = KeyName.of(key);
+        KeyName name = sort.name(key);
         NodeHttp http = new NodeHttp(PATIENCE, tool.target().credentials());
         Duration given = tool.timeoutOr(FOR_EVER);
         long begun = System.nanoTime();
@@ -94,7 +98,8 @@ public final class WatchCommand implements Callable<Integer> {
             headers.put("If-None-Match", seen);
             headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
         }
-        CliResponse answer = http.send(tool.bases(), new CliRequest("GET", "/v1/kv/" + name.path(), headers, null));
+        CliResponse answer =
+                name.checked(http.send(tool.bases(), new CliRequest("GET", name.valuePath(), headers, null)));
         return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
     }
 

@@ -46,7 +46,7 @@ final class WriteOptions {
 
     /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
     static @Nullable String seen(CliContext tool, KeyName name) {
-        CliResponse answer = tool.http().send(tool.bases(), CliRequest.get("/v1/kv/" + name.path()));
+        CliResponse answer = name.checked(tool.http().send(tool.bases(), CliRequest.get(name.valuePath())));
         if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
             answer.orFail();
         }

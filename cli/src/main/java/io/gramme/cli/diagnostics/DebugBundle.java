@@ -149,7 +149,7 @@ record DebugBundle(List<Part> parts) {
     }
 
     /**
-     * Replaces keys with numbers. A key may be personal data, and a hash could be reversed by guessing. A number still
+     * Replaces keys and their sort keys with numbers. A key may be personal data, and a hash could be reversed by guessing. A number still
      * shows that the same key is slow repeatedly, on one node or on several.
      */
     static JsonNode withoutKeys(JsonNode slow, Map<String, Integer> keys) {
@@ -158,6 +158,7 @@ record DebugBundle(List<Part> parts) {
             String name = PrintableName.of(one);
             JsonNode text = one.remove("key");
             JsonNode bytes = one.remove("keyBase64");
+            one.remove(List.of("sort", "sortBase64"));
             if (text != null || bytes != null) {
                 synchronized (keys) {
                     int next = keys.size() + 1;

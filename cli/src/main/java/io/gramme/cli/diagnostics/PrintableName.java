@@ -10,11 +10,15 @@ final class PrintableName {
 
     private PrintableName() {}
 
-    /** A document's {@code bucket/key}, or only its bucket. Unsafe or binary names are percent-encoded. */
+    /**
+     * A document's {@code bucket/key}, with the sort key of an item, or only its bucket. Unsafe or binary names are
+     * percent-encoded.
+     */
     static String of(JsonNode document) {
         String bucket = part(document, "bucket");
         boolean key = document.has("key") || document.has("keyBase64");
-        return key ? bucket + "/" + part(document, "key") : bucket;
+        boolean sort = document.has("sort") || document.has("sortBase64");
+        return bucket + (key ? "/" + part(document, "key") : "") + (sort ? " --sort " + part(document, "sort") : "");
     }
 
     private static String part(JsonNode document, String name) {

@@ -65,6 +65,10 @@ class ImportLinesIT {
             quoteCharacter = '`',
             value = {
                 "{'bucket':'b','key':'k','data':'v'}                           | data",
+                "{'bucket':'b','key':'k','sort':'','text':'v'}                 | sort is empty",
+                "{'bucket':'b','key':'k','sort':null,'text':'v'}               | sort is null",
+                "{'bucket':'b','key':'k','sort_key':'s','text':'v'}            | did you mean: sort",
+                "{'bucket':'b','key':'k','Sort':'s','text':'v'}                | did you mean: sort",
                 "{'bucket':'b','key':'k','text':null}                          | text is null",
                 "{'bucket':'b','key':'k','value':null}                         | value is null",
                 "{'bucket':'b','key':null,'text':'v'}                          | key is null",

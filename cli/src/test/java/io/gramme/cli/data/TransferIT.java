@@ -247,7 +247,12 @@ class TransferIT {
                 .containsExactly(
                         "{\"key\":\"a\",\"siblings\":[{\"text\":\"1\"}],\"bucket\":\"b\"}",
                         "{\"key\":\"z\",\"siblings\":[{\"text\":\"2\"}],\"bucket\":\"b\"}");
-        assertThat(node.requests.get(node.requests.size() - 1).line()).contains("cursor=C1");
+        assertThat(node.requests)
+                .filteredOn(request -> request.line().startsWith("GET /v1/kv/b"))
+                .last()
+                .extracting(FakeNode.Request::line)
+                .asString()
+                .contains("cursor=C1");
         assertThat(folder.resolve("out.ndjson.progress")).doesNotExist();
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
         assertThat(said()).contains("exists");

@@ -37,6 +37,23 @@ class TopTest {
     }
 
     @Test
+    void countsTheItemsOfACollectionSeparately() throws IOException {
+        JsonNode node = json("{'keys':[{'bucket':'b','key':'k','sort':'a','requests':3},"
+                + "{'bucket':'b','key':'k','sortBase64':'/w==','requests':2},{'bucket':'b','key':'k','requests':1}]}");
+        ObjectNode all = TopCounts.merged(List.of(node, node), "keys", "requests", 10);
+        assertThat(all.path("keys").findValuesAsText("requests")).containsExactly("6", "4", "2");
+        assertThat(TopCounts.text(all, "keys")).contains("b/k --sort a ", "b/k --sort %FF ");
+    }
+
+    @Test
+    void debugBundlesOmitSortKeys() throws IOException {
+        JsonNode slow = json("{'requests':[{'bucket':'b','key':'k','sort':'alice'},"
+                + "{'bucket':'b','key':'k','sortBase64':'/w=='}]}");
+        assertThat(DebugBundle.withoutKeys(slow, new HashMap<>()))
+                .isEqualTo(json("{'requests':[{'bucket':'b','keyNumber':1},{'bucket':'b','keyNumber':2}]}"));
+    }
+
+    @Test
     void anErrorBudgetIsThatOfAllNodes() throws IOException {
         String row = "{'objectives':[{'bucket':'b','objective':'availability','allowed':0.01,'requests':%s,'missed':%s,"
                 + "'hourRequests':100,'hourMissed':1}]}";

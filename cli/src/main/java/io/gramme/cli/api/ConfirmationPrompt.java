@@ -1,6 +1,5 @@
-package io.gramme.cli.cluster;
+package io.gramme.cli.api;
 
-import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.BufferedReader;
@@ -11,7 +10,7 @@ import java.nio.charset.Charset;
 import java.util.Locale;
 
 /** Prompts the operator for confirmation before a disruptive action. */
-final class ConfirmationPrompt {
+public final class ConfirmationPrompt {
     private ConfirmationPrompt() {}
 
     /**
@@ -22,7 +21,7 @@ final class ConfirmationPrompt {
      * @param wish the action as an infinitive, for the error message
      * @throws CommandFailure if the operator declines, or if there is no terminal and {@code --yes} was not given
      */
-    static void get(CliContext tool, String what, String question, String wish) {
+    public static void get(CliContext tool, String what, String question, String wish) {
         if (tool.yes) {
             return;
         }

@@ -1,0 +1,46 @@
+package io.gramme.cli.api;
+
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+
+/**
+ * Recognizes clusters that have no routes for collections, {@code clear} and {@code count}: those below feature level
+ * 4. Their responses (404 and 409) must not be mistaken for a missing item or for siblings.
+ */
+public final class CollectionSupport {
+    private static final String OLDER_NODE = "no-such-route";
+    private static final String LOWER_LEVEL = "older-members";
+
+    private CollectionSupport() {}
+
+    /** Returns the response to a request on one of these routes, or throws if the cluster does not serve the route. */
+    public static CliResponse require(CliResponse response) {
+        return switch (response.problem()) {
+            case OLDER_NODE -> throw olderNode(response);
+            case LOWER_LEVEL ->
+                throw new CommandFailure(
+                        ExitCodes.ERROR,
+                        String.valueOf(response.failure().getMessage()),
+                        "once all nodes run this release, finish the upgrade with gramme cluster upgrade");
+            default -> response;
+        };
+    }
+
+    /** The failure for a response from a node that does not know about collections. */
+    public static CommandFailure olderNode(CliResponse response) {
+        return new CommandFailure(
+                ExitCodes.ERROR,
+                NodeHttp.trimmed(response.from()) + " does not support collections, clear or count: it runs an older"
+                        + " release, or this is not its data port",
+                "upgrade all nodes, then run gramme cluster upgrade");
+    }
+
+    /** Whether a bucket may have items. False only if a node reports that the cluster cannot store any. */
+    public static boolean mayHaveItems(CliContext tool, String bucket) {
+        // Any collection will do, whether or not it exists.
+        CliRequest probe = CliRequest.get("/v1/items/" + KeyName.escaped(bucket) + "/-?limit=1&values=false");
+        String problem = tool.http().send(tool.bases(), probe).problem();
+        return !problem.equals(OLDER_NODE) && !problem.equals(LOWER_LEVEL);
+    }
+}

@@ -1,0 +1,35 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.command.ArgumentBytes;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts buckets, keys and sort keys between {@link ArgumentBytes} and JSON, where bytes that are not UTF-8 are in a
+ * field with the suffix {@code Base64}.
+ */
+final class JsonNames {
+    private static final String BASE64 = "Base64";
+
+    private JsonNames() {}
+
+    static void put(ObjectNode document, String field, String name) {
+        if (StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+            document.put(field, name);
+        } else {
+            document.put(field + BASE64, ArgumentBytes.toBase64(name));
+        }
+    }
+
+    /** The name in a field, or {@code null} if the document has none. */
+    static @Nullable String get(JsonNode document, String field) {
+        String base64 = document.path(field + BASE64).textValue();
+        return base64 == null ? document.path(field).textValue() : ArgumentBytes.fromBase64(field + BASE64, base64);
+    }
+
+    static boolean has(JsonNode document, String field) {
+        return document.has(field) || document.has(field + BASE64);
+    }
+}
