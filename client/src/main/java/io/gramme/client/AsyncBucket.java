@@ -2,6 +2,7 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.gramme.client.json.Json;
 import io.gramme.ring.Key;
 import java.time.Instant;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -296,15 +298,29 @@ public final class AsyncBucket<K, V> {
         return write("put", key, call.put(body, values.contentType(), expiring));
     }
 
-    /** Lists one page of keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
+    /** Lists one page of plain keys. An empty page is not necessarily the last: check {@link KeyPage#next()}. */
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
         return page(query, page -> page);
     }
 
     private CompletableFuture<KeyPage<K>> page(KeyQuery query, UnaryOperator<KeyPage<K>> then) {
-        String text = requireNonNull(query, NO_QUERY).text();
+        return list(query, "", answered -> then.apply(Values.keys(answered, this::key)));
+    }
+
+    /** Like {@link #keys}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
+    public CompletableFuture<KeyPage<ListedKey<K>>> keysAndItems(KeyQuery query) {
+        Function<Json, ListedKey<K>> entries = entry -> new ListedKey<>(key(entry), Values.sort(entry));
+        return list(query, "&items=true", answered -> Values.keys(answered, entries));
+    }
+
+    private K key(Json entry) {
+        return keys.decode(Values.key(entry), "");
+    }
+
+    private <T> CompletableFuture<T> list(KeyQuery query, String parameters, Function<FinalResponse, T> reading) {
+        String text = requireNonNull(query, NO_QUERY).text() + parameters;
         Call call = calls.json("GET", "/v1/kv/" + Paths.segment(scope.bucket), text, null);
-        return calls.ask("keys", scope.bucket, call, answered -> then.apply(Values.keys(answered, keys)));
+        return calls.ask("keys", scope.bucket, call, reading);
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -128,20 +129,33 @@ public final class Bucket<K, V> {
     }
 
     /**
-     * Returns a stream of all keys that match the query. Further pages are fetched as the stream is consumed.
+     * Returns a stream of all plain keys that match the query. Further pages are fetched as the stream is consumed.
      *
      * @throws UnavailableException if a page has only partial coverage; also thrown while the stream is consumed
      */
     public Stream<K> allKeys(KeyQuery query) {
-        return Stream.iterate(
-                        Optional.of(page(query)),
-                        Optional::isPresent,
-                        page -> page.get().next().map(next -> page(query.from(next))))
-                .flatMap(page -> page.get().keys().stream());
+        return all(query, this::keys);
     }
 
-    private KeyPage<K> page(KeyQuery query) {
-        return keys(query).whole();
+    /** Lists one page of plain keys and items; see {@link AsyncBucket#keysAndItems}. */
+    public KeyPage<ListedKey<K>> keysAndItems(KeyQuery query) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).keysAndItems(query));
+    }
+
+    /** Like {@link #allKeys}, but also lists the items of each collection whose key matches. */
+    public Stream<ListedKey<K>> allKeysAndItems(KeyQuery query) {
+        return all(query, this::keysAndItems);
+    }
+
+    private static <T> Stream<T> all(KeyQuery query, Function<KeyQuery, KeyPage<T>> fetch) {
+        return Stream.iterate(
+                        Optional.of(fetch.apply(query).whole()),
+                        Optional::isPresent,
+                        page -> page.get()
+                                .next()
+                                .map(next -> fetch.apply(query.from(next)).whole()))
+                .flatMap(page -> page.get().keys().stream());
     }
 
     /** Calls {@link #clear(KeyQuery, Consumer)} without progress reports. */

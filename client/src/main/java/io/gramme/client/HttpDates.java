@@ -1,11 +1,19 @@
 package io.gramme.client;
 
 import java.time.Instant;
+import java.time.LocalDate;
 
-/** Parses HTTP dates (RFC 9110 §5.6.7), such as {@code Fri, 18 Dec 2026 16:19:16 GMT}. */
+/**
+ * Parses the times in responses, without the cost of {@code java.time.format}: HTTP dates (RFC 9110 §5.6.7), such as
+ * {@code Fri, 18 Dec 2026 16:19:16 GMT}, and ISO 8601 instants.
+ */
 final class HttpDates {
     private static final String MONTHS = "JanFebMarAprMayJunJulAugSepOctNovDec";
     private static final int LENGTH = 29;
+    /** The longest usual form of an instant before its final Z; a zero stands for any digit. */
+    private static final String ISO = "0000-00-00T00:00:00.000000000";
+
+    private static final int ISO_SECONDS_END = 19;
 
     private HttpDates() {}
 
@@ -19,6 +27,27 @@ final class HttpDates {
         int year = number(text, 12, 16);
         long seconds = 3_600L * number(text, 17, 19) + 60L * number(text, 20, 22) + number(text, 23, 25);
         return Instant.ofEpochSecond(86_400L * days(year, month, day) + seconds);
+    }
+
+    /** Equivalent to {@link Instant#parse}, which it calls only for unusual text. */
+    static Instant parseIso(String text) {
+        int end = text.length() - 1;
+        boolean usual = end >= ISO_SECONDS_END && end <= ISO.length() && text.charAt(end) == 'Z';
+        for (int i = 0; usual && i < end; i++) {
+            char c = text.charAt(i);
+            usual = ISO.charAt(i) == '0' ? c >= '0' && c <= '9' : c == ISO.charAt(i);
+        }
+        if (!usual || number(text, 11, 13) > 23 || number(text, 14, 16) > 59 || number(text, 17, 19) > 59) {
+            return Instant.parse(text);
+        }
+        int nanos = number(text, ISO_SECONDS_END + 1, end);
+        for (int i = Math.max(end, ISO_SECONDS_END + 1); i < ISO.length(); i++) {
+            nanos *= 10;
+        }
+        long day = LocalDate.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10))
+                .toEpochDay();
+        long seconds = 3_600L * number(text, 11, 13) + 60L * number(text, 14, 16) + number(text, 17, 19);
+        return Instant.ofEpochSecond(86_400L * day + seconds, nanos);
     }
 
     private static int number(String text, int from, int to) {

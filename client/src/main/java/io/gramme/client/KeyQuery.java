@@ -34,7 +34,7 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
         return new KeyQuery(prefix, most, cursor);
     }
 
-    /** Returns a copy that continues at a cursor from {@link KeyPage#next()} or {@link Cleared#next()}. */
+    /** Returns a copy that continues at a cursor from {@link KeyPage#next()}, or from the progress of a clear or count. */
     public KeyQuery from(String next) {
         return new KeyQuery(prefix, limit, next);
     }

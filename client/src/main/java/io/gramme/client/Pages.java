@@ -1,7 +1,9 @@
 package io.gramme.client;
 
-import io.gramme.client.json.Json;
+import io.gramme.client.json.JsonReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -20,38 +22,73 @@ final class Pages {
 
     /** @param bucket supplies the value codec and the resolver */
     static <S, V> ItemPage<S, V> items(FinalResponse response, Codec<S> sorts, AsyncBucket<S, V> bucket) {
-        Json page = page(response);
         List<Item<S, V>> items = new ArrayList<>();
-        for (Json entry : page.at("items").items()) {
-            Siblings<V> siblings = BatchResults.siblings(entry, bucket.values());
-            boolean unresolved = siblings.isConflict() && bucket.policy().resolver() == null;
-            S sort = sorts.decode(Values.sort(entry), "");
-            items.add(new Item<>(
-                    sort,
-                    siblings,
-                    unresolved ? null : bucket.resolved(siblings).orElseThrow()));
-        }
-        return new ItemPage<>(items, next(page));
+        Optional<String> next = read(response, reader -> items.add(item(response, reader, sorts, bucket)));
+        return new ItemPage<>(items, next);
     }
 
     static <S> KeyPage<S> sortKeys(FinalResponse response, Codec<S> sorts) {
-        Json page = page(response);
         List<S> keys = new ArrayList<>();
-        for (Json entry : page.at("items").items()) {
-            keys.add(sorts.decode(Values.sort(entry), ""));
-        }
-        return new KeyPage<>(keys, next(page), true);
+        Optional<String> next = read(response, reader -> keys.add(sorts.decode(Values.sort(reader.value()), "")));
+        return new KeyPage<>(keys, next, true);
     }
 
-    private static Json page(FinalResponse response) {
+    /**
+     * Reads a page and returns its cursor.
+     *
+     * @param onItem consumes one item
+     */
+    private static Optional<String> read(FinalResponse response, Consumer<JsonReader> onItem) {
         if (response.answer().status() != 200) {
             throw response.exception();
         }
-        return Values.json(response);
+        JsonReader reader = new JsonReader(response.answer().body());
+        boolean hasItems = false;
+        String next = "";
+        for (String name = reader.firstName(); name != null; name = reader.nextName()) {
+            if (name.equals("items")) {
+                hasItems = true;
+                for (boolean more = reader.firstElement(); more; more = reader.nextElement()) {
+                    onItem.accept(reader);
+                }
+            } else if (name.equals("next")) {
+                next = reader.value().text("");
+            } else {
+                reader.value();
+            }
+        }
+        if (!hasItems || !reader.isComplete()) {
+            throw Values.unreadable(response, "it is not a complete page of items");
+        }
+        return next.isEmpty() ? Optional.empty() : Optional.of(next);
     }
 
-    private static Optional<String> next(Json page) {
-        return Optional.of(page.at("next").text("")).filter(cursor -> !cursor.isEmpty());
+    private static <S, V> Item<S, V> item(
+            FinalResponse response, JsonReader reader, Codec<S> sorts, AsyncBucket<S, V> bucket) {
+        byte[] sort = null;
+        String context = "";
+        String etag = "";
+        List<Sibling<V>> all = List.of();
+        for (String name = reader.firstName(); name != null; name = reader.nextName()) {
+            switch (name) {
+                case "sort" -> sort = reader.value().text("").getBytes(StandardCharsets.UTF_8);
+                case "sortBase64" ->
+                    sort = Base64.getDecoder().decode(reader.value().text(""));
+                case "context" -> context = reader.value().text("");
+                case "etag" -> etag = reader.value().text("");
+                case "siblings" -> all = JsonSibling.decodeAll(reader, bucket.values());
+                default -> reader.value();
+            }
+        }
+        if (sort == null || all.isEmpty()) {
+            throw Values.unreadable(response, "an item has no sort key or no value");
+        }
+        Siblings<V> siblings = new Siblings<>(all, new Context(context), etag);
+        boolean unresolved = siblings.isConflict() && bucket.policy().resolver() == null;
+        return new Item<>(
+                sorts.decode(sort, ""),
+                siblings,
+                unresolved ? null : bucket.resolved(siblings).orElseThrow());
     }
 
     /** Returns the elements of all pages. Only a page without a cursor ends the stream; an empty page does not. */

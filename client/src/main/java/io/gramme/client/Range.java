@@ -136,7 +136,7 @@ public final class Range {
     /**
      * Returns a copy that continues an earlier request with the same prefix, bounds and direction.
      *
-     * @param next {@link ItemPage#next()} or {@link Cleared#next()}; {@code null} or empty starts at the beginning
+     * @param next the cursor of an {@link ItemPage}, or from the progress of a clear or count; {@code null} or empty starts at the beginning
      */
     public Range withCursor(@Nullable String next) {
         return new Range(bounds, reverse, limit, next == null || next.isEmpty() ? null : next, r);

@@ -45,7 +45,7 @@ record Replaced(
             siblings.sort(
                     Comparator.comparing((Json one) -> one.at("lastModified").text(""))
                             .reversed());
-            siblings.forEach(sibling -> values.add(Values.bytes(sibling)));
+            siblings.forEach(sibling -> values.add(new JsonSibling(sibling.reader()).bytes()));
             siblings.stream().findFirst().ifPresent(newest -> addMetadata(newest, metadata));
         }
         String ttl = answer.header("gramme-ttl");

@@ -30,7 +30,8 @@ public final class SortKeys {
 
     private static final Codec<Long> LONGS = new FixedWidth<>("longs", SortKeys::ofLong, SortKeys::toLong);
     private static final Codec<Double> DOUBLES = new FixedWidth<>("doubles", SortKeys::ofDouble, SortKeys::toDouble);
-    private static final Codec<Instant> INSTANTS = new FixedWidth<>("instants", SortKeys::ofInstant, Instant::parse);
+    private static final Codec<Instant> INSTANTS =
+            new FixedWidth<>("instants", SortKeys::ofInstant, HttpDates::parseIso);
 
     private SortKeys() {}
 

@@ -49,11 +49,12 @@ record Steps(
                     Count sum = new Count(
                             total.keys() + step.at("keys").longNumber(0),
                             total.items() + step.at("items").longNumber(0),
-                            total.bytes() + step.at("bytes").longNumber(0));
+                            total.bytes() + step.at("bytes").longNumber(0),
+                            next(step));
                     onProgress.accept(sum);
                     return sum;
                 })
-                .start(new Count(0, 0, 0));
+                .start(new Count(0, 0, 0, Optional.empty()));
     }
 
     private static Optional<String> next(Json step) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes responses: one raw value (200), a JSON document of siblings (300), or no value (404). */
@@ -60,7 +61,7 @@ final class Values {
      *
      * @throws GrammeException if the response is not a page of keys
      */
-    static <K> KeyPage<K> keys(FinalResponse answered, Codec<K> codec) {
+    static <K> KeyPage<K> keys(FinalResponse answered, Function<Json, K> entries) {
         RawAnswer answer = answered.answer();
         if (answer.status() != 200) {
             throw answered.exception();
@@ -68,46 +69,29 @@ final class Values {
         Json page = json(answered);
         List<K> keys = new ArrayList<>();
         for (Json one : page.at("keys").items()) {
-            Json coded = one.at("keyBase64");
-            byte[] bytes = coded.isMissing()
-                    ? one.text(one.at("key").text("")).getBytes(StandardCharsets.UTF_8)
-                    : Base64.getDecoder().decode(coded.text(""));
-            keys.add(codec.decode(bytes, ""));
+            keys.add(entries.apply(one));
         }
         Optional<String> next = Optional.of(page.at("cursor").text("")).filter(cursor -> !cursor.isEmpty());
         return new KeyPage<>(keys, next, header(answer, "gramme-coverage").equals("full"));
     }
 
-    /** Returns the sort key of an entry in a page. */
+    /** Returns the key of an entry in a list. */
+    static byte[] key(Json entry) {
+        return entry.at("keyBase64").isMissing()
+                ? entry.text(entry.at("key").text("")).getBytes(StandardCharsets.UTF_8)
+                : Base64.getDecoder().decode(entry.at("keyBase64").text(""));
+    }
+
+    /** Returns the sort key of an entry in a list, which is empty for a plain key. */
     static byte[] sort(Json entry) {
-        Json coded = entry.at("sortBase64");
-        return coded.isMissing()
+        return entry.at("sortBase64").isMissing()
                 ? entry.at("sort").text("").getBytes(StandardCharsets.UTF_8)
-                : Base64.getDecoder().decode(coded.text(""));
+                : Base64.getDecoder().decode(entry.at("sortBase64").text(""));
     }
 
     /** Decodes the siblings in a 300 response or a batch result. */
     static <V> List<Sibling<V>> siblings(Json json, Codec<V> codec) {
-        List<Sibling<V>> all = new ArrayList<>();
-        for (Json one : json.at("siblings").items()) {
-            String type = one.at("contentType").text("");
-            V value = codec.decode(bytes(one), type);
-            Instant modified = instant(one.at("lastModified").text(""));
-            Extras extras = expiring(one.at("expires").text(""));
-            all.add(new Sibling<>(value, one.at("tag").text(""), type, modified, extras));
-        }
-        return all;
-    }
-
-    /** Returns a sibling's stored bytes. JSON may be inline; if it spans lines, Base64 is included too. */
-    static byte[] bytes(Json sibling) {
-        for (String name : List.of("valueBase64", "base64")) {
-            if (!sibling.at(name).isMissing()) {
-                return Base64.getDecoder().decode(sibling.at(name).text(""));
-            }
-        }
-        Json inline = sibling.at("value");
-        return inline.isMissing() ? sibling.at("text").text("").getBytes(StandardCharsets.UTF_8) : inline.raw();
+        return JsonSibling.decodeAll(json.at("siblings").reader(), codec);
     }
 
     /**
@@ -159,13 +143,13 @@ final class Values {
         return value == null ? "" : value;
     }
 
-    private static Extras expiring(String text) {
+    static Extras expiring(String text) {
         return text.isEmpty() ? Extras.NONE : Extras.NONE.with(Sibling.EXPIRES, instant(text));
     }
 
-    private static Instant instant(String text) {
+    static Instant instant(String text) {
         try {
-            return Instant.parse(text);
+            return HttpDates.parseIso(text);
         } catch (DateTimeException none) {
             return Instant.EPOCH;
         }

@@ -76,6 +76,9 @@ final class VirtualWire implements Wire {
     /** Runs whenever the clock is read: what another thread does at that moment. */
     Runnable meanwhile = () -> {};
 
+    /** Whether responses arrive during {@link #send}, which lets a test make blocking calls. */
+    boolean immediate;
+
     VirtualWire(Function<Sent, Fate> script) {
         this.script = script;
     }
@@ -93,7 +96,9 @@ final class VirtualWire implements Wire {
         sent.add(one);
         CompletableFuture<RawAnswer> result = new CompletableFuture<>();
         Fate fate = script.apply(one);
-        if (fate.millis() >= timeout.toMillis()) {
+        if (immediate) {
+            result.complete(fate.answer());
+        } else if (fate.millis() >= timeout.toMillis()) {
             after(timeout, () -> result.completeExceptionally(new WireException("late", true, true)));
         } else if (fate.answer() != null) {
             after(Duration.ofMillis(fate.millis()), () -> result.complete(fate.answer()));

@@ -20,7 +20,7 @@ public final class Json {
     private final int from;
     private final int to;
 
-    private Json(byte[] bytes, int from, int to) {
+    Json(byte[] bytes, int from, int to) {
         this.bytes = bytes;
         this.from = from;
         this.to = to;
@@ -44,6 +44,11 @@ public final class Json {
     /** Returns the placeholder for a missing value. */
     public static Json missing() {
         return MISSING;
+    }
+
+    /** Returns a reader that is positioned before this value. */
+    public JsonReader reader() {
+        return new JsonReader(bytes, from, to);
     }
 
     public boolean isMissing() {
@@ -175,7 +180,7 @@ public final class Json {
         return Arrays.copyOfRange(bytes, from, to);
     }
 
-    private static int space(byte[] bytes, int from) {
+    static int space(byte[] bytes, int from) {
         int at = from;
         while (at < bytes.length && (bytes[at] == ' ' || bytes[at] == '\n' || bytes[at] == '\r' || bytes[at] == '\t')) {
             at++;
@@ -184,7 +189,7 @@ public final class Json {
     }
 
     /** Returns the offset after the value at {@code from}, or -1 if it is invalid. Does not recurse. */
-    private static int end(byte[] bytes, int from) {
+    static int end(byte[] bytes, int from) {
         int depth = 0;
         int at = from;
         while (at < bytes.length) {
@@ -217,7 +222,7 @@ public final class Json {
         return -1;
     }
 
-    private static int textEnd(byte[] bytes, int from) {
+    static int textEnd(byte[] bytes, int from) {
         for (int at = from; at < bytes.length; at++) {
             if (bytes[at] == '"') {
                 return at + 1;

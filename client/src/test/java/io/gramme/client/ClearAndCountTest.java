@@ -1,0 +1,137 @@
+package io.gramme.client;
+
+import static io.gramme.client.ScriptedCluster.blocking;
+import static io.gramme.client.ScriptedCluster.ok;
+import static io.gramme.client.ScriptedCluster.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.VirtualWire.Fate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ClearAndCountTest {
+    private static final Fate LAST = ok("{\"deleted\":1,\"complete\":true}");
+    private static final Fate UNAVAILABLE = problem(503, "quorum-failed");
+
+    private static Fate step(int deleted, String next) {
+        return ok("{\"deleted\":" + deleted + ",\"complete\":false,\"next\":\"" + next + "\"}");
+    }
+
+    @Test
+    void clearsInStepsAndReportsProgress() {
+        ScriptedCluster cluster = blocking(step(1000, "c/1"), step(0, "c2"), LAST);
+        List<Cleared> progress = new ArrayList<>();
+        Cleared result = cluster.bucket.clear(KeyQuery.all().withPrefix("a b"), progress::add);
+        assertThat(result).isEqualTo(new Cleared(1001, Optional.empty()));
+        assertThat(progress)
+                .containsExactly(new Cleared(1000, Optional.of("c/1")), new Cleared(1000, Optional.of("c2")), result);
+        assertThat(cluster.requests())
+                .containsExactly(
+                        "POST /v1/clear/chat?prefix=a%20b",
+                        "POST /v1/clear/chat?prefix=a%20b&cursor=c%2F1", "POST /v1/clear/chat?prefix=a%20b&cursor=c2");
+        assertThat(cluster.reported).containsExactly("clear ok", "clear ok", "clear ok");
+    }
+
+    @Test
+    void addsUpTheStepsOfACount() {
+        ScriptedCluster cluster = blocking(
+                ok("{\"keys\":1,\"items\":2,\"bytes\":5000000000,\"complete\":false,\"next\":\"c\"}"),
+                ok("{\"keys\":10,\"items\":20,\"bytes\":7,\"complete\":true}"));
+        List<Count> progress = new ArrayList<>();
+        assertThat(cluster.room.count(Range.all().from("a").reversed().withLimit(3), progress::add))
+                .isEqualTo(new Count(11, 22, 5_000_000_007L, Optional.empty()));
+        assertThat(progress.get(0).next()).hasValue("c");
+        assertThat(cluster.requests())
+                .containsExactly("GET /v1/count/chat/room?from=a", "GET /v1/count/chat/room?from=a&cursor=c");
+    }
+
+    @Test
+    void triesEachStepThreeTimesAndResumesFromTheLastCursor() {
+        ScriptedCluster cluster =
+                blocking(UNAVAILABLE, UNAVAILABLE, step(5, "c1"), UNAVAILABLE, UNAVAILABLE, UNAVAILABLE, LAST);
+        List<Cleared> progress = new ArrayList<>();
+        assertThatThrownBy(() -> cluster.room.clear(Range.all(), progress::add))
+                .isInstanceOf(UnavailableException.class);
+        assertThat(cluster.requests()).hasSize(6);
+
+        Range rest = Range.all().withCursor(progress.get(0).next().orElseThrow());
+        assertThat(cluster.room.clear(rest).deleted()).isOne();
+        assertThat(cluster.requests().subList(3, 7)).containsOnly("POST /v1/clear/chat/room?cursor=c1");
+    }
+
+    @Test
+    void doesNotRetryARejectedStep() {
+        ScriptedCluster cluster = blocking(problem(403, "forbidden"), LAST);
+        assertThatThrownBy(() -> cluster.bucket.clear(KeyQuery.all())).isInstanceOf(AuthException.class);
+        assertThat(cluster.requests()).hasSize(1);
+    }
+
+    @Test
+    void anIncompleteStepWithoutACursorIsAnError() {
+        ScriptedCluster cluster = blocking(ok("{}"), ok("{}"), ok("{}"));
+        assertThatThrownBy(() -> cluster.bucket.count(KeyQuery.all())).isInstanceOf(TransportException.class);
+    }
+
+    /** A caller who means "delete the newest ten" must not lose the whole collection. */
+    @Test
+    void refusesToClearWithALimit() {
+        ScriptedCluster cluster = blocking(LAST);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.room.clear(Range.all().reversed().withLimit(10)))
+                .withMessageContaining("clear takes no limit");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.bucket.clear(KeyQuery.all().withLimit(10)));
+        assertThat(cluster.requests()).isEmpty();
+    }
+
+    @Test
+    void stopsIfTheListenerThrowsOrTheFutureIsCancelled() {
+        ScriptedCluster throwing = blocking(step(1, "c"), LAST);
+        RuntimeException stop = new IllegalStateException("stop");
+        assertThatThrownBy(() -> throwing.bucket.clear(KeyQuery.all(), progress -> {
+                    throw stop;
+                }))
+                .isSameAs(stop);
+        assertThat(throwing.requests()).hasSize(1);
+
+        ScriptedCluster cancelled = new ScriptedCluster(step(1, "c"), LAST);
+        cancelled.bucket.async().clear(KeyQuery.all()).cancel(false);
+        cancelled.wire.run(new CompletableFuture<>());
+        assertThat(cancelled.requests()).hasSize(1);
+    }
+
+    @Test
+    void aSlowStepIsNeitherHedgedNorSentToASecondNode() {
+        ScriptedCluster cluster = new ScriptedCluster(builder -> builder.requestTimeout(Duration.ofSeconds(10)));
+        for (int i = 0; i < 300; i++) {
+            cluster.responses.add(ok("v"));
+            cluster.wire.run(cluster.bucket.async().get("k")).join();
+        }
+        cluster.wire.sent.clear();
+        cluster.responses.addAll(List.of(Fate.answer(5_000, 200, Map.of(), "{\"keys\":3,\"complete\":true}"), LAST));
+        assertThat(cluster.wire
+                        .run(cluster.bucket.async().count(KeyQuery.all()))
+                        .join()
+                        .keys())
+                .isEqualTo(3);
+        assertThat(cluster.requests()).hasSize(1);
+    }
+
+    @Test
+    void aStepMovesToAnotherNodeIfOneIsSilent() {
+        ScriptedCluster cluster = new ScriptedCluster(Fate.silence(), LAST);
+        assertThat(cluster.wire
+                        .run(cluster.bucket.async().clear(KeyQuery.all()))
+                        .join()
+                        .deleted())
+                .isOne();
+        assertThat(cluster.wire.data()).map(VirtualWire.Sent::node).hasSize(2).doesNotHaveDuplicates();
+    }
+}

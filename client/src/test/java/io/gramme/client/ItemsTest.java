@@ -1,0 +1,152 @@
+package io.gramme.client;
+
+import static io.gramme.client.ScriptedCluster.blocking;
+import static io.gramme.client.ScriptedCluster.ok;
+import static io.gramme.client.ScriptedCluster.problem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.VirtualWire.Fate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Requests on single items. */
+class ItemsTest {
+    private static Fate written(String context) {
+        return Fate.answer(1, 204, Map.of("gramme-context", context), "");
+    }
+
+    @Test
+    void addressesEveryOperationToTheItem() {
+        ScriptedCluster cluster =
+                blocking(ok("a"), ok("a"), written("c"), written("c"), written("c"), ok("a"), written("c"));
+        String sort = "../ü %";
+        assertThat(cluster.room.get(sort).orElseThrow().value()).isEqualTo("a");
+        cluster.room.getAll(sort, ReadOptions.defaults().withR(3));
+        cluster.room.put(sort, "b", Context.none(), WriteOptions.defaults().withW(1));
+        cluster.room.create(sort, "b");
+        cluster.room.delete(sort, new Context("c"));
+        assertThat(cluster.room.update(sort, () -> "", value -> value + "b")).isEqualTo("ab");
+
+        assertThat(cluster.requests())
+                .map(request -> request.replace("/v1/items/chat/room/%2E%2E%2F%C3%BC%20%25", "ITEM"))
+                .containsExactly(
+                        "GET ITEM", "GET ITEM?r=3", "PUT ITEM?w=1", "PUT ITEM", "DELETE ITEM", "GET ITEM", "PUT ITEM");
+        assertThat(cluster.request(3).headers()).containsEntry("If-None-Match", "*");
+        assertThat(cluster.reported)
+                .containsExactly("get ok", "get ok", "put ok", "create ok", "delete ok", "get ok", "put ok");
+    }
+
+    @Test
+    void watchesOneItem() {
+        ScriptedCluster cluster =
+                new ScriptedCluster(Fate.answer(1, 200, Map.of("etag", "\"1\""), "a"), Fate.silence());
+        CompletableFuture<Siblings<String>> seen = new CompletableFuture<>();
+        Watch watch = cluster.room.watch("s", seen::complete);
+        assertThat(cluster.wire.run(seen).join().all())
+                .extracting(Sibling::value)
+                .containsExactly("a");
+        watch.close();
+        assertThat(cluster.requests()).containsOnly("GET /v1/items/chat/room/s");
+    }
+
+    @Test
+    void aSessionKeepsOneContextPerItemAndOneForThePlainKey() {
+        ScriptedCluster cluster = blocking(written("plain"), written("one"), ok("v"), ok("v"), ok("v"));
+        Session session = cluster.client.session();
+        cluster.bucket.in(session).put("room", "v", Context.none());
+        cluster.bucket.in(session).items("room", Codec.utf8()).put("1", "v", Context.none());
+        cluster.room.in(session).get("1");
+        cluster.room.in(session).get("2");
+        cluster.bucket.in(session).get("room");
+        assertThat(List.of(2, 3, 4))
+                .map(i -> cluster.request(i).headers().get("Gramme-Read-After"))
+                .containsExactly("one", null, "plain");
+    }
+
+    @Test
+    void routesToOwnersAndRetriesAWriteWithTheSameIdempotencyKey() {
+        ScriptedCluster cluster = new ScriptedCluster(ok("v"));
+        AsyncItems<String, String> room = cluster.room.async();
+        cluster.wire.run(room.get("loads the ring")).join();
+        cluster.wire.sent.clear();
+        for (int i = 0; i < 10; i++) {
+            cluster.responses.addAll(List.of(ok("v"), ok("{\"items\":[]}")));
+            cluster.wire.run(room.get("s" + i)).join();
+            cluster.wire.run(room.range(Range.all())).join();
+        }
+        cluster.responses.addAll(List.of(Fate.reset(1), written("c")));
+        cluster.wire.run(room.put("s", "v", Context.none())).join();
+
+        assertThat(cluster.wire.data())
+                .hasSize(22)
+                .map(sent -> sent.node().getPort())
+                .containsOnly(7072, 7073);
+        assertThat(cluster.request(21).headers().get("Idempotency-Key"))
+                .isNotNull()
+                .isEqualTo(cluster.request(20).headers().get("Idempotency-Key"));
+    }
+
+    @Test
+    void aBatchSendsSortKeysOnlyForItems() {
+        ScriptedCluster cluster = new ScriptedCluster(
+                ok("{\"results\":[{\"status\":204,\"context\":\"c1\"},{\"status\":204,\"context\":\"c2\"}]}"), ok("v"));
+        Items<String, String> room = cluster.room.in(cluster.client.session());
+        Batch batch = cluster.client.batch();
+        batch.put(room, "a", "v", Context.none());
+        batch.put(cluster.bucket, "room", "v", Context.none());
+        cluster.wire.run(batch.send()).join();
+        cluster.wire.run(room.async().get("a")).join();
+        assertThat(new String(cluster.request(0).body(), UTF_8))
+                .containsOnlyOnce("sortBase64")
+                .contains("\"keyBase64\":\"cm9vbQ==\",\"sortBase64\":\"YQ==\"");
+        assertThat(cluster.request(1).headers()).containsEntry("Gramme-Read-After", "c1");
+    }
+
+    @Test
+    void listsItemsBesidePlainKeys() {
+        ScriptedCluster cluster = blocking(Fate.answer(
+                1,
+                200,
+                Map.of("gramme-coverage", "full"),
+                "{\"keys\":[{\"key\":\"a\"},{\"key\":\"a\",\"sort\":\"s\"},{\"key\":\"b\",\"sortBase64\":\"dA==\"}]}"));
+        assertThat(cluster.bucket
+                        .allKeysAndItems(KeyQuery.all())
+                        .map(key -> Map.entry(key.key(), key.sort(Codec.utf8()))))
+                .containsExactly(
+                        Map.entry("a", Optional.empty()),
+                        Map.entry("a", Optional.of("s")),
+                        Map.entry("b", Optional.of("t")));
+        assertThat(cluster.requests()).containsExactly("GET /v1/kv/chat?limit=1000&items=true");
+    }
+
+    @Test
+    void rejectsSortKeysOutsideTheLimitsBeforeSending() {
+        ScriptedCluster cluster = blocking(ok("v"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.room.get(""))
+                .withMessageContaining("empty");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.room.get("x".repeat(1021)))
+                .withMessageContainingAll("1021", "at most 1024");
+        assertThat(cluster.room.get("x".repeat(1020))).isPresent();
+    }
+
+    @Test
+    void anOldClusterIsNeitherAConflictNorAMissingItem() {
+        ScriptedCluster cluster =
+                blocking(problem(409, "older-members"), problem(404, "no-such-route"), problem(404, "no-such-route"));
+        assertThatThrownBy(() -> cluster.room.put("s", "v", Context.none()))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageStartingWith("older-members");
+        assertThatThrownBy(() -> cluster.room.get("s"))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContainingAll("no-such-route", "release 0.4.0", "upgrade");
+        assertThatThrownBy(() -> cluster.bucket.get("plain")).hasMessageNotContaining("collections");
+    }
+}

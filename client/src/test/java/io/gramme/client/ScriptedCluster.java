@@ -1,0 +1,76 @@
+package io.gramme.client;
+
+import io.gramme.client.VirtualWire.Fate;
+import io.gramme.client.transport.RawRequest;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.UnaryOperator;
+
+/** A client of four nodes on virtual time, which respond to successive data requests from one list. */
+final class ScriptedCluster {
+    /** Every partition is owned by the nodes on the ports 7072 and 7073. */
+    private static final String RING = """
+            {"epoch":"1","partitions":16,"rows":[%s[2,3]],"members":[
+             {"index":0,"data":"127.0.0.1:7070"},{"index":1,"data":"127.0.0.1:7071"},
+             {"index":2,"data":"127.0.0.1:7072"},{"index":3,"data":"127.0.0.1:7073"}]}""".formatted("[2,3],".repeat(15));
+
+    final Queue<Fate> responses = new ArrayDeque<>();
+    /** The operation and result of each request, as reported to a listener. */
+    final List<String> reported = new ArrayList<>();
+
+    final VirtualWire wire =
+            new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring") ? ok(RING) : responses.remove());
+    final GrammeClient client;
+    final Bucket<String, String> bucket;
+    final Items<String, String> room;
+
+    ScriptedCluster(Fate... script) {
+        this(builder -> builder, script);
+    }
+
+    ScriptedCluster(UnaryOperator<GrammeClient.Builder> settings, Fate... script) {
+        responses.addAll(List.of(script));
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void onRequest(String operation, String result, Duration elapsed) {
+                reported.add(operation + " " + result);
+            }
+        };
+        client = settings.apply(
+                        GrammeClient.builder().endpoint("127.0.0.1:7070").listener(listener))
+                .build(wire);
+        bucket = client.bucket("chat", Codec.utf8(), Codec.utf8());
+        room = bucket.items("room", Codec.utf8());
+    }
+
+    /** Returns a cluster that responds without delay, for blocking calls. */
+    static ScriptedCluster blocking(Fate... script) {
+        ScriptedCluster cluster = new ScriptedCluster(builder -> builder.maxAttempts(1), script);
+        cluster.wire.immediate = true;
+        return cluster;
+    }
+
+    static Fate ok(String body) {
+        return Fate.answer(1, 200, Map.of(), body);
+    }
+
+    static Fate problem(int status, String type) {
+        return Fate.answer(1, status, Map.of(), "{\"type\":\"https://gramme.io/problems/" + type + "\"}");
+    }
+
+    RawRequest request(int index) {
+        return wire.data().get(index).request();
+    }
+
+    /** Returns the method and target of each data request, without the timeout. */
+    List<String> requests() {
+        return wire.data().stream()
+                .map(sent ->
+                        sent.request().method() + " " + sent.request().target().replaceAll("[?&]timeout=.*", ""))
+                .toList();
+    }
+}
