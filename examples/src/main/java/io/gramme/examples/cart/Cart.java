@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * <p>The cart is an observed-remove set: merging takes the union of both parts, so it is commutative, associative and
  * idempotent. A removal affects only the lines that it has seen, so a concurrently added line survives, even for the
  * same article. Dynamo's cart merged the articles themselves, which could resurrect deleted ones (§6.2). This cart
- * avoids that by keeping the names of removed lines until the whole cart is emptied at checkout.
+ * avoids that by keeping the names of removed lines.
  *
  * @param added the lines by name; each addition uses a unique name
  * @param removed the names of the removed lines
@@ -27,8 +27,8 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
     public record Line(String article, int quantity) {
         public Line {
             if (quantity < 1) {
-                throw new IllegalArgumentException("quantity must be at least 1, but was " + quantity + " for "
-                        + article + quantity + " x " + article);
+                throw new IllegalArgumentException(
+                        "quantity must be at least 1, but was " + quantity + " for " + article);
             }
         }
     }
@@ -60,6 +60,11 @@ public record Cart(Map<String, Line> added, Set<String> removed) {
             }
         });
         return new Cart(left, gone);
+    }
+
+    /** Removes the lines that an earlier state of this cart contained. Lines that were added since then remain. */
+    public Cart without(Cart earlier) {
+        return merge(new Cart(Map.of(), earlier.added.keySet()));
     }
 
     /** Returns the lines of both carts, except those that either cart has removed. */

@@ -44,6 +44,11 @@ public final class ShoppingCarts {
         change(customer, cart -> cart.remove(article));
     }
 
+    /** Removes the lines that were ordered, given as the result of {@link #show}. */
+    public void removeOrdered(String customer, Cart ordered) {
+        change(customer, cart -> cart.without(ordered));
+    }
+
     /** Returns the merged cart, or an empty cart for a new customer. */
     public Cart show(String customer) {
         return carts.get(customer).map(Versioned::value).orElseGet(Cart::empty);

@@ -3,6 +3,7 @@ package io.gramme.examples.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.Bucket;
+import io.gramme.client.Cleared;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeException;
 import io.gramme.client.Sibling;
@@ -11,7 +12,10 @@ import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.WithGramme;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +46,23 @@ class SdkTourIT {
         assertThat(notes(cluster).getAll("17").all()).hasSize(1);
         String address = cluster.running().get(0).data().getAuthority();
         Await.until("the whole program", PATIENCE, () -> greeting(address));
+    }
+
+    @Test
+    void collectionSnippetsRun(RealCluster cluster) {
+        CollectionsTour tour = new CollectionsTour(cluster.client());
+        Instant noon = Instant.parse("2026-03-01T12:00:00Z");
+        for (int minute = -2; minute < 3; minute++) {
+            tour.record(noon.plusSeconds(60L * minute), "v" + minute);
+        }
+        assertThat(tour.latest()).containsExactly("v2", "v1", "v0", "v-1", "v-2");
+        assertThat(tour.since(noon)).containsExactly("v0", "v1", "v2");
+        assertThat(tour.clearBefore(noon)).isEqualTo(2);
+        assertThat(tour.latest()).containsExactly("v2", "v1", "v0");
+        List<Cleared> progress = new ArrayList<>();
+        assertThat(tour.countAndClear(progress::add)).isEqualTo(3);
+        assertThat(progress).last().isEqualTo(new Cleared(3, Optional.empty()));
+        assertThat(tour.latest()).isEmpty();
     }
 
     /** Its client has no more time than any by default, which may be too little on a machine that does much else. */

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 /** What documents show as Java is text of {@link SdkTour} and the other examples, which compile and run. */
 class SnippetsTest {
     private static final Path DOCS = Path.of("../docs");
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java/io/gramme/examples/sdk"), Path.of("spring-boot/src/main/java"));
+    private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("spring-boot/src/main/java"));
     private static final Pattern FENCE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final int FEWEST = 7;
 

@@ -1,0 +1,65 @@
+package io.gramme.examples.cart;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.examples.cart.Orders.Order;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.WithGramme;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+@WithGramme
+class OrdersIT {
+    private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
+
+    private static List<String> run(RealCluster cluster, int second, String command) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Clock clock = Clock.fixed(NOON.plusSeconds(second), ZoneOffset.UTC);
+        CartMain shop = new CartMain(cluster.client(), clock, new PrintStream(out, true, UTF_8));
+        assertThat(shop.run(List.of(command.split(" ", -1)))).as(command).isTrue();
+        return out.toString(UTF_8).lines().toList();
+    }
+
+    private static List<String> lines(int newest, int oldest) {
+        return IntStream.iterate(newest, n -> n >= oldest, n -> n - 1)
+                .mapToObj(n -> NOON.plusSeconds(n) + " {book=" + n + "}")
+                .toList();
+    }
+
+    private static void order(RealCluster cluster, String customer, int n) {
+        run(cluster, n, "add " + customer + " book " + n);
+        run(cluster, n, "checkout " + customer);
+    }
+
+    @Test
+    void showsOrdersNewestFirstInPagesThatANewOrderDoesNotShift(RealCluster cluster) {
+        IntStream.rangeClosed(1, 12).forEach(n -> order(cluster, "carol", n));
+        order(cluster, "caroline", 5);
+
+        List<String> first = run(cluster, 0, "orders carol");
+        assertThat(first).hasSize(11).startsWith(lines(12, 3).toArray(String[]::new));
+        order(cluster, "carol", 13);
+        assertThat(run(cluster, 0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
+        assertThat(run(cluster, 14, "checkout carol")).containsExactly("the cart is empty");
+        assertThat(run(cluster, 0, "orders nobody")).isEmpty();
+    }
+
+    @Test
+    void keepsOrdersWithTheSameTimeApartAndStoresARepeatedOrderOnce(RealCluster cluster) {
+        Orders orders = new Orders(cluster.client());
+        Order pen = new Order(Map.of("pen", 1));
+        Order ink = new Order(Map.of("ink", 1));
+        orders.place("dave", NOON, "a", pen);
+        orders.place("dave", NOON, "b", ink);
+        orders.place("dave", NOON, "a", pen);
+        assertThat(orders.page("dave", 10, null).values()).containsExactly(ink, pen);
+    }
+}
