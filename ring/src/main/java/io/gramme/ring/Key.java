@@ -1,25 +1,48 @@
 package io.gramme.ring;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A bucket and a key, both as bytes, with the 64-bit hash that places them on the ring. The hash function never
- * changes.
+ * The address of a record, with the 64-bit hash that places it on the ring. A plain key is a bucket and a name. An item
+ * of a collection also has a sort key. The hash function never changes.
+ *
+ * <p>Every file and message stores a key as two byte strings, the {@link #bucketField} and the {@link #nameField}. For
+ * a plain key they are its bucket and name. For any other kind the bucket field is empty, which no plain key allows,
+ * and the name field begins with the kind:
+ *
+ * <pre>
+ * item = 1 | bucket length (1) | bucket | name length (2) | name | sort key
+ * </pre>
  *
  * <p>Immutable. The arrays are shared, not copied, so callers must not modify them.
  */
 public final class Key {
     /** The maximum length of a bucket name, in bytes. The length is encoded in one byte. */
     public static final int MAX_BUCKET_BYTES = 128;
-    /** The maximum length of a key, in bytes. */
+
+    /** The maximum length of a key, or of an item's key and sort key together, in bytes. */
     public static final int MAX_KEY_BYTES = 1024;
+
+    private static final int ITEM_HEAD_BYTES = 4;
+
+    /** The maximum length of the name field, and of both fields together. */
+    public static final int MAX_FIELD_BYTES = ITEM_HEAD_BYTES + MAX_BUCKET_BYTES + MAX_KEY_BYTES;
+
+    private static final byte ITEM = 1;
+    private static final byte[] EMPTY = {};
+
+    /** The hash bits that select the partition, for any number of partitions. */
+    private static final long PARTITION_BITS = -1L << (Long.SIZE - Integer.numberOfTrailingZeros(Partitions.MAX));
 
     private final byte[] bucket;
     private final byte[] name;
+    private final byte[] sort;
+    private final byte[] nameField;
     private final long hash;
 
-    private Key(byte[] bucket, byte[] name) {
+    private Key(byte[] bucket, byte[] name, byte[] sort) {
         if (bucket.length < 1 || bucket.length > MAX_BUCKET_BYTES) {
             throw new IllegalArgumentException("bucket of " + bucket.length + " bytes, allowed 1.." + MAX_BUCKET_BYTES);
         }
@@ -28,16 +51,68 @@ public final class Key {
         }
         this.bucket = bucket;
         this.name = name;
-        this.hash = KeyHash.of(bucket, name);
+        this.sort = sort;
+        long ofName = KeyHash.of(bucket, name);
+        this.nameField = isItem() ? itemField(bucket, name, sort) : name;
+        // All items of a collection share a partition, but spread over its Merkle tree leaves.
+        this.hash = isItem() ? (ofName & PARTITION_BITS) | (KeyHash.murmur3(nameField) & ~PARTITION_BITS) : ofName;
     }
 
     public static Key of(byte[] bucket, byte[] name) {
-        return new Key(bucket, name);
+        return new Key(bucket, name, EMPTY);
     }
 
     /** Creates a key from UTF-8 text, for tests and tools. */
     public static Key of(String bucket, String name) {
-        return new Key(bucket.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
+        return of(bucket.getBytes(StandardCharsets.UTF_8), name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns an item of the collection with this key's bucket and name. */
+    public Key item(byte[] sortKey) {
+        if (sortKey.length < 1 || name.length + sortKey.length > MAX_KEY_BYTES) {
+            throw new IllegalArgumentException(
+                    "sort key of " + sortKey.length + " bytes, allowed 1.." + (MAX_KEY_BYTES - name.length));
+        }
+        return new Key(bucket, name, sortKey);
+    }
+
+    /** Like {@link #item(byte[])} for UTF-8 text, for tests and tools. */
+    public Key item(String sortKey) {
+        return item(sortKey.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Decodes a key of any kind.
+     *
+     * @throws IllegalArgumentException if the fields are not those of a key
+     */
+    public static Key ofFields(byte[] bucketField, byte[] nameField) {
+        if (bucketField.length > 0) {
+            return of(bucketField, nameField);
+        }
+        int nameAt = nameField.length < ITEM_HEAD_BYTES ? 0 : ITEM_HEAD_BYTES + (nameField[1] & 0xff);
+        if (nameAt == 0 || nameAt > nameField.length || nameField[0] != ITEM) {
+            throw new IllegalArgumentException("a key has no bucket and is not an item");
+        }
+        int sortAt = nameAt + (ByteBuffer.wrap(nameField).getShort(nameAt - 2) & 0xffff);
+        if (sortAt >= nameField.length || nameField.length - nameAt > MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("an item has no sort key, or one that is too long");
+        }
+        return new Key(
+                Arrays.copyOfRange(nameField, 2, nameAt - 2),
+                Arrays.copyOfRange(nameField, nameAt, sortAt),
+                Arrays.copyOfRange(nameField, sortAt, nameField.length));
+    }
+
+    private static byte[] itemField(byte[] bucket, byte[] name, byte[] sort) {
+        return ByteBuffer.allocate(ITEM_HEAD_BYTES + bucket.length + name.length + sort.length)
+                .put(ITEM)
+                .put((byte) bucket.length)
+                .put(bucket)
+                .putShort((short) name.length)
+                .put(name)
+                .put(sort)
+                .array();
     }
 
     /** The bucket name, 1 to 128 bytes. */
@@ -45,12 +120,39 @@ public final class Key {
         return bucket;
     }
 
-    /** The key within its bucket, 1 to 1024 bytes. */
+    /** The key within its bucket, 1 to 1024 bytes. For an item, the key of its collection. */
     public byte[] name() {
         return name;
     }
 
-    /** The first 64 bits of Murmur3 x64-128 over (bucket length, bucket, key); unsigned. */
+    /** The sort key of an item; empty for a plain key. */
+    public byte[] sort() {
+        return sort;
+    }
+
+    public boolean isItem() {
+        return sort.length > 0;
+    }
+
+    /** The first field of the encoded key. */
+    public byte[] bucketField() {
+        return isItem() ? EMPTY : bucket;
+    }
+
+    /** The second field of the encoded key; never empty. */
+    public byte[] nameField() {
+        return nameField;
+    }
+
+    /** The length of both fields. */
+    public int fieldBytes() {
+        return bucketField().length + nameField.length;
+    }
+
+    /**
+     * The first 64 bits of Murmur3 x64-128 over (bucket length, bucket, key); unsigned. An item keeps the top 12 of
+     * them and takes the others from the hash of its name field.
+     */
     public long hash() {
         return hash;
     }
@@ -59,8 +161,8 @@ public final class Key {
     public boolean equals(Object other) {
         return other instanceof Key key
                 && hash == key.hash
-                && Arrays.equals(bucket, key.bucket)
-                && Arrays.equals(name, key.name);
+                && Arrays.equals(bucketField(), key.bucketField())
+                && Arrays.equals(nameField, key.nameField);
     }
 
     @Override
@@ -68,9 +170,10 @@ public final class Key {
         return Long.hashCode(hash);
     }
 
-    /** The bucket and key as text, for messages. Not reversible unless both are valid UTF-8. */
+    /** The key's parts as text, for messages. Not reversible. */
     @Override
     public String toString() {
-        return new String(bucket, StandardCharsets.UTF_8) + "/" + new String(name, StandardCharsets.UTF_8);
+        return new String(bucket, StandardCharsets.UTF_8) + "/" + new String(name, StandardCharsets.UTF_8)
+                + (isItem() ? "/" + new String(sort, StandardCharsets.UTF_8) : "");
     }
 }

@@ -47,7 +47,8 @@ public interface CoordinatorMetrics {
     enum Operation implements Label {
         GET("get"),
         PUT("put"),
-        DELETE("delete");
+        DELETE("delete"),
+        RANGE("range");
 
         private final String text;
 

@@ -45,6 +45,9 @@ public interface StorageMetrics {
     /** Sets the current number of keys in the index. */
     default void keys(long keys) {}
 
+    /** Sets the number of partitions whose plain keys are not all in the name index yet. */
+    default void nameIndexPending(long partitions) {}
+
     /** The reason for refusing a write. */
     enum Refusal implements Label {
         DISK_FULL("disk_full"),

@@ -98,6 +98,11 @@ public final class SlowSyncs {
         }
 
         @Override
+        public void nameIndexPending(long partitions) {
+            metrics.nameIndexPending(partitions);
+        }
+
+        @Override
         public void keys(long keys) {
             metrics.keys(keys);
         }

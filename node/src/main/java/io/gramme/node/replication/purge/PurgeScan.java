@@ -95,7 +95,7 @@ final class PurgeScan {
             return;
         }
         found.add(new PurgeItem(key, header.versionHash(), trim));
-        foundBytes += key.bucket().length + key.name().length + 16;
+        foundBytes += key.fieldBytes() + 16;
     }
 
     private boolean isFull() {

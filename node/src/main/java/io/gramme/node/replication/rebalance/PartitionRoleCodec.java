@@ -56,8 +56,8 @@ final class PartitionRoleCodec {
             Key after = each.getValue().after();
             out.writeShort(each.getKey());
             out.writeBoolean(each.getValue().complete());
-            writeBytes(out, after == null ? new byte[0] : after.bucket());
-            writeBytes(out, after == null ? new byte[0] : after.name());
+            writeBytes(out, after == null ? new byte[0] : after.bucketField());
+            writeBytes(out, after == null ? new byte[0] : after.nameField());
         }
     }
 
@@ -98,7 +98,7 @@ final class PartitionRoleCodec {
             boolean complete = in.readBoolean();
             byte[] bucket = readBytes(in);
             byte[] name = readBytes(in);
-            @Nullable Key after = bucket.length == 0 ? null : Key.of(bucket, name);
+            @Nullable Key after = name.length == 0 ? null : Key.ofFields(bucket, name);
             cursors.put(source, new Cursor(after, complete));
         }
         return new PartitionRole(role, attempt, sealedAt, since, cursors);

@@ -204,7 +204,7 @@ final class TransferServer {
                 Item item = item(cursor, ask.kind());
                 if (item != null) {
                     items.add(item);
-                    bytes += item.record().length + cursor.key().name().length;
+                    bytes += item.record().length + cursor.key().nameField().length;
                 }
             }
             return cursor.interruption() == null ? new Page(items, true) : null;

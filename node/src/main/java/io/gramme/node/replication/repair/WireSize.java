@@ -31,16 +31,16 @@ final class WireSize {
             long bytes = OTHER_BYTES;
             for (Keyed each : list.records()) {
                 bytes += each.record().length
-                        + each.key().name().length
-                        + each.key().bucket().length
+                        + each.key().nameField().length
+                        + each.key().bucketField().length
                         + 4;
             }
             return bytes;
         } else if (message instanceof ReplicaWrite write) {
             return OTHER_BYTES
                     + write.record().length
-                    + write.key().name().length
-                    + write.key().bucket().length;
+                    + write.key().nameField().length
+                    + write.key().bucketField().length;
         }
         return OTHER_BYTES;
     }

@@ -49,7 +49,7 @@ public final class QuarantineFiles {
         ByteSink sink = new ByteSink(1024);
         sink.varint(records.size());
         for (Keyed each : records) {
-            for (byte[] part : List.of(each.key().bucket(), each.key().name(), each.record())) {
+            for (byte[] part : List.of(each.key().bucketField(), each.key().nameField(), each.record())) {
                 sink.varint(part.length);
                 sink.slice(part, 0, part.length);
             }

@@ -122,11 +122,11 @@ public final class EncodedContexts {
 
     /** Signs the whole key with length prefixes, not just its hash, followed by the body. */
     private static byte[] sign(Mac mac, Key key, byte[] body, int length) {
-        mac.update((byte) key.bucket().length);
-        mac.update(key.bucket());
-        mac.update((byte) (key.name().length >>> 8));
-        mac.update((byte) key.name().length);
-        mac.update(key.name());
+        mac.update((byte) key.bucketField().length);
+        mac.update(key.bucketField());
+        mac.update((byte) (key.nameField().length >>> 8));
+        mac.update((byte) key.nameField().length);
+        mac.update(key.nameField());
         mac.update(body, 0, length);
         return mac.doFinal();
     }

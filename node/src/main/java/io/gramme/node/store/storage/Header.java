@@ -24,4 +24,9 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
     public static final int EMPTIED = 32;
     /** Version vectors with at most this many entries are not trimmed. */
     public static final int LONG_CLOCK_ENTRIES = 200;
+
+    /** Whether the header alone shows that a read at this time returns a value, whatever the bucket's settings. */
+    public boolean isVisibleAt(long nowMillis) {
+        return (flags & (TOMBSTONE | PARTLY_DELETED)) == 0 && (expiryMillis == 0 || nowMillis < expiryMillis);
+    }
 }

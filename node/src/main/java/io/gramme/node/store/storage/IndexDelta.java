@@ -68,6 +68,11 @@ final class IndexDelta {
         return new Cursor(from, to);
     }
 
+    /** Like {@link #scan}, in descending order. */
+    IndexCursor scanDescending(byte[] from, byte[] to) {
+        return new DescendingCursor(from, to);
+    }
+
     /** Returns the new right sibling if the node had to be split. */
     private @Nullable Node put(Node node, long prefix, byte[] key, IndexEntry entry) {
         int at = node.floor(prefix, key);
@@ -146,6 +151,12 @@ final class IndexDelta {
                 }
             }
             return high;
+        }
+
+        /** The position of the greatest record that is below the key; -1 if there is none. */
+        int lower(long prefix, byte[] key) {
+            int floor = floor(prefix, key);
+            return floor >= 0 && compareKey(records[floor], key) == 0 ? floor - 1 : floor;
         }
 
         void set(int at, byte[] record) {
@@ -254,6 +265,68 @@ final class IndexDelta {
         @Override
         public void close() {
             leaf = null;
+        }
+    }
+
+    /** Leaves have no link to their predecessor, so this cursor seeks from the root for each leaf. */
+    private final class DescendingCursor implements IndexCursor {
+        private final byte[] from;
+        private byte[] key;
+        private Node leaf = root;
+        private int at;
+        private int seenChanges;
+        private @Nullable IndexEntry entry;
+        private boolean ended;
+
+        DescendingCursor(byte[] from, byte[] to) {
+            this.from = from;
+            this.key = to;
+        }
+
+        @Override
+        public Step next() {
+            if (--at < 0 || seenChanges != structureChanges) {
+                seek();
+            }
+            ended = ended || at < 0 || compareKey(leaf.records[at], from) < 0;
+            if (ended) {
+                return Step.END;
+            }
+            byte[] record = leaf.records[at];
+            key = Arrays.copyOfRange(record, IndexEntry.BYTES, record.length);
+            entry = entryOf(record);
+            return Step.ENTRY;
+        }
+
+        private void seek() {
+            long prefix = IndexKey.first8(key, 0);
+            leaf = root;
+            while (leaf.children != null) {
+                leaf = leaf.child(leaf.lower(prefix, key));
+            }
+            at = leaf.lower(prefix, key);
+            seenChanges = structureChanges;
+        }
+
+        @Override
+        public byte[] key() {
+            Invariants.check(entry != null, "the cursor is not at an entry");
+            return key;
+        }
+
+        @Override
+        public IndexEntry entry() {
+            return Invariants.present(entry, "the cursor is not at an entry");
+        }
+
+        @Override
+        public IndexDamage damage() {
+            throw new Invariants.BrokenInvariant("a delta has no damage");
+        }
+
+        @Override
+        public void close() {
+            ended = true;
         }
     }
 }

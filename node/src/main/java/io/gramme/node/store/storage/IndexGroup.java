@@ -117,6 +117,26 @@ public final class IndexGroup implements AutoCloseable {
      * changes is returned at most once, in its old or new state. The cursor keeps files open until it is closed.
      */
     public IndexCursor scan(byte[] from, byte @Nullable [] to) {
+        return new MergedIndexCursor(sources(from, to), true);
+    }
+
+    /** Like {@link #scan}, but returns removals too, so that the caller can bound its work. */
+    IndexCursor scanWithRemovals(byte[] from, byte[] to, boolean descending) {
+        if (!descending) {
+            return new MergedIndexCursor(sources(from, to), false);
+        }
+        List<IndexCursor> newestFirst = new ArrayList<>();
+        newestFirst.add(delta.scanDescending(from, to));
+        if (frozen != null) {
+            newestFirst.add(frozen.scanDescending(from, to));
+        }
+        for (int i = runs.size() - 1; i >= 0; i--) {
+            newestFirst.add(runs.get(i).scanDescending(from, to));
+        }
+        return new MergedIndexCursor(newestFirst, false, true);
+    }
+
+    private List<IndexCursor> sources(byte[] from, byte @Nullable [] to) {
         List<IndexCursor> newestFirst = new ArrayList<>();
         newestFirst.add(delta.scan(from, to));
         if (frozen != null) {
@@ -125,7 +145,7 @@ public final class IndexGroup implements AutoCloseable {
         for (int i = runs.size() - 1; i >= 0; i--) {
             newestFirst.add(runs.get(i).scan(from, to));
         }
-        return new MergedIndexCursor(newestFirst, true);
+        return newestFirst;
     }
 
     /** The heap usage of the delta and any frozen delta, in bytes. */
@@ -136,6 +156,11 @@ public final class IndexGroup implements AutoCloseable {
     /** The number of entries in the delta, excluding a frozen one. */
     public int deltaEntries() {
         return delta.entries();
+    }
+
+    /** Whether a frozen delta has yet to be installed as a run. */
+    public boolean isFlushing() {
+        return frozen != null;
     }
 
     /** Whether a flush can start: the delta is not empty and no flush is in progress. */

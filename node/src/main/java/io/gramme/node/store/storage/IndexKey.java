@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /**
  * The binary keys of the index, big-endian: space (1 byte), partition (2), leaf (2), hash (8), bucket length (1),
- * bucket, name. Their unsigned order is the scan order. They are plain arrays because deltas hold millions of them.
+ * bucket field, name field. Their unsigned order is the scan order. They are plain arrays because deltas hold millions of them.
  *
  * <p>The layout must not change, because every sorted run on disk depends on it.
  */
@@ -17,11 +17,13 @@ public final class IndexKey {
     /** The number of bytes before the bucket length. */
     public static final int PREFIX_BYTES = 13;
     /** The maximum length of an index key in bytes. */
-    public static final int MAX_BYTES = PREFIX_BYTES + 1 + Key.MAX_BUCKET_BYTES + Key.MAX_KEY_BYTES;
+    public static final int MAX_BYTES = PREFIX_BYTES + 1 + Key.MAX_FIELD_BYTES;
 
     private static final int PARTITION_AT = 1;
     private static final int LEAF_AT = 3;
     private static final int HASH_AT = 5;
+    private static final int NAME_AT = 3;
+    private static final byte NAMES = 4;
     private static final VarHandle BIG_ENDIAN_LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -29,8 +31,8 @@ public final class IndexKey {
 
     /** The index key of a key in a space. */
     public static byte[] of(Partitions partitions, Space space, Key key) {
-        byte[] bucket = key.bucket();
-        byte[] name = key.name();
+        byte[] bucket = key.bucketField();
+        byte[] name = key.nameField();
         byte[] bytes = new byte[PREFIX_BYTES + 1 + bucket.length + name.length];
         bytes[0] = (byte) space.code();
         putShort(bytes, PARTITION_AT, partitions.of(key.hash()));
@@ -95,6 +97,30 @@ public final class IndexKey {
         return Arrays.copyOf(indexKey, indexKey.length + 1);
     }
 
+    /** The index key of an entry of the {@link NameIndex}: a code that no space has, the partition, and the name. */
+    static byte[] ofName(int partition, byte[] name) {
+        byte[] bytes = new byte[NAME_AT + name.length];
+        bytes[0] = NAMES;
+        putShort(bytes, PARTITION_AT, partition);
+        System.arraycopy(name, 0, bytes, NAME_AT, name.length);
+        return bytes;
+    }
+
+    /** The inverse of {@link #ofName}. */
+    static byte[] name(byte[] indexKey) {
+        return Arrays.copyOfRange(indexKey, NAME_AT, indexKey.length);
+    }
+
+    /** Whether the index key belongs to the {@link NameIndex}, and therefore has no leaf and no hash. */
+    public static boolean isName(byte[] indexKey) {
+        return indexKey[0] == NAMES;
+    }
+
+    /** Whether the index key of a record is that of an item. */
+    static boolean isItem(byte[] indexKey) {
+        return indexKey[PREFIX_BYTES] == 0;
+    }
+
     /** The code of the key's space. */
     public static int spaceCode(byte[] indexKey) {
         return indexKey[0] & 0xff;
@@ -116,7 +142,7 @@ public final class IndexKey {
     /** Extracts the bucket and name as a key, recomputing its hash. */
     public static Key key(byte[] indexKey) {
         int bucketEnd = PREFIX_BYTES + 1 + (indexKey[PREFIX_BYTES] & 0xff);
-        return Key.of(
+        return Key.ofFields(
                 Arrays.copyOfRange(indexKey, PREFIX_BYTES + 1, bucketEnd),
                 Arrays.copyOfRange(indexKey, bucketEnd, indexKey.length));
     }

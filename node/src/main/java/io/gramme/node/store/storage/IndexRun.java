@@ -31,6 +31,9 @@ public interface IndexRun extends AutoCloseable {
     /** Scans entries and removals from {@code from} (inclusive) to {@code to} (exclusive; {@code null} for the end). */
     IndexCursor scan(byte[] from, byte @Nullable [] to);
 
+    /** Like {@link #scan}, in descending order. */
+    IndexCursor scanDescending(byte[] from, byte[] to);
+
     /** The number of pages that {@link #verify} accepts. */
     int pages();
 

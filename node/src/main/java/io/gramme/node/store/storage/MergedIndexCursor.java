@@ -12,6 +12,7 @@ final class MergedIndexCursor implements IndexCursor {
     private final List<IndexCursor> newestFirst;
     private final boolean[] atEntry;
     private final boolean liveOnly;
+    private final boolean descending;
     private int current = -1;
     private @Nullable Step stopped;
     private @Nullable IndexDamage damage;
@@ -19,6 +20,12 @@ final class MergedIndexCursor implements IndexCursor {
 
     /** @param liveOnly whether to skip removals */
     MergedIndexCursor(List<IndexCursor> newestFirst, boolean liveOnly) {
+        this(newestFirst, liveOnly, false);
+    }
+
+    /** @param descending whether the sources, and therefore this cursor, return keys in descending order */
+    MergedIndexCursor(List<IndexCursor> newestFirst, boolean liveOnly, boolean descending) {
+        this.descending = descending;
         this.newestFirst = newestFirst;
         this.liveOnly = liveOnly;
         this.atEntry = new boolean[newestFirst.size()];
@@ -46,7 +53,7 @@ final class MergedIndexCursor implements IndexCursor {
             advancePast(current, key());
         }
         if (stopped == null) {
-            current = least();
+            current = first();
             stopped = current < 0 ? Step.END : null;
         }
         return stopped == null ? Step.ENTRY : stopped;
@@ -71,20 +78,21 @@ final class MergedIndexCursor implements IndexCursor {
         }
     }
 
-    /** The newest of the sources with the smallest key, or -1 if all are exhausted. */
-    private int least() {
+    /** The newest of the sources with the next key, or -1 if all are exhausted. */
+    private int first() {
         int best = -1;
         for (int source = 0; source < newestFirst.size(); source++) {
-            if (atEntry[source]
-                    && (best < 0
-                            || IndexKey.compare(
-                                            newestFirst.get(source).key(),
-                                            newestFirst.get(best).key())
-                                    < 0)) {
+            if (atEntry[source] && (best < 0 || precedes(source, best))) {
                 best = source;
             }
         }
         return best;
+    }
+
+    private boolean precedes(int source, int other) {
+        int order = IndexKey.compare(
+                newestFirst.get(source).key(), newestFirst.get(other).key());
+        return descending ? order > 0 : order < 0;
     }
 
     @Override

@@ -50,7 +50,7 @@ public interface Prefetcher {
     void whenCached(Key key, Part part, int heldBytes, Runnable task);
 
     /**
-     * Runs background work once its records are cached. Only a few are read at a time, to leave the disk to clients.
+     * Runs a scan or background work once its records are cached. Only a few are read at a time, to leave the disk to clients.
      *
      * @param keys called within this call, and only if reads have recently missed the page cache
      */

@@ -20,6 +20,11 @@ final class SharedRun {
         return new HoldingCursor(run.scan(from, to));
     }
 
+    IndexCursor scanDescending(byte[] from, byte[] to) {
+        users++;
+        return new HoldingCursor(run.scanDescending(from, to));
+    }
+
     void release() {
         users--;
         Invariants.check(users >= 0, "run %s was released too often", run.name());

@@ -32,6 +32,11 @@ public interface Storage {
         return Prefetcher.NONE;
     }
 
+    /** The live keys in name order. */
+    default Names names() {
+        return Names.NONE;
+    }
+
     /**
      * Reserves log space and queue capacity before an irreversible step, such as issuing a dot. The caller must use or
      * release the reservation.

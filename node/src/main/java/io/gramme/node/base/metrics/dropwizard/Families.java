@@ -90,6 +90,8 @@ final class Families {
 
     static final Family STORAGE_BYTES = Family.gauge("gramme_storage_bytes", "Disk space by kind.", "kind");
     static final Family STORAGE_KEYS = Family.gauge("gramme_storage_keys", "Keys in the index.");
+    static final Family NAME_INDEX_PENDING =
+            Family.gauge("gramme_name_index_pending_partitions", "Partitions whose name index has yet to be filled.");
 
     static final Family HINTS_PENDING = Family.gauge("gramme_hints_pending", "Hints awaiting delivery.");
     static final Family HINTS_BYTES =
@@ -234,6 +236,7 @@ final class Families {
             STORAGE_BYTES,
             STORAGE_FULL,
             STORAGE_KEYS,
+            NAME_INDEX_PENDING,
             HINTS_PENDING,
             HINTS_BYTES,
             HINTS_OLDEST,

@@ -19,6 +19,7 @@ final class StorageRecorder implements StorageMetrics {
     private final ByLabel<Kind, Instruments.Level> stored;
     private final Instruments.Level full;
     private final Instruments.Level keys;
+    private final Instruments.Level nameIndexPending;
 
     StorageRecorder(Instruments instruments) {
         this.fsyncs = instruments.cell(Families.FSYNC_SECONDS);
@@ -35,6 +36,7 @@ final class StorageRecorder implements StorageMetrics {
         this.stored = instruments.levels(Families.STORAGE_BYTES, Kind.class);
         this.full = instruments.level(Families.STORAGE_FULL);
         this.keys = instruments.level(Families.STORAGE_KEYS);
+        this.nameIndexPending = instruments.level(Families.NAME_INDEX_PENDING);
     }
 
     @Override
@@ -89,5 +91,10 @@ final class StorageRecorder implements StorageMetrics {
     @Override
     public void keys(long count) {
         keys.set(count);
+    }
+
+    @Override
+    public void nameIndexPending(long partitions) {
+        nameIndexPending.set(partitions);
     }
 }

@@ -41,12 +41,12 @@ final class BoundedInput {
 
     static Key key(Input input) {
         byte[] bucket = bytes(input, Key.MAX_BUCKET_BYTES);
-        return Key.of(bucket, bytes(input, Key.MAX_KEY_BYTES));
+        return Key.ofFields(bucket, bytes(input, Key.MAX_FIELD_BYTES));
     }
 
     static void writeKey(Output output, Key key) {
-        writeBytes(output, key.bucket());
-        writeBytes(output, key.name());
+        writeBytes(output, key.bucketField());
+        writeBytes(output, key.nameField());
     }
 
     static Epoch epoch(Input input) {

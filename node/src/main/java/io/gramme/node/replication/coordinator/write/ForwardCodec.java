@@ -46,8 +46,8 @@ public final class ForwardCodec {
         Preconditions required = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
         sink.raw(VERSION);
-        sink.bytes(request.key().bucket());
-        sink.bytes(request.key().name());
+        sink.bytes(request.key().bucketField());
+        sink.bytes(request.key().nameField());
         sink.raw((content.tombstone() ? TOMBSTONE : 0)
                 | (context != null ? CONTEXT : 0)
                 | (required.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
@@ -104,11 +104,12 @@ public final class ForwardCodec {
 
     private static Key key(ByteSource source) throws MalformedRecordException {
         ValueBytes bucket = source.slice((int) source.varint(Key.MAX_BUCKET_BYTES));
-        ValueBytes name = source.slice((int) source.varint(Key.MAX_KEY_BYTES));
-        if (bucket.length() == 0 || name.length() == 0) {
-            throw new MalformedRecordException("empty bucket or key");
+        ValueBytes name = source.slice((int) source.varint(Key.MAX_FIELD_BYTES));
+        try {
+            return Key.ofFields(bucket.toByteArray(), name.toByteArray());
+        } catch (IllegalArgumentException invalid) {
+            throw new MalformedRecordException(String.valueOf(invalid.getMessage()));
         }
-        return Key.of(bucket.toByteArray(), name.toByteArray());
     }
 
     private static void optional(@Nullable Integer value, ByteSink sink) {

@@ -152,6 +152,7 @@ public final class Engine {
                 .map(group -> new GroupMaintenance(
                         group, log, context, recovered.manifest().groups().get(group.number)))
                 .toList();
+        storage.names(new ShardNames(storage, ofShard, context));
         ShardCompactor mover = new ShardCompactor(context, storage, own, ofShard);
         log.afterCommit(() -> {
             ofShard.forEach(GroupMaintenance::check);

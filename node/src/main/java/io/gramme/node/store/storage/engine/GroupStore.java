@@ -5,8 +5,10 @@ import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.NameIndex;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.log.LogPosition;
+import io.gramme.ring.Partitions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.TreeMap;
@@ -25,16 +27,18 @@ final class GroupStore {
     final int number;
     private final IndexGroup index;
     private final GroupTrees trees;
+    private final NameIndex names;
     private final LiveBytes live;
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
     private final IndexEntryCache hot = new IndexEntryCache();
     private long sequence;
     private int firstLetGo = Integer.MAX_VALUE;
 
-    GroupStore(GroupState state, IndexGroup index, GroupTrees trees) {
+    GroupStore(GroupState state, IndexGroup index, GroupTrees trees, Partitions partitions) {
         this.number = state.group();
         this.index = index;
         this.trees = trees;
+        this.names = new NameIndex(index, partitions);
         this.live = state.live().copy();
         this.sequence = state.sequence();
     }
@@ -45,6 +49,10 @@ final class GroupStore {
 
     GroupTrees trees() {
         return trees;
+    }
+
+    NameIndex names() {
+        return names;
     }
 
     LiveBytes live() {
@@ -154,6 +162,7 @@ final class GroupStore {
         }
         live.add(entry.segment(), entry.length());
         trees.onReplaced(indexKey, found, entry);
+        names.onReplaced(indexKey, found, entry);
         index.put(indexKey, entry);
         hot.replaced(indexKey, entry);
     }

@@ -106,7 +106,7 @@ final class Recovery {
             GroupTrees trees = newTrees();
             IndexDamage damage = trees.open(ports.files(), state, index);
             if (damage == null) {
-                return new GroupStore(state, index, trees);
+                return new GroupStore(state, index, trees, settings.partitions());
             }
             damages = List.of(damage);
         }
@@ -125,7 +125,8 @@ final class Recovery {
         return new GroupStore(
                 new GroupState(group, empty.runs(), empty.position(), state.sequence(), empty.live()),
                 index,
-                newTrees());
+                newTrees(),
+                settings.partitions());
     }
 
     private GroupTrees newTrees() {

@@ -10,6 +10,7 @@ import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.Names;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -39,6 +40,7 @@ final class ShardStorage implements Storage, Trees {
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
     private final WriteAllowance allowance;
+    private Names names = Names.NONE;
     private boolean closed;
 
     /** Notified of unreadable index pages. */
@@ -150,6 +152,20 @@ final class ShardStorage implements Storage, Trees {
     @Override
     public Prefetcher prefetcher() {
         return prefetcher;
+    }
+
+    @Override
+    public Names names() {
+        return names;
+    }
+
+    /** Sets the name index. Call it once, before use. */
+    void names(Names shardNames) {
+        names = shardNames;
+    }
+
+    boolean isClosed() {
+        return closed;
     }
 
     private @Nullable FileRange uncached(Key key, Prefetcher.Part part) {

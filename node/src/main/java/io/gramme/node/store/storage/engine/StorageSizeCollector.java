@@ -17,6 +17,7 @@ final class StorageSizeCollector {
     private long liveBytes;
     private long indexBytes;
     private long keys;
+    private long unnamedPartitions;
     private long end;
 
     private StorageSizeCollector(EngineContext context, int shards) {
@@ -36,13 +37,14 @@ final class StorageSizeCollector {
 
     /** Runs on the shard's loop. */
     private void ask(ShardStorage storage) {
-        long[] found = new long[3];
+        long[] found = new long[4];
         for (GroupStore group : storage.ownGroups()) {
             group.live().forEach((segment, bytes) -> found[0] += bytes);
             found[1] += group.index().runBytes();
             for (int partition = group.number; partition < storage.partitions().count(); partition += Groups.COUNT) {
                 var tree = group.trees().tree(partition);
                 found[2] += tree == null ? 0 : tree.count();
+                found[3] += group.names().isComplete() ? 0 : 1;
             }
         }
         long committed = storage.log().committedEnd();
@@ -53,6 +55,7 @@ final class StorageSizeCollector {
         liveBytes += found[0];
         indexBytes += found[1];
         keys += found[2];
+        unnamedPartitions += found[3];
         end = Math.max(end, committed);
         if (--repliesDue == 0 && !context.isHalted()) {
             tell();
@@ -68,6 +71,7 @@ final class StorageSizeCollector {
         metrics.stored(Kind.LOG_DEAD, Math.max(0, logBytes - liveBytes));
         metrics.stored(Kind.INDEX, indexBytes);
         metrics.keys(keys);
+        metrics.nameIndexPending(unnamedPartitions);
         try {
             metrics.stored(Kind.FREE, context.ports().files().space().freeBytes());
         } catch (IOException fault) {

@@ -121,7 +121,7 @@ public record Frame(
         int nameLength = payload.getShort() & 0xffff;
         boolean fits = payload.remaining()
                 >= bucketLength + nameLength + (type.hasRecord() ? FrameFormat.RECORD_HEADER_BYTES : 0);
-        if (!fits || space < 0 || space >= SPACES.length || bucketLength == 0 || nameLength == 0) {
+        if (!fits || space < 0 || space >= SPACES.length) {
             return null;
         }
         byte[] bucket = new byte[bucketLength];
@@ -129,7 +129,11 @@ public record Frame(
         payload.get(bucket).get(name);
         Header header = type.hasRecord() ? FrameFormat.header(payload) : null;
         ByteBuffer record = type.hasRecord() ? payload.slice() : null;
-        Key key = Key.of(bucket, name);
-        return new Frame(type, sequence, position, frameBytes, source, SPACES[space], key, header, record);
+        try {
+            Key key = Key.ofFields(bucket, name);
+            return new Frame(type, sequence, position, frameBytes, source, SPACES[space], key, header, record);
+        } catch (IllegalArgumentException invalidKey) {
+            return null;
+        }
     }
 }

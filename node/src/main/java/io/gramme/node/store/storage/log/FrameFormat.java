@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  *   PUT           key, header, record          MOVED_PUT     source position 8, key, header, record
  *   REMOVE        key                          MOVED_REMOVE  source position 8, key
  *   SEAL          segment 4, own offset 4
- * key     space 1, bucket length 1, name length 2, bucket, name
+ * key     space 1, bucket length 1, name length 2, bucket, name (the two fields of {@link Key})
  * header  version hash 8, flags 4, HLC 8, expiry 8
  * </pre>
  */
@@ -35,8 +35,7 @@ final class FrameFormat {
     static final int RECORD_HEADER_BYTES = 28;
     static final int SOURCE_BYTES = 8;
     /** The maximum payload length, excluding the record itself. */
-    static final int MAX_OVERHEAD_BYTES =
-            SOURCE_BYTES + KEY_LENGTHS_BYTES + Key.MAX_BUCKET_BYTES + Key.MAX_KEY_BYTES + RECORD_HEADER_BYTES;
+    static final int MAX_OVERHEAD_BYTES = SOURCE_BYTES + KEY_LENGTHS_BYTES + Key.MAX_FIELD_BYTES + RECORD_HEADER_BYTES;
 
     private static final int TYPE_AT = 8;
 
@@ -44,7 +43,7 @@ final class FrameFormat {
 
     /** The encoded length of a frame's key. */
     static int keyBytes(Key key) {
-        return KEY_LENGTHS_BYTES + key.bucket().length + key.name().length;
+        return KEY_LENGTHS_BYTES + key.fieldBytes();
     }
 
     /** Starts a frame at the buffer's position and returns that position, which must be passed to {@link #finish}. */
@@ -76,10 +75,10 @@ final class FrameFormat {
 
     static void putKey(ByteBuffer buffer, Space space, Key key) {
         buffer.put((byte) space.code())
-                .put((byte) key.bucket().length)
-                .putShort((short) key.name().length)
-                .put(key.bucket())
-                .put(key.name());
+                .put((byte) key.bucketField().length)
+                .putShort((short) key.nameField().length)
+                .put(key.bucketField())
+                .put(key.nameField());
     }
 
     static void putHeader(ByteBuffer buffer, Header header) {

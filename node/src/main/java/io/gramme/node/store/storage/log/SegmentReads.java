@@ -107,8 +107,8 @@ public final class SegmentReads {
     }
 
     private static boolean sameKey(ByteBuffer buffer, int at, int frameBytes, Space space, Key key) {
-        byte[] bucket = key.bucket();
-        byte[] name = key.name();
+        byte[] bucket = key.bucketField();
+        byte[] name = key.nameField();
         if (at + FrameFormat.keyBytes(key) + FrameFormat.RECORD_HEADER_BYTES > frameBytes
                 || buffer.get(at) != (byte) space.code()
                 || buffer.get(at + 1) != (byte) bucket.length

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 /**
  * A blocked Bloom filter over index keys, with 512-bit blocks and 10 bits per key. Each key sets 7 bits in one block,
  * so a query touches one cache line. The false positive rate is about 1 in 70. The filter reuses the ring hash in the
- * index key.
+ * index key. Names have no hash and are scanned rather than looked up, so the filter leaves them out.
  */
 final class KeyFilter {
     private static final int BLOCK_BYTES = 64;
@@ -44,6 +44,9 @@ final class KeyFilter {
     }
 
     void add(byte[] indexKey) {
+        if (IndexKey.isName(indexKey)) {
+            return;
+        }
         long mixed = mix(indexKey);
         int block = block(mixed);
         long places = mixed * GOLDEN;
@@ -56,6 +59,9 @@ final class KeyFilter {
 
     /** Returns {@code false} only if the key is definitely absent. */
     boolean mayContain(byte[] indexKey) {
+        if (IndexKey.isName(indexKey)) {
+            return true;
+        }
         long mixed = mix(indexKey);
         int block = block(mixed);
         long places = mixed * GOLDEN;

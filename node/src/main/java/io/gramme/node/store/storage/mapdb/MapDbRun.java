@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.SortedTableMap;
 
@@ -121,7 +122,13 @@ final class MapDbRun implements IndexRun {
     @Override
     public IndexCursor scan(byte[] from, byte @Nullable [] to) {
         Invariants.check(!closed, "run %s is closed", name);
-        return new Cursor(from, to);
+        return new Cursor(() -> table.entryIterator(new RunKey(from), true, to == null ? null : new RunKey(to), false));
+    }
+
+    @Override
+    public IndexCursor scanDescending(byte[] from, byte[] to) {
+        Invariants.check(!closed, "run %s is closed", name);
+        return new Cursor(() -> new DescendingEntries(volume, side.firstKeys(), new RunKey(from), new RunKey(to)));
     }
 
     @Override
@@ -145,15 +152,13 @@ final class MapDbRun implements IndexRun {
     }
 
     private final class Cursor implements IndexCursor {
-        private final RunKey from;
-        private final @Nullable RunKey to;
+        private final Supplier<Iterator<Map.Entry<RunKey, IndexEntry>>> seek;
         private @Nullable Iterator<Map.Entry<RunKey, IndexEntry>> entries;
         private Map.@Nullable Entry<RunKey, IndexEntry> current;
         private @Nullable IndexDamage damage;
 
-        Cursor(byte[] from, byte @Nullable [] to) {
-            this.from = new RunKey(from);
-            this.to = to == null ? null : new RunKey(to);
+        Cursor(Supplier<Iterator<Map.Entry<RunKey, IndexEntry>>> seek) {
+            this.seek = seek;
         }
 
         @Override
@@ -164,7 +169,7 @@ final class MapDbRun implements IndexRun {
             }
             try {
                 if (entries == null) {
-                    entries = table.entryIterator(from, true, to, false);
+                    entries = seek.get();
                 }
                 boolean more = entries.hasNext();
                 current = more ? entries.next() : null;

@@ -72,6 +72,11 @@ final class UnreadableRun implements IndexRun {
     }
 
     @Override
+    public IndexCursor scanDescending(byte[] from, byte[] to) {
+        return scan(from, to);
+    }
+
+    @Override
     public int pages() {
         return 1;
     }

@@ -1,0 +1,98 @@
+package io.gramme.node.store.storage;
+
+import io.gramme.ring.Key;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Encodes keys as <em>names</em>: byte strings whose unsigned order puts a bucket's plain keys in key order, followed by
+ * its items in the order of key and sort key. The layout must not change, because sorted runs and cursors depend on it.
+ *
+ * <pre>
+ * plain key = bucket length (1) | bucket | 0 | key
+ * item      = bucket length (1) | bucket | 1 | blocks of the key | sort key
+ * </pre>
+ *
+ * <p>A block is eight bytes of the key, padded with zeros, and a ninth byte: the number of bytes used, or 9 if another
+ * block follows. Unlike a length prefix, this keeps the order of keys. Unlike escaping, it adds at most an eighth.
+ */
+public final class KeyNames {
+    private static final int BLOCK_BYTES = 8;
+    private static final byte MORE_BLOCKS = BLOCK_BYTES + 1;
+    private static final byte PLAIN = 0;
+    private static final byte ITEM = 1;
+
+    /** The maximum length of a name, or of a bound between names. */
+    public static final int MAX_BYTES =
+            2 + Key.MAX_BUCKET_BYTES + (Key.MAX_KEY_BYTES / BLOCK_BYTES + 1) * (BLOCK_BYTES + 1);
+
+    private KeyNames() {}
+
+    public static byte[] of(Key key) {
+        return key.isItem() ? ofItem(key.bucket(), key.name(), key.sort()) : ofPlain(key.bucket(), key.name());
+    }
+
+    static byte[] ofPlain(byte[] bucket, byte[] key) {
+        return begin(bucket, PLAIN, key.length).put(key).array();
+    }
+
+    /** The prefix of the names of all items of a bucket. */
+    static byte[] ofItems(byte[] bucket) {
+        return begin(bucket, ITEM, 0).array();
+    }
+
+    /** With an empty sort key, the result is the prefix of the collection's names. */
+    static byte[] ofItem(byte[] bucket, byte[] key, byte[] sort) {
+        int blocks = (key.length + BLOCK_BYTES - 1) / BLOCK_BYTES;
+        ByteBuffer name = begin(bucket, ITEM, blocks * (BLOCK_BYTES + 1) + sort.length);
+        for (int at = 0; at < key.length; at += BLOCK_BYTES) {
+            int left = key.length - at;
+            name.put(name.position(), key, at, Math.min(left, BLOCK_BYTES));
+            name.position(name.position() + BLOCK_BYTES).put(left > BLOCK_BYTES ? MORE_BLOCKS : (byte) left);
+        }
+        return name.put(sort).array();
+    }
+
+    private static ByteBuffer begin(byte[] bucket, byte kind, int moreBytes) {
+        return ByteBuffer.allocate(2 + bucket.length + moreBytes)
+                .put((byte) bucket.length)
+                .put(bucket)
+                .put(kind);
+    }
+
+    /** Whether a name, or the lower bound of a {@link NameRange}, is among a bucket's items. */
+    public static boolean isItem(byte[] name) {
+        int kindAt = name.length == 0 ? 0 : 1 + (name[0] & 0xff);
+        return kindAt < name.length && name[kindAt] == ITEM;
+    }
+
+    /**
+     * Decodes a name.
+     *
+     * @throws IllegalArgumentException if the bytes are not a name
+     */
+    public static Key key(byte[] name) {
+        int at = name.length == 0 ? 0 : 2 + (name[0] & 0xff);
+        require(at < name.length && (name[at - 1] == PLAIN || name[at - 1] == ITEM));
+        byte[] bucket = Arrays.copyOfRange(name, 1, at - 1);
+        if (name[at - 1] == PLAIN) {
+            return Key.of(bucket, Arrays.copyOfRange(name, at, name.length));
+        }
+        ByteBuffer key = ByteBuffer.allocate(name.length - at);
+        int used = MORE_BLOCKS;
+        for (; used == MORE_BLOCKS; at += BLOCK_BYTES + 1) {
+            require(at + BLOCK_BYTES < name.length);
+            used = name[at + BLOCK_BYTES];
+            require(used >= 1 && used <= MORE_BLOCKS);
+            key.put(name, at, Math.min(used, BLOCK_BYTES));
+        }
+        return Key.of(bucket, Arrays.copyOf(key.array(), key.position()))
+                .item(Arrays.copyOfRange(name, at, name.length));
+    }
+
+    private static void require(boolean valid) {
+        if (!valid) {
+            throw new IllegalArgumentException("the bytes are not the name of a key");
+        }
+    }
+}

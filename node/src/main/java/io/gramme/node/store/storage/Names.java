@@ -1,0 +1,55 @@
+package io.gramme.node.store.storage;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One shard's name index: the live keys in the order of their {@linkplain KeyNames names}. A key has a name from the
+ * commit of a value until the commit of a record that holds only tombstones, or of its removal. Confined to the shard's
+ * event loop.
+ */
+public interface Names {
+    /** For a store without a name index. */
+    Names NONE = new Names() {
+        @Override
+        public boolean hasPlainKeys(int partition) {
+            return false;
+        }
+
+        @Override
+        public @Nullable NameCursor scan(int partition, NameRange range, long nowMillis) {
+            return null;
+        }
+
+        @Override
+        public Fill fill(int mostEntries) {
+            return new Fill(0, true);
+        }
+    };
+
+    /** Whether all plain keys of a partition have been {@linkplain #fill filled in}. Items always have names. */
+    boolean hasPlainKeys(int partition);
+
+    /**
+     * Scans the names of a partition. The cursor must be closed within the same event loop task.
+     *
+     * @param nowMillis the wall clock, which decides whether names {@linkplain NameCursor#expired reported as expired}
+     *     may be skipped
+     * @return {@code null} if the store is closed
+     */
+    @Nullable
+    NameCursor scan(int partition, NameRange range, long nowMillis);
+
+    /**
+     * Gives names to some of the plain keys that were stored without one. From the first call on, the index holds
+     * entries that releases below feature level 4 cannot read. The progress survives a restart.
+     */
+    Fill fill(int mostEntries);
+
+    /**
+     * The result of one step of the fill.
+     *
+     * @param examined the index entries read; 0 if the step has to wait for a flush
+     * @param finished whether no further step can make progress in this process
+     */
+    record Fill(int examined, boolean finished) {}
+}

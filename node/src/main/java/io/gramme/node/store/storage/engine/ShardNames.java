@@ -1,0 +1,69 @@
+package io.gramme.node.store.storage.engine;
+
+import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Names;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One shard's {@link Names}. It fills its groups one after the other. Confined to the shard's event loop. */
+final class ShardNames implements Names {
+    private final ShardStorage shard;
+    private final List<GroupMaintenance> maintenance;
+    private final EngineContext context;
+
+    ShardNames(ShardStorage shard, List<GroupMaintenance> maintenance, EngineContext context) {
+        this.shard = shard;
+        this.maintenance = maintenance;
+        this.context = context;
+        // Such a group does not update its names, so it must be marked for a rebuild before its next flush.
+        shard.ownGroups().forEach(this::reportDamage);
+    }
+
+    private void reportDamage(GroupStore group) {
+        IndexDamage damage = group.names().damage();
+        if (damage != null) {
+            context.onIndexDamage(group.number, damage);
+        }
+    }
+
+    @Override
+    public boolean hasPlainKeys(int partition) {
+        return !shard.isClosed() && shard.group(partition).names().isComplete();
+    }
+
+    @Override
+    public @Nullable NameCursor scan(int partition, NameRange range, long nowMillis) {
+        if (shard.isClosed()) {
+            return null;
+        }
+        GroupStore group = shard.group(partition);
+        return group.names().scan(partition, range, nowMillis, damage -> shard.unreadable(group, damage));
+    }
+
+    @Override
+    public Fill fill(int mostEntries) {
+        int examined = 0;
+        for (GroupStore group : shard.ownGroups()) {
+            if (needsFill(group) && examined < mostEntries && !isBehindWithFlushes(group)) {
+                examined += group.names().fill(mostEntries - examined);
+                reportDamage(group);
+            }
+        }
+        if (examined > 0) {
+            maintenance.forEach(GroupMaintenance::check);
+        }
+        return new Fill(examined, shard.ownGroups().stream().noneMatch(this::needsFill));
+    }
+
+    private boolean needsFill(GroupStore group) {
+        return !shard.isClosed() && !group.names().isComplete() && group.names().damage() == null;
+    }
+
+    /** Names are not logged, so the log's backpressure does not bound the heap that they take. */
+    private boolean isBehindWithFlushes(GroupStore group) {
+        return group.index().isFlushing()
+                && group.index().deltaBytes() / 2 >= context.settings().deltaBytes();
+    }
+}

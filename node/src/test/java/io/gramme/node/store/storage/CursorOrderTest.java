@@ -1,0 +1,133 @@
+package io.gramme.node.store.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Compares bounded cursors with a sorted map, in both directions. Every key and every gap between keys serves as a
+ * bound, which covers the boundaries of all nodes and pages.
+ */
+class CursorOrderTest {
+    private final NavigableMap<byte[], IndexEntry> model = new TreeMap<>(IndexKey::compare);
+    private final Random random = new Random(1);
+
+    private static MapDbRuns runs() throws IOException {
+        SimFiles files = SimFiles.empty();
+        files.createDirectories("index");
+        return new MapDbRuns(files, "index");
+    }
+
+    private byte[] key(int nameBytes) {
+        byte[] name = new byte[nameBytes];
+        random.nextBytes(name);
+        return IndexKey.ofName(1, name);
+    }
+
+    private void fill(int entries, int nameBytes) {
+        while (model.size() < entries) {
+            model.put(key(nameBytes), IndexKeys.entry(random));
+        }
+    }
+
+    /** With the longest names, each node fills a page. */
+    @ParameterizedTest
+    @CsvSource({"1,8", "31,8", "32,8", "33,8", "64,8", "3000,8", "96,1291", "130,1291"})
+    void sortedRunsMatchAtEveryBound(int entries, int nameBytes) throws IOException {
+        fill(entries, nameBytes);
+        MapDbRuns store = runs();
+        try (RunStore.Writer writer = store.create("1", entries)) {
+            for (Map.Entry<byte[], IndexEntry> each : model.entrySet()) {
+                writer.add(each.getKey(), each.getValue());
+            }
+            writer.finish();
+        }
+        try (IndexRun run = store.open("1")) {
+            compareAtEveryBound(run::scan, run::scanDescending);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1", "64", "65", "5000"})
+    void deltasMatchAtEveryBound(int entries) {
+        IndexDelta delta = new IndexDelta();
+        while (model.size() < entries) {
+            byte[] key = key(3);
+            IndexEntry entry = IndexKeys.entry(random);
+            model.put(key, entry);
+            delta.put(key, entry);
+        }
+        compareAtEveryBound(delta::scan, delta::scanDescending);
+    }
+
+    @Test
+    void groupsReturnTheNewestEntryOfEachKeyAcrossRunsAndDeltas() throws IOException {
+        try (IndexGroup group = IndexGroup.open(runs(), MergePolicy.DEFAULT, List.of())) {
+            for (int layer = 0; layer < 5; layer++) {
+                for (int i = 0; i < 120; i++) {
+                    byte[] key = key(1);
+                    IndexEntry entry = random.nextBoolean() ? IndexKeys.entry(random) : IndexKeys.removal(random);
+                    model.put(key, entry);
+                    group.put(key, entry);
+                }
+                // Three runs, a frozen delta and the current one.
+                RunBuild flush = layer < 4 ? group.freeze() : null;
+                if (layer < 3) {
+                    flush.complete();
+                    group.install(flush);
+                }
+            }
+            compareAtEveryBound(
+                    (from, to) -> group.scanWithRemovals(from, to, false),
+                    (from, to) -> group.scanWithRemovals(from, to, true));
+        }
+    }
+
+    private void compareAtEveryBound(
+            BiFunction<byte[], byte[], IndexCursor> ascending, BiFunction<byte[], byte[], IndexCursor> descending) {
+        List<byte[]> bounds = new ArrayList<>(List.of(IndexKey.ofName(0, new byte[0])));
+        for (byte[] key : model.keySet()) {
+            bounds.add(key);
+            bounds.add(IndexKey.after(key));
+        }
+        bounds.add(IndexKey.ofName(2, new byte[0]));
+        for (int low = 0; low < bounds.size(); low++) {
+            for (int span : new int[] {0, 1, 2, 67, low == 0 ? bounds.size() : 3}) {
+                byte[] from = bounds.get(low);
+                byte[] to = bounds.get(Math.min(low + span, bounds.size() - 1));
+                NavigableMap<byte[], IndexEntry> expected = model.subMap(from, true, to, false);
+                compare(ascending.apply(from, to), expected, "ascending from bound " + low);
+                compare(descending.apply(from, to), expected.descendingMap(), "descending to bound " + low);
+            }
+        }
+    }
+
+    private static void compare(IndexCursor cursor, Map<byte[], IndexEntry> expected, String scan) {
+        Iterator<Map.Entry<byte[], IndexEntry>> wanted = expected.entrySet().iterator();
+        try (cursor) {
+            while (wanted.hasNext()) {
+                Map.Entry<byte[], IndexEntry> next = wanted.next();
+                if (cursor.next() != IndexCursor.Step.ENTRY
+                        || !Arrays.equals(cursor.key(), next.getKey())
+                        || !cursor.entry().equals(next.getValue())) {
+                    throw new AssertionError(scan + " misses one of " + expected.size() + " entries");
+                }
+            }
+            assertThat(List.of(cursor.next(), cursor.next())).as(scan).containsOnly(IndexCursor.Step.END);
+        }
+    }
+}
