@@ -57,6 +57,7 @@ class ArchitectureTest {
             topology: ring register transport membership runtime metrics
             coordinator: causality ring storage transport membership buckets admission requests runtime metrics traces
             handoff: causality ring storage transport membership background coordinator runtime metrics
+            names: ring storage membership background coordinator runtime metrics
             expiry: causality ring storage membership background runtime metrics
             purge: causality tree ring storage transport membership background runtime metrics
             restore: causality ring storage transport membership background coordinator handoff purge runtime metrics

@@ -30,6 +30,7 @@ import io.gramme.node.replication.handoff.HandoffSettings;
 import io.gramme.node.replication.handoff.HintDelivery;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.handoff.ShardHandoff;
+import io.gramme.node.replication.names.NameFill;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.purge.PurgeSettings;
@@ -292,6 +293,7 @@ final class NodeShard {
                 new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
                 expiry(),
+                nameFill(),
                 new ShardService(store -> openRebalancer(store, moves), moves::onView, moves::stop),
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
                 new ShardService(store -> openCoordinator(store, moves), IGNORES_VIEWS, () -> {}),
@@ -324,6 +326,12 @@ final class NodeShard {
                 ports.metrics().purge());
         ExpiryService expiry = new ExpiryService(outside, partitions, own);
         return new ShardService(store -> expiry.open(store.records(), store.tidy()), IGNORES_VIEWS, expiry::stop);
+    }
+
+    private ShardService nameFill() {
+        NameFill fill = new NameFill(views, budget(), loop.timers());
+        return new ShardService(
+                store -> fill.open(store.records().storage().names()), (before, after) -> fill.onView(), fill::stop);
     }
 
     private void openRebalancer(OpenStore store, ShardRebalancer moves) {

@@ -2,10 +2,13 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +60,15 @@ class LastWriterSimTest {
 
     private static List<Key> listed(PurgeScene scene, int at, byte[] bucket) {
         List<ListResult> results = new ArrayList<>();
-        ListRequest request = new ListRequest(bucket, new byte[0], 0, 10, false, null, 2_000, "list");
+        ListRequest request = new ListRequest(
+                new Selection.OfBucket(bucket, new byte[0], false),
+                ListPosition.START,
+                10,
+                ListRequest.Detail.NAMES,
+                null,
+                2_000,
+                "list",
+                new Phases());
         Node node = scene.nodes.get(at).node;
         node.control().execute(() -> node.coordinator(0).list(request, results::add));
         scene.cluster.runUntil("a page", () -> !results.isEmpty());

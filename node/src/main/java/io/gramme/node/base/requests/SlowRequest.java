@@ -1,5 +1,6 @@
 package io.gramme.node.base.requests;
 
+import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public record SlowRequest(
         String id,
         String operation,
         byte[] bucket,
-        byte @Nullable [] key,
+        @Nullable Key key,
         int status,
         long bytes,
         String who,

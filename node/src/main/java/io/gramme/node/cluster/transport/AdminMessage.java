@@ -35,6 +35,31 @@ public sealed interface AdminMessage extends Message {
         }
     }
 
+    /**
+     * Reads a range of an owner's name index. The reply is {@link Scanned}.
+     *
+     * @param from the inclusive lower bound of the names
+     * @param to their exclusive upper bound
+     * @param limit the maximum number of names, 1..{@link Scan#MAX_LIMIT}
+     * @param records whether to include the records, or only their version hashes
+     */
+    record ScanNames(
+            int partition, ReplicaSetVersion rows, byte[] from, byte[] to, boolean reverse, int limit, boolean records)
+            implements AdminMessage, Request {
+        /** The maximum length of a bound. */
+        public static final int MAX_BOUND_BYTES = 2 * Key.MAX_KEY_BYTES;
+
+        public ScanNames {
+            WireLimits.partition(partition);
+            if (limit < 1 || limit > Scan.MAX_LIMIT) {
+                throw new IllegalArgumentException("invalid scan limit: " + limit + " names");
+            }
+            if (from.length > MAX_BOUND_BYTES || to.length > MAX_BOUND_BYTES) {
+                throw new IllegalArgumentException("bounds of " + from.length + " and " + to.length + " bytes");
+            }
+        }
+    }
+
     /** The scan result, in the coordinator's encoding, which is opaque to the transport. */
     record Scanned(byte[] body) implements AdminMessage, Reply {
         public Scanned {

@@ -12,7 +12,7 @@ public interface Coordinator {
     /** Executes a request for one key, such as a {@link ReadRequest} or a {@link WriteRequest}. */
     <R> void execute(KeyRequest<R> request, Consumer<R> onResult);
 
-    /** Lists one page of a bucket's keys. */
+    /** Lists one page of a bucket's keys or of a collection's items. */
     void list(ListRequest request, Consumer<ListResult> onResult);
 
     /**

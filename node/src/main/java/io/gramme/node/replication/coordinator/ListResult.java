@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import java.util.List;
@@ -8,14 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a listing: {@link Page} or {@link RequestFailure}. */
 public sealed interface ListResult permits ListResult.Page, RequestFailure {
+    /** The soft limit on the value bytes in one page. The last key of a page may exceed it. */
+    long MAX_VALUE_BYTES = 8L << 20;
+
     /**
      * One page of keys.
      *
-     * @param keys in ring order, possibly fewer than requested
-     * @param next the first hash that was not scanned, or {@code null} at the end of the ring
-     * @param unread the number of omissions: partitions with fewer than R responses, and unreadable keys
+     * @param keys possibly fewer than requested
+     * @param next the start of the next page, or {@code null} at the end
+     * @param unread the number of omissions: partitions with fewer than R responses, and unreadable keys. Always 0 for
+     *     a collection
      */
-    record Page(List<Listed> keys, @Nullable Long next, int unread, Epoch epoch) implements ListResult {
+    record Page(List<Listed> keys, @Nullable ListPosition next, int unread, Epoch epoch) implements ListResult {
         public Page {
             keys = List.copyOf(keys);
         }
@@ -25,6 +30,24 @@ public sealed interface ListResult permits ListResult.Page, RequestFailure {
      * A listed key.
      *
      * @param view its siblings and context, if values were requested
+     * @param bytes the approximate size of its record; may be 0 if only names were requested
      */
-    record Listed(Key key, @Nullable LiveView view) {}
+    record Listed(Key key, @Nullable LiveView view, long bytes) {
+        /** The typical size of a version in a record, without its value. */
+        private static final int VERSION_BYTES = 64;
+
+        /** Describes a key from the result of a read. */
+        public static Listed of(Key key, LiveView view, ListRequest.Detail detail) {
+            long bytes = 0;
+            for (Sibling sibling : view.siblings()) {
+                bytes += VERSION_BYTES + sibling.content().value().length();
+            }
+            return new Listed(key, detail == ListRequest.Detail.VALUES ? view : null, bytes);
+        }
+
+        /** The bytes that this key adds to a page. */
+        public long valueBytes() {
+            return view == null ? 0 : bytes;
+        }
+    }
 }

@@ -30,7 +30,7 @@ public record RequestFailure(
         @Nullable String etag,
         int retryAfterMillis,
         Epoch epoch)
-        implements ReadResult, WriteResult, ListResult {
+        implements ReadResult, WriteResult, ListResult, SweepResult {
     public RequestFailure {
         failed = List.copyOf(failed);
     }
@@ -60,7 +60,8 @@ public record RequestFailure(
         STALE("stale"),
         INVALID_CONTEXT("invalid-context"),
         INVALID_PARAMETER("invalid-parameter"),
-        VALUE_TOO_LARGE("value-too-large");
+        VALUE_TOO_LARGE("value-too-large"),
+        OLDER_MEMBERS("older-members");
 
         private final String text;
 

@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.ListResult.Listed;
 import io.gramme.node.replication.coordinator.ListResult.Page;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
@@ -20,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Listings over real coordinators on virtual time, against a read of every key there may be. */
+/** Listings by hash, below feature level 4, compared with a read of every key that may exist. */
 class ListSimTest {
     private static final byte[] CART = bytes("cart");
 
@@ -29,7 +30,13 @@ class ListSimTest {
     }
 
     private static ListRequest request(String prefix, long from, int limit, boolean values) {
-        return new ListRequest(CART, bytes(prefix), from, limit, values, null, 2_000, "l");
+        return request(prefix, from, limit, values, null);
+    }
+
+    private static ListRequest request(String prefix, long from, int limit, boolean values, Integer r) {
+        Selection selection = new Selection.OfBucket(CART, bytes(prefix), false);
+        ListRequest.Detail detail = values ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
+        return new ListRequest(selection, ListPosition.atHash(from), limit, detail, r, 2_000, "l", new Phases());
     }
 
     private record Whole(List<Listed> keys, int unread, int pages) {
@@ -53,8 +60,10 @@ class ListSimTest {
             if (page.next() == null) {
                 return new Whole(keys, unread, pages);
             }
-            assertThat(Long.compareUnsigned(page.next(), from)).as("progress").isPositive();
-            from = page.next();
+            assertThat(Long.compareUnsigned(page.next().hash(), from))
+                    .as("progress")
+                    .isPositive();
+            from = page.next().hash();
         }
     }
 
@@ -160,7 +169,7 @@ class ListSimTest {
         ListResult result =
                 cluster.await(callback -> cluster.node(0).coordinator.list(request("", 0, 10, false), callback));
         assertThat(CoordinationSimTest.failure(result).reason()).isEqualTo(RequestFailure.Reason.NOT_ENOUGH_REPLICAS);
-        ListRequest one = new ListRequest(CART, bytes(""), 0, 10, false, 1, 2_000, "l");
+        ListRequest one = request("", 0, 10, false, 1);
         assertThat(cluster.<ListResult>await(
                         callback -> cluster.node(0).coordinator.list(one, callback)))
                 .isInstanceOf(Page.class);
@@ -197,7 +206,7 @@ class ListSimTest {
             page.keys()
                     .forEach(listed ->
                             assertThat(seen.add(listed.key().toString())).isTrue());
-            from = page.next();
+            from = page.next() == null ? null : page.next().hash();
             pages++;
         }
         assertThat(seen).hasSize(60);

@@ -10,6 +10,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.Explanation.Replica;
@@ -23,6 +24,7 @@ import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.node.store.causality.VersionVector;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** {@code /v1/admin/explain/{bucket}/{key}}: shows each replica's state for a key. */
 public final class ExplainRoutes implements AdminRoutes {
     private static final String PREFIX = "/v1/admin/explain/";
-    private static final Set<String> PARAMETERS = Set.of("timeout");
+    private static final Set<String> PARAMETERS = Set.of("timeout", "sort");
 
     private final Supplier<@Nullable Coordinator> coordinator;
     private final AdminServices services;
@@ -48,18 +50,21 @@ public final class ExplainRoutes implements AdminRoutes {
     }
 
     private void explain(HttpExchange exchange) {
-        KvPath path = KvPath.parse(exchange.path(), PREFIX);
-        Query query = new Query(exchange.query(), PARAMETERS);
+        Query query = new Query(exchange.query(), PARAMETERS, Set.of("sort"));
+        KvPath path = KvPath.withSort(KvPath.parse(exchange.path(), PREFIX), query);
+        Ring ring = services.views().current().ring();
         Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
         Coordinator ready = coordinator.get();
         if (path instanceof KvPath.Bad bad) {
-            exchange.problem(Problem.of(bad.status(), bad.type(), bad.detail()));
+            exchange.problem(bad.problem());
         } else if (!(path instanceof KvPath.OfKey named)) {
             exchange.problem(Problem.invalidParameter("a key is missing: " + PREFIX + "{bucket}/{key}"));
         } else if (query.problem() != null) {
             exchange.problem(query.problem());
-        } else if (ready == null) {
+        } else if (ready == null || ring == null) {
             exchange.problem(Problem.noRing());
+        } else if (named.key().isItem() && !CollectionLevel.isReached(ring)) {
+            exchange.problem(Problem.of(CollectionLevel.notReached(ring)));
         } else {
             int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
             ready.explain(
@@ -76,7 +81,7 @@ public final class ExplainRoutes implements AdminRoutes {
         ClusterView view = services.views().current();
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
-        Json.putBytes(json, "key", key.name());
+        Json.putKey(json, key);
         json.put("partition", explanation.partition());
         json.put("hash", String.format("%016x", key.hash()));
         json.put("epoch", HttpExchange.text(explanation.epoch()));

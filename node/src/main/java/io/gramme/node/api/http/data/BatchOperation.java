@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.Conditions;
 import io.gramme.node.api.http.exchange.HttpText;
+import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RequestIds;
@@ -50,6 +51,8 @@ record BatchOperation(
             "bucketBase64",
             "key",
             "keyBase64",
+            "sort",
+            "sortBase64",
             "r",
             "w",
             "pw",
@@ -204,7 +207,15 @@ record BatchOperation(
         if (bucket.length == 0 || name.length == 0) {
             throw new Refused(Problem.invalidParameter("bucket and key must not be empty"));
         }
-        return Key.of(bucket, name);
+        Key key = Key.of(bucket, name);
+        if (!json.has("sort") && !json.has("sortBase64")) {
+            return key;
+        }
+        KvPath item = KvPath.item(key, json.has("sortBase64") ? base64(json, "sortBase64") : utf8(json, "sort"));
+        if (item instanceof KvPath.Bad bad) {
+            throw new Refused(bad.problem());
+        }
+        return ((KvPath.OfKey) item).key();
     }
 
     private static byte[] utf8(JsonNode json, String field) throws Refused {

@@ -213,7 +213,7 @@ public final class BatchRoutes {
                                 exchange.requestId(),
                                 "batch " + result.path("op").asText(),
                                 key.bucket(),
-                                key.name(),
+                                key,
                                 result.path("status").asInt(),
                                 0,
                                 exchange.who(),
@@ -305,7 +305,7 @@ public final class BatchRoutes {
             Key key = operation.key();
             if (key != null) {
                 Json.putBytes(json, "bucket", key.bucket());
-                Json.putBytes(json, "key", key.name());
+                Json.putKey(json, key);
             }
             return json;
         }

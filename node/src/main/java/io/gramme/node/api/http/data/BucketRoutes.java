@@ -50,7 +50,7 @@ public final class BucketRoutes {
                 one(exchange, named.bucket());
             }
         } else if (parsed instanceof KvPath.Bad bad) {
-            exchange.problem(Problem.of(bad.status(), bad.type(), bad.detail()));
+            exchange.problem(bad.problem());
         } else {
             exchange.problem(Problem.of(404, "no-such-route", "settings belong to buckets, not to keys"));
         }

@@ -27,6 +27,7 @@ public final class DataApi {
     private final HttpMetrics metrics;
     private final RequestIds requestIds;
     private final KvRoutes values;
+    private final SweepRoutes sweeps;
     private final RingRoutes ring;
     private final BucketRoutes buckets;
     private final BatchRoutes batches;
@@ -39,7 +40,9 @@ public final class DataApi {
         this.services = services;
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
-        this.values = new KvRoutes(services);
+        ListCursor cursors = new ListCursor(services.contextKeys());
+        this.values = new KvRoutes(services, cursors);
+        this.sweeps = new SweepRoutes(services, cursors);
         this.ring = new RingRoutes(services);
         this.buckets = buckets;
         this.batches = new BatchRoutes(services);
@@ -81,6 +84,12 @@ public final class DataApi {
         }
         if (path.startsWith(KvPath.VALUES)) {
             values.handle(exchange);
+        } else if (path.startsWith(KvPath.ITEMS)) {
+            values.handleItems(exchange);
+        } else if (path.startsWith(SweepRoutes.COUNT)) {
+            sweeps.count(exchange);
+        } else if (path.startsWith(SweepRoutes.CLEAR)) {
+            sweeps.clear(exchange);
         } else if (path.equals(RingRoutes.RING)) {
             ring.ring(exchange);
         } else if (path.equals(BatchRoutes.PATH)) {

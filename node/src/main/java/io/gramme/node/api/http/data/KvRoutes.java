@@ -24,7 +24,10 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/kv/{bucket}/{key}}: serves reads and watches, and delegates writes to {@link KvWrites}. */
+/**
+ * {@code /v1/kv/{bucket}/{key}} and {@code /v1/items/{bucket}/{key}/{sort}}: serves reads and watches, and delegates
+ * writes to {@link KvWrites}.
+ */
 public final class KvRoutes {
     /** The ETag of every key without live versions. A client can send it to wait for a first value. */
     private static final String ABSENT = new LiveView(List.of(), CausalContext.EMPTY).etag();
@@ -34,12 +37,14 @@ public final class KvRoutes {
     private final DataServices services;
     private final KvWrites writes;
     private final ListRoutes lists;
+    private final RangeRoutes ranges;
     private final Watches watches;
 
-    KvRoutes(DataServices services) {
+    KvRoutes(DataServices services, ListCursor cursors) {
         this.services = services;
         this.writes = new KvWrites(services);
-        this.lists = new ListRoutes(services);
+        this.lists = new ListRoutes(services, cursors);
+        this.ranges = new RangeRoutes(services, cursors);
         this.watches = new Watches(services.timers(), services.clock());
     }
 
@@ -48,12 +53,33 @@ public final class KvRoutes {
         KvPath path = KvPath.parse(exchange.path(), KvPath.VALUES);
         if (path instanceof KvPath.Bad bad) {
             exchange.named("/v1/kv", exchange.method().name().toLowerCase(Locale.ROOT));
-            exchange.problem(Problem.of(bad.status(), bad.type(), bad.detail()));
+            exchange.problem(bad.problem());
         } else if (path instanceof KvPath.OfBucket bucket) {
             onBucket(exchange, bucket);
         } else {
             onKey(exchange, ((KvPath.OfKey) path).key());
         }
+    }
+
+    /** Serves a request whose path starts with {@link KvPath#ITEMS}. */
+    void handleItems(HttpExchange exchange) {
+        KvPath path = KvPath.parseItem(exchange.path());
+        exchange.named("/v1/items", exchange.method().name().toLowerCase(Locale.ROOT));
+        if (path instanceof KvPath.Bad bad) {
+            exchange.problem(bad.problem());
+        } else if (!(path instanceof KvPath.OfKey named)) {
+            exchange.problem(Problem.invalidParameter("the key of the collection is missing: /v1/items/{bucket}/{key};"
+                    + " to list all items of a bucket, use /v1/kv/{bucket}?items=true"));
+        } else if (named.key().isItem()) {
+            onKey(exchange, named.key());
+        } else {
+            ranges.handle(exchange, named.key());
+        }
+    }
+
+    /** The route's label in metrics. */
+    static String routeOf(Key key) {
+        return key.isItem() ? "/v1/items" : "/v1/kv";
     }
 
     private void onKey(HttpExchange exchange, Key key) {
@@ -98,7 +124,7 @@ public final class KvRoutes {
     }
 
     private void get(HttpExchange exchange, Key key) {
-        exchange.named("/v1/kv", "get");
+        exchange.named(routeOf(key), "get");
         Query query = new Query(exchange.query(), READ_PARAMETERS);
         Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
         Integer pr = query.number("pr", 0, DataServices.MAX_QUORUM);
@@ -131,7 +157,7 @@ public final class KvRoutes {
     }
 
     private static Phases phases(HttpExchange exchange, Key key) {
-        return exchange.timed().given(key.bucket(), key.name());
+        return exchange.timed().given(key.bucket(), key);
     }
 
     /** Repeats the read until the client's ETag is no longer current or the wait expires. */

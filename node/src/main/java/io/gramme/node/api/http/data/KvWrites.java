@@ -46,7 +46,7 @@ final class KvWrites {
     }
 
     void put(HttpExchange exchange, Key key) {
-        exchange.named("/v1/kv", "put");
+        exchange.named(KvRoutes.routeOf(key), "put");
         write(exchange, key, PUT_PARAMETERS, false);
     }
 
@@ -77,7 +77,7 @@ final class KvWrites {
     }
 
     void delete(HttpExchange exchange, Key key) {
-        exchange.named("/v1/kv", "delete");
+        exchange.named(KvRoutes.routeOf(key), "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
         int budget = services.budgetMillis(query);
         WriteOptions parsed = options(exchange, key, query);
@@ -92,7 +92,7 @@ final class KvWrites {
     private static WriteRequest request(
             HttpExchange exchange, Key key, Mutation mutation, WriteOptions parsed, int budget) {
         RequestId id = requestId(exchange);
-        Phases phases = exchange.timed().given(key.bucket(), key.name());
+        Phases phases = exchange.timed().given(key.bucket(), key);
         return new WriteRequest(
                 key, mutation, parsed.context(), id, parsed.options(), budget, exchange.requestId(), phases);
     }

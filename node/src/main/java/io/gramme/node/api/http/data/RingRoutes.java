@@ -9,6 +9,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
@@ -20,11 +21,13 @@ import io.gramme.ring.MemberState;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Set;
 
 /** {@code /v1/ring} and {@code /v1/locate}: report the ring and the placement of keys. */
 public final class RingRoutes {
     public static final String RING = "/v1/ring";
     public static final String LOCATE = "/v1/locate/";
+    private static final Set<String> SORT = Set.of("sort");
 
     private final DataServices services;
 
@@ -136,9 +139,11 @@ public final class RingRoutes {
         if (!isRead(exchange)) {
             return;
         }
-        KvPath path = KvPath.parse(exchange.path(), LOCATE);
+        // Other parameters have always been ignored here.
+        Query query = new Query(exchange.query(), SORT, SORT);
+        KvPath path = KvPath.withSort(KvPath.parse(exchange.path(), LOCATE), query);
         if (path instanceof KvPath.Bad bad) {
-            exchange.problem(Problem.of(bad.status(), bad.type(), bad.detail()));
+            exchange.problem(bad.problem());
         } else if (path instanceof KvPath.OfKey named) {
             if (Access.permits(exchange, Permission.READ, named.key().bucket())) {
                 locate(exchange, named.key());
@@ -158,6 +163,9 @@ public final class RingRoutes {
         int partition = ring.partition(key);
         exchange.epoch(ring.epoch());
         ObjectNode json = Json.object();
+        if (key.isItem()) {
+            Json.putBytes(json, "sort", key.sort());
+        }
         json.put("partition", partition);
         json.put("hash", String.format("%016x", key.hash()));
         json.set("owners", names(view, ring.current(partition).toArray()));

@@ -115,7 +115,13 @@ public final class ValueResponses {
     ObjectNode document(Key key, LiveView view) {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
-        Json.putBytes(json, "key", key.name());
+        Json.putKey(json, key);
+        putVersions(json, key, view);
+        return json;
+    }
+
+    /** Adds the context and the siblings of a key. */
+    void putVersions(ObjectNode json, Key key, LiveView view) {
         json.put("context", tokens.encode(key, view.context()));
         var siblings = json.putArray("siblings");
         for (Sibling sibling : view.siblings()) {
@@ -140,7 +146,6 @@ public final class ValueResponses {
             }
             Json.putValue(one, content.contentType(), content.value().toByteArray());
         }
-        return json;
     }
 
     /** The representation that the client accepts. */

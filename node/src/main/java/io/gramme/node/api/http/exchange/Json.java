@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
+import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -109,6 +110,14 @@ public final class Json {
             json.put(name, text);
         } else {
             json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
+        }
+    }
+
+    /** Adds the members that identify a key within its bucket: {@code key}, and {@code sort} for an item. */
+    public static void putKey(ObjectNode json, Key key) {
+        putBytes(json, "key", key.name());
+        if (key.isItem()) {
+            putBytes(json, "sort", key.sort());
         }
     }
 

@@ -5,14 +5,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed request path under {@code /v1/kv/} or {@code /v1/locate/}. Segments are percent-decoded to bytes exactly
+ * A parsed request path under {@code /v1/kv/} or a similar prefix. Segments are percent-decoded to bytes exactly
  * once, so {@code .}, {@code ..}, {@code %2F} and invalid UTF-8 are ordinary keys.
  */
 public sealed interface KvPath {
     /** The prefix of {@code /v1/kv/{bucket}/{key}}. */
     String VALUES = "/v1/kv/";
 
-    /** A bucket and a key. */
+    /** The prefix of {@code /v1/items/{bucket}/{key}/{sort}}. */
+    String ITEMS = "/v1/items/";
+
+    /** A bucket and a key, or an item. */
     record OfKey(Key key) implements KvPath {}
 
     /**
@@ -23,7 +26,11 @@ public sealed interface KvPath {
     record OfBucket(byte[] bucket, boolean emptyKey) implements KvPath {}
 
     /** An invalid path: a malformed escape, an empty or overlong segment, or an extra slash. */
-    record Bad(int status, String type, String detail) implements KvPath {}
+    record Bad(int status, String type, String detail) implements KvPath {
+        public Problem problem() {
+            return Problem.of(status, type, detail);
+        }
+    }
 
     /**
      * Parses a path.
@@ -57,6 +64,49 @@ public sealed interface KvPath {
             return new Bad(414, "key-too-long", "the key has " + name.length + " bytes; it must have 1 to 1024");
         }
         return new OfKey(Key.of(bucket, name));
+    }
+
+    /** Parses a path under {@link #ITEMS}. A path without a sort key yields the plain key of the collection. */
+    static KvPath parseItem(String path) {
+        int afterBucket = path.indexOf('/', ITEMS.length());
+        int afterKey = afterBucket < 0 ? -1 : path.indexOf('/', afterBucket + 1);
+        KvPath collection = parse(afterKey < 0 ? path : path.substring(0, afterKey), ITEMS);
+        if (afterKey < 0 || !(collection instanceof OfKey named)) {
+            return collection;
+        }
+        if (path.indexOf('/', afterKey + 1) >= 0) {
+            return new Bad(400, "invalid-parameter", "a slash inside a key or sort key must be written as %2F");
+        }
+        byte[] sort = decode(path, afterKey + 1, path.length());
+        return sort == null
+                ? new Bad(400, "invalid-parameter", "the sort key has a malformed percent-escape")
+                : item(named.key(), sort);
+    }
+
+    /** Returns an item of a collection, or the reason why the sort key is invalid. */
+    static KvPath item(Key collection, byte[] sort) {
+        if (sort.length == 0) {
+            return new Bad(400, "invalid-parameter", "the sort key is empty; it must have at least 1 byte");
+        }
+        Bad tooLong = checkSortLength(collection, "the sort key", sort);
+        return tooLong == null ? new OfKey(collection.item(sort)) : tooLong;
+    }
+
+    /** Checks the length of a sort key or of a bound on sort keys. Returns {@code null} if it is within the limit. */
+    static @Nullable Bad checkSortLength(Key collection, String what, byte[] sort) {
+        int keyBytes = collection.name().length;
+        return keyBytes + sort.length <= Key.MAX_KEY_BYTES
+                ? null
+                : new Bad(
+                        414,
+                        "key-too-long",
+                        "the key has " + keyBytes + " bytes and " + what + " has " + sort.length
+                                + "; together they may have at most " + Key.MAX_KEY_BYTES);
+    }
+
+    /** Applies the parameter {@code sort}, if the query has it, to a path that names a key. */
+    static KvPath withSort(KvPath path, Query query) {
+        return path instanceof OfKey named && query.has("sort") ? item(named.key(), query.bytes("sort")) : path;
     }
 
     /** Decodes a segment; returns {@code null} for a malformed escape. A non-ASCII character is one raw byte. */

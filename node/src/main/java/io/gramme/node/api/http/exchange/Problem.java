@@ -71,7 +71,7 @@ public record Problem(
             case DISK_FULL -> 507;
             case PRECONDITION_FAILED -> 412;
             case CONTEXT_REQUIRED -> 428;
-            case CONFLICT, TOO_MANY_SIBLINGS -> 409;
+            case CONFLICT, TOO_MANY_SIBLINGS, OLDER_MEMBERS -> 409;
             case INVALID_CONTEXT, INVALID_PARAMETER -> 400;
             case VALUE_TOO_LARGE -> 413;
         };

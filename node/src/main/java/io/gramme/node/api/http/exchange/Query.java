@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
 import io.gramme.common.text.Units;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +16,8 @@ public final class Query {
     private static final byte[] NOTHING = {};
 
     private final Map<String, String> values = new LinkedHashMap<>();
-    private final String bytesName;
-    private byte[] bytes = NOTHING;
+    private final Set<String> bytesNames;
+    private final Map<String, byte[]> bytes;
     private @Nullable Problem problem;
 
     /**
@@ -26,12 +27,13 @@ public final class Query {
      * @param known the parameter names that the route accepts
      */
     public Query(@Nullable String raw, Set<String> known) {
-        this(raw, known, "");
+        this(raw, known, Set.of());
     }
 
-    /** @param bytesOf the name of a parameter that accepts arbitrary bytes, not only UTF-8 */
-    public Query(@Nullable String raw, Set<String> known, String bytesOf) {
-        this.bytesName = bytesOf;
+    /** @param bytesOf the names of the parameters that accept arbitrary bytes, not only UTF-8 */
+    public Query(@Nullable String raw, Set<String> known, Set<String> bytesOf) {
+        this.bytesNames = bytesOf;
+        this.bytes = bytesOf.isEmpty() ? Map.of() : new HashMap<>();
         if (raw == null || raw.isEmpty()) {
             return;
         }
@@ -44,7 +46,8 @@ public final class Query {
 
     /** Wraps parameters that are already decoded, such as the members of a batch operation. */
     public Query(Map<String, String> decoded) {
-        this.bytesName = "";
+        this.bytesNames = Set.of();
+        this.bytes = Map.of();
         values.putAll(decoded);
     }
 
@@ -52,7 +55,7 @@ public final class Query {
         int equals = pair.indexOf('=');
         String name = text(equals < 0 ? pair : pair.substring(0, equals));
         String rest = equals < 0 ? "" : pair.substring(equals + 1);
-        if (name != null && bytesName.equals(name) && known.contains(name)) {
+        if (name != null && bytesNames.contains(name) && known.contains(name)) {
             addBytes(name, rest);
             return;
         }
@@ -73,13 +76,13 @@ public final class Query {
         } else if (values.put(name, "") != null) {
             fault("parameter " + name + " is given twice");
         } else {
-            bytes = decoded;
+            bytes.put(name, decoded);
         }
     }
 
-    /** Returns the value of the binary parameter; empty if it is absent. */
+    /** Returns the value of a binary parameter; empty if it is absent. */
     public byte[] bytes(String name) {
-        return name.equals(bytesName) ? bytes : NOTHING;
+        return bytes.getOrDefault(name, NOTHING);
     }
 
     private static @Nullable String text(String raw) {

@@ -20,7 +20,11 @@ final class RequestSpan {
     }
 
     private static String route(HttpExchange exchange) {
-        return exchange.route().equals(VALUES) ? "/v1/kv/{bucket}/{key}" : exchange.route();
+        return switch (exchange.route()) {
+            case "/v1/kv" -> "/v1/kv/{bucket}/{key}";
+            case "/v1/items" -> "/v1/items/{bucket}/{key}/{sort}";
+            default -> exchange.route();
+        };
     }
 
     static Map<String, Object> attributes(HttpExchange exchange, int status, @Nullable Problem problem) {

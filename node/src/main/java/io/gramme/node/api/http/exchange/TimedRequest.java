@@ -7,6 +7,7 @@ import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.base.traces.TraceContext;
+import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ public final class TimedRequest {
     private @Nullable OpenSpan span;
     private @Nullable Phases phases;
     private byte[] bucket = NOTHING;
-    private byte @Nullable [] key;
+    private @Nullable Key key;
     private long bytes;
     private boolean counted;
 
@@ -63,9 +64,9 @@ public final class TimedRequest {
      * Marks the request as fully received and handed to the coordinator. A watch calls this for each of its reads; the
      * last one describes the response.
      *
-     * @param name the key, or {@code null} if the request concerns the whole bucket
+     * @param itsKey the key, or {@code null} if the request concerns the whole bucket
      */
-    public Phases given(byte[] itsBucket, byte @Nullable [] name) {
+    public Phases given(byte[] itsBucket, @Nullable Key itsKey) {
         Phases before = phases;
         if (before != null) {
             SpanNames.coordinated(before, "get", bucket, null);
@@ -73,7 +74,7 @@ public final class TimedRequest {
         Phases begins = new Phases(arrivedNanos, clock.monotonicNanos(), step());
         phases = begins;
         bucket = itsBucket;
-        key = name;
+        key = itsKey;
         return begins;
     }
 

@@ -7,7 +7,9 @@ import io.gramme.node.cluster.transport.AdminMessage.Explained;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 
 /** Serializes the admin messages. The field order must never change. */
@@ -38,6 +40,28 @@ final class AdminWire {
         int limit = input.readVarInt(true);
         byte[] bucket = BoundedInput.bytes(input, Key.MAX_BUCKET_BYTES);
         return new Scan(partition, fromHash, limit, bucket, BoundedInput.bytes(input, Key.MAX_KEY_BYTES));
+    }
+
+    static void writeScanNames(Output output, ScanNames scan) {
+        output.writeVarInt(scan.partition(), true);
+        BoundedInput.writeEpoch(output, scan.rows().ring());
+        BoundedInput.writeBytes(output, scan.from());
+        BoundedInput.writeBytes(output, scan.to());
+        output.writeBoolean(scan.reverse());
+        output.writeVarInt(scan.limit(), true);
+        output.writeBoolean(scan.records());
+        BoundedInput.writeAgeAtEnd(output, scan.rows());
+    }
+
+    static ScanNames readScanNames(Input input) {
+        int partition = input.readVarInt(true);
+        Epoch ring = BoundedInput.epoch(input);
+        byte[] from = BoundedInput.bytes(input, ScanNames.MAX_BOUND_BYTES);
+        byte[] to = BoundedInput.bytes(input, ScanNames.MAX_BOUND_BYTES);
+        boolean reverse = BoundedInput.flag(input);
+        int limit = input.readVarInt(true);
+        boolean records = BoundedInput.flag(input);
+        return new ScanNames(partition, BoundedInput.rowsAtEnd(input, ring), from, to, reverse, limit, records);
     }
 
     static void writeScanned(Output output, Scanned reply) {

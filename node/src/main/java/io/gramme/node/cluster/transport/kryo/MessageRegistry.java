@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.AdminMessage.Explained;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyList;
@@ -139,6 +140,7 @@ public final class MessageRegistry {
             new Entry<>(177, Explained.class, AdminWire::writeExplained, AdminWire::readExplained),
             new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
             new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
+            new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames).fromLevel(4),
             new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
             new Entry<>(129, LeavesRequest.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
             new Entry<>(130, TreeNodes.class, AntiEntropyWire::writeNodes, AntiEntropyWire::readNodes),

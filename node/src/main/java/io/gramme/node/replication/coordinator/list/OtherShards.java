@@ -2,6 +2,8 @@ package io.gramme.node.replication.coordinator.list;
 
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.range.RangeQuery;
+import io.gramme.node.replication.coordinator.range.RangeResult;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 public interface OtherShards {
     /** Returns a coordinator for any key. Calls and callbacks run on this shard's event loop. */
     Coordinator coordinator();
+
+    /** Reads a range of names at quorum. The callback runs on this shard's loop. */
+    void readRange(RangeQuery query, Consumer<RangeResult> onResult);
 
     /** Scans a local partition. The callback runs on this shard's loop, with {@code null} on failure. */
     void scan(Scan scan, Consumer<@Nullable ScanPage> onPage);

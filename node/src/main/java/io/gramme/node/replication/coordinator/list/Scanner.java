@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's side of a listing. Scans a bounded range of one partition in one event loop task and returns the bucket's
+ * The owner's side of a listing by hash. Scans a bounded range of one partition in one event loop task and returns the bucket's
  * keys in it. Values are never read.
  */
 public final class Scanner {
@@ -133,7 +133,8 @@ public final class Scanner {
 
         private boolean isWanted(Key key) {
             byte[] prefix = scan.prefix();
-            return Arrays.equals(key.bucket(), scan.bucket())
+            return !key.isItem()
+                    && Arrays.equals(key.bucket(), scan.bucket())
                     && key.name().length >= prefix.length
                     && Arrays.equals(key.name(), 0, prefix.length, prefix, 0, prefix.length);
         }

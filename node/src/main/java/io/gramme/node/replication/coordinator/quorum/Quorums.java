@@ -46,6 +46,15 @@ public final class Quorums {
         return Math.max(1, named != null ? named : byDefault);
     }
 
+    /** Like {@link #listing}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
+    public static int names(@Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        int row = route.preferences().current().size();
+        Integer pr = bucket.pr();
+        return Math.max(
+                listing(r, bucket, settings, row, route.ring().shape().replicas()),
+                pr != null ? pr : Math.min(settings.pr(), row));
+    }
+
     private static @Nullable Integer first(@Nullable Integer request, @Nullable Integer bucket) {
         return request != null ? request : bucket;
     }

@@ -39,6 +39,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,6 +127,23 @@ public final class ReplicaService {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Serves a request about a whole partition, under the same checks as a read of one key.
+     *
+     * @param serve returns the reply, or {@code null} if this node cannot vouch for the partition
+     */
+    public void servePartition(
+            int partition, ReplicaSetVersion rows, Responder responder, Supplier<@Nullable Reply> serve) {
+        if (admit(partition, rows, responder, () -> servePartition(partition, rows, responder, serve))) {
+            Reply reply = serve.get();
+            if (reply == null) {
+                refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
+            } else {
+                reply(responder, reply);
+            }
+        }
     }
 
     private void park(Parked waiting) {

@@ -11,6 +11,8 @@ import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.list.OtherShards;
 import io.gramme.node.replication.coordinator.list.ScanPage;
+import io.gramme.node.replication.coordinator.range.RangeQuery;
+import io.gramme.node.replication.coordinator.range.RangeResult;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.List;
@@ -67,6 +69,11 @@ public final class Coordinators implements Coordinator {
         @Override
         public Coordinator coordinator() {
             return Coordinators.this;
+        }
+
+        @Override
+        public void readRange(RangeQuery query, Consumer<RangeResult> onResult) {
+            onShard(division.of(query.partition()), ShardCoordinator::readRange, query, onResult);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
@@ -15,12 +16,17 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.list.ListOperation;
+import io.gramme.node.replication.coordinator.list.BucketListing;
 import io.gramme.node.replication.coordinator.list.OtherShards;
 import io.gramme.node.replication.coordinator.list.ScanPage;
 import io.gramme.node.replication.coordinator.list.Scanner;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.range.NameScanner;
+import io.gramme.node.replication.coordinator.range.RangeOperation;
+import io.gramme.node.replication.coordinator.range.RangeQuery;
+import io.gramme.node.replication.coordinator.range.RangeResult;
 import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
@@ -51,6 +57,7 @@ public final class ShardCoordinator {
     private final ReplicaService replicas;
     private final Explainer explainer;
     private final Scanner scanner;
+    private final RangeOperation.Parts ranges;
     private int listings;
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
@@ -66,6 +73,9 @@ public final class ShardCoordinator {
         this.scanner = new Scanner(shard);
         explainer.listen();
         scanner.listen();
+        this.ranges = new RangeOperation.Parts(shard, new NameScanner(shard), this::execute);
+        ranges.scanner().listen(replicas);
+        register(RangeRequest.class, new RangeHandler(ranges));
         ports.transport().handle(Forward.class, (forward, responder) -> writes.onForward(forward, null, responder));
         ports.transport().handle(Traced.class, this::onTraced);
     }
@@ -94,25 +104,35 @@ public final class ShardCoordinator {
         return scanner.scan(scan);
     }
 
+    /** Reads a range of names in a partition of this shard, as part of a listing. */
+    void readRange(RangeQuery query, Consumer<RangeResult> onResult) {
+        if (shard.ports.views().current().ring() == null) {
+            onResult.accept(new RangeResult.Failed(Admission.starting()));
+        } else {
+            new RangeOperation(ranges, query, onResult).start();
+        }
+    }
+
     /** Lists one page, using this node's other shards for their partitions. */
     void list(ListRequest request, OtherShards neighbours, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
         if (ring == null) {
             onResult.accept(Admission.starting());
-        } else if (listings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
-            onResult.accept(admission.rejected());
         } else if (request.r() != null && request.r() > ring.shape().replicas()) {
             onResult.accept(RequestFailure.of(
                     Reason.INVALID_PARAMETER,
                     Outcome.NONE,
                     "r=" + request.r() + ", allowed 1.." + ring.shape().replicas()));
+        } else if (request.selection() instanceof Selection.OfCollection collection) {
+            neighbours.coordinator().execute(new RangeRequest(collection, request), onResult);
+        } else if (listings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
+            onResult.accept(admission.rejected());
         } else {
             listings++;
-            new ListOperation(shard, neighbours, ring, request, result -> {
-                        listings--;
-                        onResult.accept(result);
-                    })
-                    .start();
+            BucketListing.start(shard, neighbours, ring, request, result -> {
+                listings--;
+                onResult.accept(result);
+            });
         }
     }
 
@@ -156,6 +176,8 @@ public final class ShardCoordinator {
         Route route = shard.route(request.key());
         if (route == null) {
             finish.accept(request.failed(Admission.starting()));
+        } else if (request.key().isItem() && !CollectionLevel.isReached(route.ring())) {
+            finish.accept(request.failed(CollectionLevel.notReached(route.ring())));
         } else {
             handlerOf(request).start(request, route, finish);
         }

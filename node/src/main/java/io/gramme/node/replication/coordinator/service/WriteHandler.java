@@ -120,7 +120,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                             request.requestId(),
                             request.operation().text(),
                             key.bucket(),
-                            key.name(),
+                            key,
                             0,
                             request.mutation().content().value().length(),
                             route.ring().members().byId(from).map(Member::name).orElseGet(from::toString),

@@ -139,10 +139,18 @@ public final class Shard {
     public Route route(Key key) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        if (ring == null) {
-            return null;
-        }
-        int partition = ring.partition(key);
+        return ring == null ? null : route(view, ring, ring.partition(key));
+    }
+
+    /** Like {@link #route(Key)}, for a partition. */
+    @Nullable
+    public Route route(int partition) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        return ring == null ? null : route(view, ring, partition);
+    }
+
+    private Route route(ClusterView view, Ring ring, int partition) {
         ReplicaSet target = ring.target(partition);
         PreferenceList preferences = new PreferenceList(
                 ring.current(partition),

@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.AdminMessage.Explained;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
@@ -152,6 +153,7 @@ final class MessageSamples {
             new Explain(9, Key.of("b", "k")),
             new Explained(bytes("account")),
             new Scan(9, -2, 1_000, bytes("b"), bytes("pre")),
+            new ScanNames(9, ReplicaSetVersion.exactly(new Epoch(1, 2)), bytes("a"), bytes("z"), true, 50, true),
             new Scanned(bytes("page")),
             new AntiEntropyMessage.CompareRoot(7, new Epoch(1, 9), bytes("sum-and-cnt.")),
             new AntiEntropyMessage.LeavesRequest(7, new Epoch(1, 9), new int[] {0, 1, 300, 4095}),

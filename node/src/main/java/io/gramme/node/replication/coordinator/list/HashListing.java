@@ -5,7 +5,10 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
 import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListPosition.Order;
 import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.Listed;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -13,6 +16,7 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Candidate;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Kind;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Merged;
@@ -20,6 +24,8 @@ import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
@@ -30,12 +36,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one page of a listing. It scans partitions in ring order, prefetching a few, and does a quorum read of each
- * key whose headers are inconclusive. It ends when the page is full, the ring ends, or its time or work limit is
- * reached; in the last case the page is short and includes the position to resume from. Confined to the shard's event
- * loop.
+ * Builds one page of a bucket's plain keys by walking all keys of the partitions in hash order. It serves clusters below
+ * feature level 4, partitions whose name index is not filled yet, and cursors that such a walk issued.
+ *
+ * <p>It scans partitions in ring order, prefetching a few, and does a quorum read of each key whose headers are
+ * inconclusive. It ends when the page is full, the partitions end, or its time or work limit is reached; in the last
+ * case the page is short and includes the position to resume from. Confined to the shard's event loop.
  */
-public final class ListOperation {
+final class HashListing {
     /** Partitions scanned concurrently. */
     private static final int AHEAD = 4;
     /** Keys read concurrently. */
@@ -49,6 +57,8 @@ public final class ListOperation {
     private final OtherShards neighbours;
     private final ListRequest request;
     private final Consumer<ListResult> onListed;
+    private final Selection.OfBucket selection;
+    private final NameRange names;
     private final ClusterView view;
     private final Ring ring;
     private final BucketSettings bucket;
@@ -58,6 +68,7 @@ public final class ListOperation {
     private final List<@Nullable Listed> taken = new ArrayList<>();
     private final Deque<Integer> unread = new ArrayDeque<>();
     private int nextPartition;
+    private int endPartition;
     private int rounds;
     private int holes;
     private int reading;
@@ -68,22 +79,25 @@ public final class ListOperation {
     private boolean turning;
     private boolean over;
 
-    public ListOperation(
-            Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+    HashListing(Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
         this.shard = shard;
         this.neighbours = neighbours;
         this.request = request;
         this.onListed = onListed;
+        this.selection = (Selection.OfBucket) request.selection();
+        this.names = request.from().restOf(NameRange.ofKeys(selection.bucket(), selection.prefix()));
         this.view = shard.ports.views().current();
         this.ring = ring;
-        this.bucket = shard.ports.buckets().settings(request.bucket());
+        this.bucket = shard.ports.buckets().settings(selection.bucket());
         long now = shard.nowNanos();
         this.stopNanos = now + request.budgetMillis() * 500_000L;
         this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
-        this.nextPartition = ring.shape().partitions().of(request.fromHash());
+        this.nextPartition = ring.shape().partitions().of(request.from().hash());
     }
 
-    public void start() {
+    /** @param end the partition before which to stop */
+    void start(int end) {
+        endPartition = end;
         turn();
     }
 
@@ -130,10 +144,10 @@ public final class ListOperation {
 
     private void openMore() {
         Partitions partitions = ring.shape().partitions();
-        while (open.size() < AHEAD && nextPartition < partitions.count()) {
+        while (open.size() < AHEAD && nextPartition < endPartition) {
             int partition = nextPartition++;
-            long from = partition == partitions.of(request.fromHash())
-                    ? request.fromHash()
+            long from = partition == partitions.of(request.from().hash())
+                    ? request.from().hash()
                     : partitions.firstHash(partition);
             int[] owners = ring.current(partition).toArray();
             int needed = Quorums.listing(
@@ -151,7 +165,7 @@ public final class ListOperation {
     private void askRound(PartitionListing listing) {
         rounds++;
         int limit = Math.max(1, request.limit() - taken.size());
-        Scan scan = new Scan(listing.partition(), listing.from(), limit, request.bucket(), request.prefix());
+        Scan scan = new Scan(listing.partition(), listing.from(), limit, selection.bucket(), selection.prefix());
         int round = listing.round();
         for (int owner : listing.owners()) {
             if (owner == view.selfIndex()) {
@@ -175,7 +189,7 @@ public final class ListOperation {
             public void onReply(Reply reply) {
                 try {
                     if (reply instanceof Scanned scanned) {
-                        listing.onPage(owner, round, ScanPage.decode(scanned.body(), request.bucket()));
+                        listing.onPage(owner, round, ScanPage.decode(scanned.body(), selection.bucket()));
                     } else {
                         listing.onFailure(owner, round);
                     }
@@ -201,16 +215,19 @@ public final class ListOperation {
     private void take(PartitionListing head, Merged merged) {
         long last = 0;
         for (Candidate candidate : merged.candidates()) {
+            if (!names.contains(KeyNames.of(candidate.key()))) {
+                continue;
+            }
             long hash = candidate.key().hash();
             if (taken.size() >= request.limit() && hash != last) {
                 stop(hash);
                 return;
             }
             last = hash;
-            if (candidate.kind() == Kind.CHECK || request.values()) {
+            if (candidate.kind() == Kind.CHECK || request.detail() != Detail.NAMES) {
                 unread.add(taken.size());
             }
-            taken.add(new Listed(candidate.key(), null));
+            taken.add(new Listed(candidate.key(), null, 0));
         }
         holes += merged.hole() ? 1 : 0;
         if (merged.complete()) {
@@ -225,14 +242,14 @@ public final class ListOperation {
         }
     }
 
-    /** Returns the current scan position, or {@code null} at the end of the ring. */
+    /** Returns the current scan position, or {@code null} at the end of the partitions. */
     private @Nullable Long openedFrom() {
         PartitionListing head = open.peekFirst();
         if (head != null) {
             return head.from();
         }
         Partitions partitions = ring.shape().partitions();
-        return nextPartition < partitions.count() ? (Long) partitions.firstHash(nextPartition) : null;
+        return nextPartition < endPartition ? (Long) partitions.firstHash(nextPartition) : null;
     }
 
     private void stopWhenSpent(@Nullable Long at) {
@@ -249,7 +266,7 @@ public final class ListOperation {
     }
 
     private void readMore() {
-        if (valueBytes > MAX_VALUE_BYTES) {
+        if (valueBytes > ListResult.MAX_VALUE_BYTES) {
             cutAtUnread();
         }
         while (reading < READS && !unread.isEmpty()) {
@@ -293,13 +310,9 @@ public final class ListOperation {
     private void onRead(int at, ReadResult result) {
         Listed listed = taken.get(at);
         if (result instanceof ReadResult.Found found && listed != null) {
-            taken.set(at, new Listed(listed.key(), request.values() ? found.view() : null));
-            if (request.values()) {
-                found.view()
-                        .siblings()
-                        .forEach(sibling ->
-                                valueBytes += sibling.content().value().length());
-            }
+            Listed read = Listed.of(listed.key(), found.view(), request.detail());
+            taken.set(at, read);
+            valueBytes += read.valueBytes();
         } else if (result instanceof ReadResult.NotFound) {
             taken.set(at, null);
         } else {
@@ -322,13 +335,16 @@ public final class ListOperation {
             }
         }
         if (visited > 0 && holes >= visited && keys.isEmpty()) {
-            onListed.accept(unreadable());
+            onListed.accept(unreadable(ring));
         } else {
-            onListed.accept(new ListResult.Page(keys, next, holes, ring.epoch()));
+            ListPosition position = next == null
+                    ? null
+                    : new ListPosition(Order.HASH, next, request.from().name());
+            onListed.accept(new ListResult.Page(keys, position, holes, ring.epoch()));
         }
     }
 
-    private RequestFailure unreadable() {
+    static RequestFailure unreadable(Ring ring) {
         String detail = "too few owners responded for every partition of this page";
         return new RequestFailure(
                 Reason.NOT_ENOUGH_REPLICAS, 0, 0, List.of(), Outcome.NONE, detail, null, null, 500, ring.epoch());

@@ -1,0 +1,158 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.http.exchange.Access;
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.KvPath;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListRequest.Detail;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.coordinator.SweepResult;
+import io.gramme.node.replication.coordinator.SweepResult.Step;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.list.Sweep;
+import io.gramme.ring.Ring;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /v1/count/...} and {@code POST /v1/clear/...}, for a bucket or a collection. Each request performs one
+ * {@link Sweep} step, and the client repeats it with the returned cursor until it is complete.
+ */
+final class SweepRoutes {
+    static final String COUNT = "/v1/count/";
+    static final String CLEAR = "/v1/clear/";
+
+    private static final Set<String> COUNT_PARAMETERS = Set.of("prefix", "cursor", "r", "timeout");
+    private static final Set<String> CLEAR_PARAMETERS = Set.of("prefix", "cursor", "limit", "r", "w", "timeout");
+
+    private final DataServices services;
+    private final ListCursor cursors;
+    private final Sweep.Ports ports;
+
+    SweepRoutes(DataServices services, ListCursor cursors) {
+        this.services = services;
+        this.cursors = cursors;
+        this.ports = new Sweep.Ports(services.coordinator(), services.clock(), services.timers());
+    }
+
+    void count(HttpExchange exchange) {
+        exchange.named("/v1/count", "count");
+        if (!exchange.isHead() && !exchange.method().name().equals("GET")) {
+            exchange.methodNotAllowed("GET, HEAD");
+            return;
+        }
+        KvPath path = KvPath.parse(exchange.path(), COUNT);
+        ListRequest request = request(exchange, path, query(exchange, path, COUNT_PARAMETERS), Detail.SIZES);
+        if (request != null) {
+            Sweep.count(
+                    ports,
+                    request,
+                    answer(
+                            exchange,
+                            request,
+                            step -> Json.object()
+                                    .put("keys", step.keys())
+                                    .put("items", step.items())
+                                    .put("bytes", step.bytes())));
+        }
+    }
+
+    void clear(HttpExchange exchange) {
+        exchange.named("/v1/clear", "clear");
+        if (!exchange.method().name().equals("POST")) {
+            exchange.methodNotAllowed("POST");
+            return;
+        }
+        KvPath path = KvPath.parse(exchange.path(), CLEAR);
+        Query query = query(exchange, path, CLEAR_PARAMETERS);
+        Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
+        ListRequest request = request(exchange, path, query, Detail.VALUES);
+        if (request != null
+                && Access.permits(
+                        exchange, Permission.WRITE, request.selection().bucket())) {
+            Sweep.clear(
+                    ports,
+                    request,
+                    new WriteRequest.Options(w, null, Preconditions.NONE, false),
+                    answer(exchange, request, step -> Json.object().put("deleted", step.keys() + step.items())));
+        }
+    }
+
+    private static Query query(HttpExchange exchange, KvPath path, Set<String> ofBucket) {
+        Set<String> known = new HashSet<>(ofBucket);
+        if (path instanceof KvPath.OfKey) {
+            known.addAll(PageParameters.BOUNDS);
+        }
+        return PageParameters.query(exchange, known);
+    }
+
+    /** Returns {@code null} after responding with a problem. */
+    private @Nullable ListRequest request(HttpExchange exchange, KvPath path, Query query, Detail detail) {
+        PageParameters asked = parameters(exchange, path, query);
+        if (asked == null
+                || !Access.permits(exchange, Permission.READ, asked.selection().bucket())) {
+            return null;
+        }
+        Ring ring = services.views().current().ring();
+        if (asked.problem() != null) {
+            exchange.problem(asked.problem());
+        } else if (ring == null) {
+            exchange.problem(Problem.noRing());
+        } else if (!CollectionLevel.isReached(ring)) {
+            exchange.problem(Problem.of(CollectionLevel.notReached(ring)));
+        } else {
+            byte[] bucket = asked.selection().bucket();
+            return asked.request(
+                    exchange, PageParameters.MAX_LIMIT, detail, exchange.timed().given(bucket, null));
+        }
+        return null;
+    }
+
+    private @Nullable PageParameters parameters(HttpExchange exchange, KvPath path, Query query) {
+        if (path instanceof KvPath.OfKey named) {
+            return PageParameters.ofCollection(services, cursors, query, named.key());
+        }
+        if (path instanceof KvPath.OfBucket named && !named.emptyKey()) {
+            Selection.OfBucket bucket = new Selection.OfBucket(named.bucket(), query.bytes("prefix"), true);
+            return PageParameters.ofBucket(services, cursors, query, bucket);
+        }
+        // A script whose key variable is empty must not clear the whole bucket.
+        exchange.problem(
+                path instanceof KvPath.Bad bad
+                        ? bad.problem()
+                        : Problem.invalidParameter("the key is empty; add the key of a collection, or remove the"
+                                + " trailing slash to address the whole bucket"));
+        return null;
+    }
+
+    private Consumer<SweepResult> answer(
+            HttpExchange exchange, ListRequest request, Function<Step, ObjectNode> figures) {
+        return exchange.safely(result -> {
+            if (result instanceof RequestFailure failure) {
+                exchange.epoch(failure.epoch());
+                exchange.problem(Problem.of(failure));
+                return;
+            }
+            Step step = (Step) result;
+            ListPosition next = step.next();
+            ObjectNode json = figures.apply(step).put("complete", next == null);
+            if (next != null) {
+                json.put("next", cursors.encode(request.selection(), next));
+            }
+            exchange.epoch(step.epoch());
+            exchange.json(200, json);
+        });
+    }
+}

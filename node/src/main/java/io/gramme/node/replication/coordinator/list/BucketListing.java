@@ -1,0 +1,224 @@
+package io.gramme.node.replication.coordinator.list;
+
+import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListPosition.Order;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListRequest.Detail;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ListResult.Page;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.coordinator.range.RangeQuery;
+import io.gramme.node.replication.coordinator.range.RangeResult;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds one page of a bucket's keys from the name index. Each partition has a <em>section</em> of plain keys and, if
+ * requested, a section of items. The page takes the sections in order, and reads ahead while they are sparse. A section
+ * that lacks a quorum is counted and left out.
+ *
+ * <p>If too few owners have filled their name index, the rest of that section comes from a {@link HashListing}, which
+ * skips the keys that were already listed by name. No key is therefore lost or repeated when the order changes.
+ *
+ * <p>Confined to the event loop of the shard that received the request.
+ */
+public final class BucketListing {
+    /** The maximum number of sections that are read concurrently. */
+    private static final int MAX_AHEAD = 16;
+
+    /** The same for a page with values, each of whose sections may hold megabytes. */
+    private static final int MAX_AHEAD_WITH_VALUES = 4;
+
+    private final Shard shard;
+    private final OtherShards neighbours;
+    private final Ring ring;
+    private final Partitions partitions;
+    private final ListRequest request;
+    private final Selection.OfBucket selection;
+    private final Consumer<ListResult> onListed;
+    private final long stopNanos;
+    private final long deadlineNanos;
+    private final Deque<Section> open = new ArrayDeque<>();
+    private final List<Listed> taken = new ArrayList<>();
+    private @Nullable ListPosition unopened;
+    private int visited;
+    private int holes;
+    private long valueBytes;
+    private boolean turning;
+    private boolean over;
+
+    private static final class Section {
+        final ListPosition from;
+        final int limit;
+
+        @Nullable
+        ListResult result;
+
+        Section(ListPosition from, int limit) {
+            this.from = from;
+            this.limit = limit;
+        }
+    }
+
+    private BucketListing(
+            Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+        this.shard = shard;
+        this.neighbours = neighbours;
+        this.ring = ring;
+        this.partitions = ring.shape().partitions();
+        this.request = request;
+        this.selection = (Selection.OfBucket) request.selection();
+        this.onListed = onListed;
+        this.unopened = request.from();
+        long now = shard.nowNanos();
+        this.stopNanos = now + request.budgetMillis() * 500_000L;
+        this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
+    }
+
+    /** Lists one page of a {@link Selection.OfBucket}, by name if the cluster's feature level allows it. */
+    public static void start(
+            Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
+        if (CollectionLevel.isReached(ring)) {
+            new BucketListing(shard, neighbours, ring, request, onListed).turn();
+        } else if (request.from().order() == Order.HASH && request.from().name().length == 0) {
+            new HashListing(shard, neighbours, ring, request, onListed)
+                    .start(ring.shape().partitions().count());
+        } else {
+            String detail = "the cursor needs feature level 4, which this node has not seen yet; retry";
+            onListed.accept(RequestFailure.of(Reason.STALE, Outcome.NONE, detail));
+        }
+    }
+
+    /** Consumes finished sections and starts the next ones. Safe to call reentrantly. */
+    private void turn() {
+        if (turning) {
+            return;
+        }
+        turning = true;
+        while (!over) {
+            Section head = open.peekFirst();
+            if (head != null && head.result != null) {
+                take(open.removeFirst(), head.result);
+            } else if (unopened != null && open.size() < ahead()) {
+                Section section = new Section(unopened, room());
+                unopened = following(unopened);
+                open.addLast(section);
+                read(section);
+            } else {
+                break;
+            }
+        }
+        turning = false;
+    }
+
+    private int room() {
+        return request.limit() - taken.size();
+    }
+
+    /** The number of sections that are unlikely to overfill the page, judged by those taken so far. */
+    private int ahead() {
+        long fitting = (long) room() * visited / (taken.size() + room() / 4 + 1);
+        int most = request.detail() == Detail.VALUES ? MAX_AHEAD_WITH_VALUES : MAX_AHEAD;
+        return (int) Math.max(1, Math.min(fitting, most));
+    }
+
+    /** The start of the section after the given one, or {@code null} at the end of the ring. */
+    private @Nullable ListPosition following(ListPosition position) {
+        int partition = partitions.of(position.hash());
+        if (selection.items() && position.order() != Order.ITEMS) {
+            return new ListPosition(Order.ITEMS, partitions.firstHash(partition), new byte[0]);
+        }
+        return partition + 1 < partitions.count() ? ListPosition.atHash(partitions.firstHash(partition + 1)) : null;
+    }
+
+    private void read(Section section) {
+        ListPosition from = section.from;
+        int partition = partitions.of(from.hash());
+        long firstHash = partitions.firstHash(partition);
+        if (from.order() == Order.HASH && from.hash() != firstHash) {
+            walk(section, from);
+            return;
+        }
+        boolean items = from.order() == Order.ITEMS;
+        NameRange names = items
+                ? NameRange.ofItems(selection.bucket(), selection.prefix())
+                : NameRange.ofKeys(selection.bucket(), selection.prefix());
+        neighbours.readRange(new RangeQuery(partition, from.restOf(names), part(section, from), true), result -> {
+            if (result instanceof RangeResult.Page page) {
+                byte[] position = page.next();
+                ListPosition next = position == null
+                        ? null
+                        : new ListPosition(items ? Order.ITEMS : Order.KEYS, firstHash, names.shorten(position));
+                onRead(section, new Page(page.keys(), next, page.unread(), ring.epoch()));
+            } else if (result instanceof RangeResult.Failed failed) {
+                onRead(section, failed.failure());
+            } else if (!over) {
+                walk(section, new ListPosition(Order.HASH, firstHash, from.name()));
+            }
+        });
+    }
+
+    private void walk(Section section, ListPosition from) {
+        new HashListing(shard, neighbours, ring, part(section, from), result -> onRead(section, result))
+                .start(partitions.of(from.hash()) + 1);
+    }
+
+    private ListRequest part(Section section, ListPosition from) {
+        long leftMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
+        return request.part(from, section.limit, (int) Math.max(1, leftMillis));
+    }
+
+    private void onRead(Section section, ListResult result) {
+        section.result = result;
+        turn();
+    }
+
+    private void take(Section section, ListResult result) {
+        ListPosition next = null;
+        if (result instanceof Page page) {
+            if (page.keys().size() > room() && section.limit > room()) {
+                // The sections before this one have used some of the room that it was read for.
+                Section again = new Section(section.from, room());
+                open.addFirst(again);
+                read(again);
+                return;
+            }
+            taken.addAll(page.keys());
+            valueBytes += page.keys().stream().mapToLong(Listed::valueBytes).sum();
+            holes += page.unread();
+            next = page.next();
+        } else {
+            holes++;
+        }
+        visited++;
+        ListPosition following = following(section.from);
+        if (next != null || following == null || isSpent()) {
+            finish(next != null ? next : following);
+        }
+    }
+
+    private boolean isSpent() {
+        return room() <= 0 || valueBytes >= ListResult.MAX_VALUE_BYTES || shard.nowNanos() - stopNanos >= 0;
+    }
+
+    private void finish(@Nullable ListPosition next) {
+        over = true;
+        onListed.accept(
+                holes >= visited && taken.isEmpty()
+                        ? HashListing.unreadable(ring)
+                        : new Page(taken, next, holes, ring.epoch()));
+    }
+}

@@ -1,0 +1,105 @@
+package io.gramme.node.replication.coordinator.range;
+
+import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.store.causality.ByteSource;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One owner's response to a scan of names: all of its keys that may be visible, from the start of the range up to a
+ * position. Deleted and expired keys are left out. On the wire, names and the position are {@linkplain
+ * NameRange#shorten shortened}:
+ *
+ * <pre>
+ * page  = 1 | 0 (not indexed)
+ *       | 1 | 1 | position | count | entry*
+ * entry = name | version hash (8) | record size | flags | [record]
+ * </pre>
+ *
+ * @param entries in reading order
+ * @param position the end of the part that the owner has scanned
+ */
+@SuppressWarnings("ArrayRecordComponent") // pages are never compared
+record NamePage(List<Entry> entries, byte[] position) {
+    /** The response of an owner that has not yet given names to all plain keys of the partition. */
+    static final byte[] NOT_INDEXED = {1, 0};
+
+    private static final int VERSION = 1;
+    private static final int VISIBLE = 1;
+    private static final int RECORD = 2;
+    private static final int SMALLEST_ENTRY = 11;
+
+    /**
+     * A scanned key.
+     *
+     * @param bytes the size of the stored record
+     * @param visible whether the header alone shows that the key has a value
+     * @param record the record in wire format; {@code null} if it was not requested or is unreadable
+     */
+    record Entry(byte[] name, long versionHash, int bytes, boolean visible, byte @Nullable [] record) {}
+
+    byte[] encode(NameRange range) {
+        int shared = range.sharedBytes();
+        int expected = 64;
+        for (Entry entry : entries) {
+            expected += entry.name.length - shared + 16 + (entry.record == null ? 0 : entry.record.length);
+        }
+        ByteSink sink = new ByteSink(expected);
+        sink.raw(VERSION).raw(1).bytes(range.shorten(position)).varint(entries.size());
+        for (Entry entry : entries) {
+            sink.varint(entry.name.length - shared).slice(entry.name, shared, entry.name.length - shared);
+            sink.fixed64(entry.versionHash).varint(entry.bytes);
+            sink.raw((entry.visible ? VISIBLE : 0) | (entry.record == null ? 0 : RECORD));
+            if (entry.record != null) {
+                sink.bytes(entry.record);
+            }
+        }
+        return sink.toByteArray();
+    }
+
+    /**
+     * @param range the range of the request
+     * @return {@code null} for {@link #NOT_INDEXED}
+     * @throws MalformedRecordException if the body is not a page of that range
+     */
+    static @Nullable NamePage decode(byte[] body, NameRange range) throws MalformedRecordException {
+        if (Arrays.equals(body, NOT_INDEXED)) {
+            return null;
+        }
+        ByteSource source = new ByteSource(body, 0);
+        require(source.raw() == VERSION && source.raw() == 1, "has an unknown version");
+        byte[] position = name(source, range);
+        require(range.compare(range.start(), position) < 0 || range.isEmpty(), "makes no progress");
+        require(range.compare(position, range.end()) <= 0, "ends beyond its range");
+        List<Entry> entries = new ArrayList<>();
+        byte[] last = null;
+        for (int left = source.count(SMALLEST_ENTRY); left > 0; left--) {
+            byte[] name = name(source, range);
+            require(range.contains(name) && (last == null || range.compare(last, name) < 0), "is out of order");
+            long versionHash = source.fixed64();
+            int bytes = source.upTo(Integer.MAX_VALUE);
+            int flags = source.raw();
+            byte[] record = (flags & RECORD) == 0 ? null : source.array(source.upTo(WireLimits.MAX_BODY_BYTES));
+            entries.add(new Entry(name, versionHash, bytes, (flags & VISIBLE) != 0, record));
+            last = name;
+        }
+        source.end();
+        return new NamePage(entries, position);
+    }
+
+    private static byte[] name(ByteSource source, NameRange range) throws MalformedRecordException {
+        return range.expand(source.array(source.upTo(KeyNames.MAX_BYTES)));
+    }
+
+    private static void require(boolean valid, String otherwise) throws MalformedRecordException {
+        if (!valid) {
+            throw new MalformedRecordException("the page of names " + otherwise);
+        }
+    }
+}

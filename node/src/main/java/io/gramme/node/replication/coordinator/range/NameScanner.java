@@ -1,0 +1,127 @@
+package io.gramme.node.replication.coordinator.range;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.coordinator.replica.ReplicaService;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The owner's side of a scan of names, for peers and for this node's coordinator. Confined to the shard's loop. */
+public final class NameScanner {
+    private final Shard shard;
+
+    /** The result of a scan. */
+    sealed interface Result {}
+
+    record Scan(NamePage page) implements Result {}
+
+    /** The result of a scan without a page. */
+    enum Declined implements Result {
+        /** The partition's plain keys do not all have names yet. */
+        NOT_INDEXED,
+        /** This node does not own the partition, cannot read it, or may be missing keys. */
+        UNAVAILABLE
+    }
+
+    public NameScanner(Shard shard) {
+        this.shard = shard;
+    }
+
+    /** Starts serving peers. */
+    public void listen(ReplicaService replicas) {
+        shard.ports
+                .transport()
+                .handle(
+                        ScanNames.class,
+                        (scan, responder) -> whenCached(
+                                scan,
+                                () -> replicas.servePartition(
+                                        scan.partition(), scan.rows(), responder, () -> reply(scan))));
+    }
+
+    private @Nullable Reply reply(ScanNames scan) {
+        Result result = scanNow(scan);
+        if (result instanceof Scan done) {
+            return new Scanned(done.page().encode(rangeOf(scan)));
+        }
+        return result == Declined.NOT_INDEXED ? new Scanned(NamePage.NOT_INDEXED) : null;
+    }
+
+    /** Scans for this node's coordinator. The callback may run within the call, and never runs after a shutdown. */
+    void scan(ScanNames scan, Consumer<Result> onResult) {
+        whenCached(scan, () -> onResult.accept(scanNow(scan)));
+    }
+
+    private static NameRange rangeOf(ScanNames scan) {
+        return new NameRange(scan.from(), scan.to(), scan.reverse());
+    }
+
+    private void whenCached(ScanNames scan, Runnable task) {
+        if (scan.records()) {
+            shard.prefetcher().whenAllCached(() -> keysAhead(scan), task);
+        } else {
+            task.run();
+        }
+    }
+
+    private List<Key> keysAhead(ScanNames scan) {
+        Storage storage = trustedStorage(scan.partition());
+        try (NameCursor cursor = storage == null ? null : open(storage, scan)) {
+            return storage == null || cursor == null
+                    ? List.of()
+                    : pageScan(storage, scan).keysAhead(cursor);
+        }
+    }
+
+    private Result scanNow(ScanNames scan) {
+        Storage storage = trustedStorage(scan.partition());
+        if (storage == null) {
+            return Declined.UNAVAILABLE;
+        }
+        if (!KeyNames.isItem(scan.from()) && !storage.names().hasPlainKeys(scan.partition())) {
+            return Declined.NOT_INDEXED;
+        }
+        try (NameCursor cursor = open(storage, scan)) {
+            NamePage page = cursor == null ? null : pageScan(storage, scan).run(cursor);
+            return page == null ? Declined.UNAVAILABLE : new Scan(page);
+        }
+    }
+
+    /** A page vouches for the absence of keys, so it needs the same trust as a not-found. */
+    private @Nullable Storage trustedStorage(int partition) {
+        ShardStore store = shard.store();
+        ClusterView view = shard.ports.views().current();
+        Ring ring = view.ring();
+        boolean owner = ring != null
+                && partition < ring.shape().partitions().count()
+                && ring.isOwner(partition, view.selfIndex());
+        return store != null && owner && shard.trust().canVoteNotFound(partition)
+                ? store.records().storage()
+                : null;
+    }
+
+    private @Nullable NameCursor open(Storage storage, ScanNames scan) {
+        return storage.names()
+                .scan(scan.partition(), rangeOf(scan), shard.ports.clock().wallMillis());
+    }
+
+    private PageScan pageScan(Storage storage, ScanNames scan) {
+        return new PageScan(
+                storage,
+                rangeOf(scan),
+                scan.limit(),
+                scan.records(),
+                shard.ports.clock().wallMillis());
+    }
+}

@@ -1,0 +1,149 @@
+package io.gramme.node.replication.coordinator.range;
+
+import io.gramme.node.replication.coordinator.range.NamePage.Entry;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds one {@link NamePage} from the local store, in one event loop task of bounded length. Used once. */
+final class PageScan {
+    /** The limit on the work of a scan. Passing a deleted name costs 1, and the whole takes a few milliseconds. */
+    static final int MAX_WORK = 8_192;
+
+    /** The limit on the names and records in a page. Its first record may exceed it. */
+    static final int MAX_BYTES = 1 << 20;
+
+    private static final int LOOKUP_WORK = 6;
+    private static final int JUMP_WORK = 64;
+
+    private final Storage storage;
+    private final NameRange range;
+    private final int limit;
+    private final boolean records;
+    private final long nowMillis;
+    private final List<Entry> entries = new ArrayList<>();
+    private int work;
+    private long bytes;
+
+    PageScan(Storage storage, NameRange range, int limit, boolean records, long nowMillis) {
+        this.storage = storage;
+        this.range = range;
+        this.limit = limit;
+        this.records = records;
+        this.nowMillis = nowMillis;
+    }
+
+    /** Returns {@code null} if the index is unreadable, because the missing keys would appear to be deleted. */
+    @Nullable
+    NamePage run(NameCursor cursor) {
+        while (work < MAX_WORK) {
+            switch (cursor.next()) {
+                case SKIPPED -> work++;
+                case JUMPED -> work += JUMP_WORK;
+                case END -> {
+                    return new NamePage(entries, range.end());
+                }
+                case DAMAGED -> {
+                    return null;
+                }
+                case NAME -> {
+                    byte[] name = cursor.name();
+                    Outcome outcome = entries.size() >= limit ? Outcome.FULL : take(name, cursor);
+                    if (outcome != Outcome.DONE) {
+                        return outcome == Outcome.FULL ? new NamePage(entries, range.before(name)) : null;
+                    }
+                }
+            }
+        }
+        return new NamePage(entries, cursor.position());
+    }
+
+    private enum Outcome {
+        DONE,
+        /** The key belongs to the next page. */
+        FULL,
+        UNREADABLE
+    }
+
+    private Outcome take(byte[] name, NameCursor cursor) {
+        work += LOOKUP_WORK;
+        Key key = KeyNames.key(name);
+        Storage.HeaderOutcome stored = storage.header(Space.LIVE, key);
+        if (stored instanceof Storage.Unreadable) {
+            return Outcome.UNREADABLE;
+        }
+        // A delete that has not been committed yet still has its name.
+        if (!(stored instanceof Storage.HeaderFound found) || (found.header().flags() & Header.TOMBSTONE) != 0) {
+            return Outcome.DONE;
+        }
+        boolean visible = found.header().isVisibleAt(nowMillis);
+        boolean reads = records || !visible;
+        long more = name.length + (reads ? found.payloadBytes() : 0L);
+        if (bytes > 0 && bytes + more > MAX_BYTES) {
+            return Outcome.FULL;
+        }
+        bytes += more;
+        byte[] payload = reads && storage.read(Space.LIVE, key) instanceof Storage.Found read
+                ? read.entry().payload()
+                : null;
+        long expiredMillis = visible || payload == null ? -1 : expiredSince(payload);
+        if (expiredMillis >= 0) {
+            cursor.expired(expiredMillis);
+        } else {
+            byte[] record = records && payload != null ? wire(payload) : null;
+            entries.add(new Entry(name, found.header().versionHash(), found.payloadBytes(), visible, record));
+        }
+        return Outcome.DONE;
+    }
+
+    /** The time since which a record has had no live value, or -1 if it has one or cannot be decoded. */
+    private long expiredSince(byte[] payload) {
+        KeyRecord record;
+        try {
+            record = RecordCodec.decodeStored(payload).record();
+        } catch (MalformedRecordException malformed) {
+            return -1;
+        }
+        long since = 0;
+        for (Sibling sibling : record.siblings()) {
+            if (sibling.content().isLiveAt(nowMillis)) {
+                return -1;
+            }
+            since = Math.max(since, sibling.content().expiryMillis());
+        }
+        return Math.min(since, nowMillis);
+    }
+
+    private static byte @Nullable [] wire(byte[] payload) {
+        try {
+            return RecordCodec.wireOf(payload).toByteArray();
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    /** The keys that {@link #run} is likely to read, for the prefetcher. */
+    List<Key> keysAhead(NameCursor cursor) {
+        List<Key> keys = new ArrayList<>();
+        for (int steps = 0; steps < MAX_WORK && keys.size() < limit; steps++) {
+            NameCursor.Step step = cursor.next();
+            if (step == NameCursor.Step.NAME) {
+                keys.add(KeyNames.key(cursor.name()));
+            } else if (step != NameCursor.Step.SKIPPED && step != NameCursor.Step.JUMPED) {
+                break;
+            }
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,314 @@
+package io.gramme.node.replication.coordinator.range;
+
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListRequest.Detail;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.range.NameMerge.Candidate;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.ring.Key;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds one page of a range in rounds. Each {@link NameRound} yields candidates. Those on which the owners agree go
+ * straight into the page; the others go through an ordinary read, which also repairs them. The page ends when it is
+ * full, when the range ends, or when half of its time is used. Confined to the event loop of the partition's shard.
+ */
+public final class RangeOperation implements RequestTimer.Timed {
+    /** The maximum number of reads whose results have not entered the page yet. */
+    static final int MAX_READS = 16;
+
+    /** The maximum number of rounds for one page. */
+    static final int MAX_ROUNDS = 1_024;
+
+    /** Later rounds ask for up to 2 to this power more names, in case most candidates turn out to be deleted. */
+    private static final int MAX_GROWTH = 7;
+
+    private final Parts parts;
+    private final Shard shard;
+    private final RangeQuery query;
+    private final ListRequest request;
+    private final Consumer<RangeResult> onResult;
+    private final BucketSettings bucket;
+    private final long stopNanos;
+    private final long deadlineNanos;
+    private final List<Listed> taken = new ArrayList<>();
+    private final Deque<Slot> slots = new ArrayDeque<>();
+    private Iterator<Candidate> candidates = List.<Candidate>of().iterator();
+    private NameRange rest;
+    private List<Integer> preferred = List.of();
+    private @Nullable NameRound round;
+    private int rounds;
+    private int reads;
+    private int unread;
+    private long valueBytes;
+    private boolean advancing;
+    private boolean over;
+
+    /**
+     * The shard's services.
+     *
+     * @param reader executes a read of one of this shard's keys
+     */
+    public record Parts(Shard shard, NameScanner scanner, BiConsumer<ReadRequest, Consumer<ReadResult>> reader) {}
+
+    /** A candidate on its way into the page. */
+    private static final class Slot {
+        final byte[] name;
+        boolean isRead;
+        boolean pending;
+
+        /** {@code null} if the key does not exist. */
+        @Nullable
+        Listed listed;
+
+        @Nullable
+        RequestFailure failure;
+
+        Slot(byte[] name) {
+            this.name = name;
+        }
+    }
+
+    public RangeOperation(Parts parts, RangeQuery query, Consumer<RangeResult> onResult) {
+        this.parts = parts;
+        this.shard = parts.shard();
+        this.query = query;
+        this.request = query.request();
+        this.onResult = onResult;
+        this.bucket = shard.ports.buckets().settings(request.selection().bucket());
+        this.rest = query.range();
+        long now = shard.nowNanos();
+        this.stopNanos = now + request.budgetMillis() * 500_000L;
+        this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
+    }
+
+    /** Must be called only once the shard knows a ring. */
+    public void start() {
+        if (rest.isEmpty()) {
+            finish(null);
+        } else {
+            shard.timer.add(this);
+            startRound();
+        }
+    }
+
+    @Override
+    public boolean onTick(long nowNanos) {
+        if (round != null) {
+            round.onTick(nowNanos);
+        }
+        return !over;
+    }
+
+    private void startRound() {
+        Route route = Invariants.present(shard.route(query.partition()), "a ring is never forgotten");
+        int limit = Math.max(request.limit() - taken.size(), 1 << Math.min(rounds++, MAX_GROWTH));
+        NameRound.Plan plan = new NameRound.Plan(
+                route,
+                ownersInOrder(route),
+                Quorums.names(request.r(), bucket, shard.settings, route),
+                rest,
+                limit,
+                request.detail() == Detail.VALUES,
+                deadlineNanos,
+                request.phases());
+        round = new NameRound(shard, parts.scanner(), plan, new RoundListener(route));
+        round.start();
+    }
+
+    /**
+     * Prefers this node, the owners of the last round, which may have learned to jump over dead names, and then the
+     * least busy ones. Ties are broken at random, so that read repair reaches every owner.
+     */
+    private List<Integer> ownersInOrder(Route route) {
+        int[] all = route.preferences().current().toArray();
+        int first = all.length == 0 ? 0 : shard.ports.randomness().nextInt(all.length);
+        List<Integer> owners = new ArrayList<>(all.length);
+        for (int i = 0; i < all.length; i++) {
+            int owner = all[(first + i) % all.length];
+            if (route.preferences().isUsable(owner)) {
+                owners.add(owner);
+            }
+        }
+        owners.sort(Comparator.comparingInt(owner -> rank(route, owner)));
+        return owners;
+    }
+
+    private int rank(Route route, int owner) {
+        if (owner == route.preferences().self()) {
+            return -2;
+        }
+        if (preferred.contains(owner)) {
+            return -1;
+        }
+        return route.view().peer(owner).reachable() ? shard.outstanding(owner) : Integer.MAX_VALUE;
+    }
+
+    private final class RoundListener implements NameRound.Listener {
+        private final Route route;
+
+        RoundListener(Route route) {
+            this.route = route;
+        }
+
+        @Override
+        public void onMerged(NameMerge merge, List<Integer> responders) {
+            round = null;
+            preferred = responders;
+            rest = rest.rest(merge.position());
+            candidates = merge.candidates().iterator();
+            advance();
+        }
+
+        @Override
+        public void onNotIndexed() {
+            end(new RangeResult.NotIndexed());
+        }
+
+        @Override
+        public void onNewRing() {
+            startRound();
+        }
+
+        @Override
+        public void onMissed(QuorumResult result, List<FailedNode> failed) {
+            if (!query.omitsUnreadable()) {
+                shard.ports.metrics().quorumMissed(Operation.RANGE, Failures.missOf(result));
+            }
+            end(new RangeResult.Failed(Failures.of(result, failed, route)));
+        }
+    }
+
+    /** Moves decided candidates into the page, in order. Safe to call reentrantly. */
+    private void advance() {
+        if (advancing) {
+            return;
+        }
+        advancing = true;
+        while (!over) {
+            Slot head = slots.peekFirst();
+            if (head != null && !head.pending) {
+                take(slots.removeFirst());
+            } else if (candidates.hasNext() && reads < MAX_READS) {
+                examine(candidates.next());
+            } else {
+                break;
+            }
+        }
+        advancing = false;
+        if (!over && slots.isEmpty()) {
+            endRound();
+        }
+    }
+
+    private void examine(Candidate candidate) {
+        Slot slot = new Slot(candidate.name());
+        slots.addLast(slot);
+        Key key = KeyNames.key(candidate.name());
+        NamePage.Entry agreed = candidate.agreed();
+        LiveView view = agreed == null ? null : viewOf(agreed.record());
+        if (agreed != null && view != null) {
+            slot.listed = view.isNotFound() ? null : new Listed(key, view, agreed.bytes());
+        } else if (agreed != null && agreed.visible() && request.detail() != Detail.VALUES) {
+            slot.listed = new Listed(key, null, agreed.bytes());
+        } else {
+            read(key, slot);
+        }
+    }
+
+    private @Nullable LiveView viewOf(byte @Nullable [] record) {
+        try {
+            return record == null ? null : shard.view(RecordCodec.decode(record), bucket);
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    private void read(Key key, Slot slot) {
+        reads++;
+        slot.isRead = true;
+        slot.pending = true;
+        int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
+        ReadRequest read = new ReadRequest(key, request.r(), null, leftMillis, false, null, request.requestId());
+        parts.reader().accept(read, result -> {
+            slot.pending = false;
+            if (result instanceof ReadResult.Found found) {
+                slot.listed = Listed.of(key, found.view(), request.detail());
+            } else if (result instanceof RequestFailure failure) {
+                slot.failure = failure;
+            }
+            if (!slots.isEmpty()) {
+                advance();
+            }
+        });
+    }
+
+    private void take(Slot slot) {
+        reads -= slot.isRead ? 1 : 0;
+        if (slot.failure != null && !query.omitsUnreadable()) {
+            end(new RangeResult.Failed(slot.failure));
+            return;
+        }
+        unread += slot.failure == null ? 0 : 1;
+        if (slot.listed != null) {
+            taken.add(slot.listed);
+            valueBytes += slot.listed.valueBytes();
+        }
+        boolean full = taken.size() >= request.limit() || valueBytes >= ListResult.MAX_VALUE_BYTES;
+        if (full || (slot.isRead && isLate())) {
+            boolean last = slots.isEmpty() && !candidates.hasNext() && rest.isEmpty();
+            finish(last ? null : rest.after(slot.name));
+        }
+    }
+
+    private boolean isLate() {
+        return shard.nowNanos() - stopNanos >= 0;
+    }
+
+    private void endRound() {
+        if (rest.isEmpty()) {
+            finish(null);
+        } else if (rounds >= MAX_ROUNDS || isLate()) {
+            finish(rest.start());
+        } else {
+            // A round may complete without waiting for anything, so let the loop serve others first.
+            shard.ports.timers().schedule(0, this::startRound);
+        }
+    }
+
+    private void finish(byte @Nullable [] next) {
+        end(new RangeResult.Page(taken, next, unread));
+    }
+
+    private void end(RangeResult result) {
+        over = true;
+        round = null;
+        onResult.accept(result);
+    }
+}

@@ -1,0 +1,55 @@
+package io.gramme.node.replication.coordinator.service;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.range.RangeOperation;
+import io.gramme.node.replication.coordinator.range.RangeQuery;
+import io.gramme.node.replication.coordinator.range.RangeResult;
+import io.gramme.node.store.storage.NameRange;
+import java.util.function.Consumer;
+
+/** Coordinates range queries of collections. Any node can do so. Confined to the shard's event loop. */
+final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
+    private final RangeOperation.Parts parts;
+
+    RangeHandler(RangeOperation.Parts parts) {
+        this.parts = parts;
+    }
+
+    @Override
+    public void start(RangeRequest request, Route route, Consumer<ListResult> onResult) {
+        if (!CollectionLevel.isReached(route.ring())) {
+            onResult.accept(CollectionLevel.notReached(route.ring()));
+            return;
+        }
+        NameRange rest = request.list().from().restOf(request.selection().range());
+        RangeQuery query = new RangeQuery(route.partition(), rest, request.list(), false);
+        new RangeOperation(parts, query, result -> onResult.accept(resultOf(request, route, result))).start();
+    }
+
+    private ListResult resultOf(RangeRequest request, Route route, RangeResult result) {
+        if (result instanceof RangeResult.Failed failed) {
+            return failed.failure();
+        }
+        Invariants.check(result instanceof RangeResult.Page, "items always have names");
+        RangeResult.Page page = (RangeResult.Page) result;
+        long bytes = 0;
+        for (Listed listed : page.keys()) {
+            bytes += listed.valueBytes();
+        }
+        parts.shard()
+                .ports
+                .recent()
+                .asked(request.key(), false, bytes, request.phases().begunNanos());
+        byte[] position = page.next();
+        ListPosition next = position == null
+                ? null
+                : new ListPosition(
+                        ListPosition.Order.ITEMS, 0, request.selection().range().shorten(position));
+        return new ListResult.Page(page.keys(), next, 0, route.epoch());
+    }
+}
