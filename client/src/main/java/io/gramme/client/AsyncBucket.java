@@ -48,11 +48,11 @@ public final class AsyncBucket<K, V> {
     /** The resolver for siblings and the session that reads must be consistent with; both are optional. */
     record Policy<V>(
             @Nullable Resolver<V> resolver, @Nullable Session session) {
-        Context seen(Address key) {
+        Context seen(Key key) {
             return session == null ? Context.none() : session.seen(key);
         }
 
-        void onSeen(Address key, Context context) {
+        void onSeen(Key key, Context context) {
             if (session != null) {
                 session.onSeen(key, context);
             }
@@ -92,7 +92,7 @@ public final class AsyncBucket<K, V> {
     /** Returns the collection with the given key; see {@link Bucket#items}. */
     public <S> AsyncItems<S, V> items(K key, Codec<S> sortCodec) {
         requireNonNull(sortCodec, "the codec of the sort keys is null");
-        Key collection = full(key).key();
+        Key collection = Key.of(scope.bucket, full(key).name().clone());
         Scope items = new Scope(scope.bucket, collection);
         return new AsyncItems<>(new AsyncBucket<>(calls, items, sortCodec, values, policy), collection, sortCodec);
     }
@@ -127,7 +127,7 @@ public final class AsyncBucket<K, V> {
     }
 
     private <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
-        Address full = full(key);
+        Key full = full(key);
         Call call = call(full)
                 .header("Accept", "*/*")
                 .context("Gramme-Read-After", policy.seen(full))
@@ -152,7 +152,7 @@ public final class AsyncBucket<K, V> {
      * @param context the causal context from an earlier read or write of this key
      */
     public CompletableFuture<WriteResult> put(K key, V value, Context context, WriteOptions options) {
-        Address full = full(key);
+        Key full = full(key);
         requireNonNull(context, "the context is null: use Context.none() if the key has no value to replace");
         KvCall call = call(full).context("Gramme-Context", context);
         return write("put", full, put(call, value, options));
@@ -180,7 +180,7 @@ public final class AsyncBucket<K, V> {
      * <p>Do not use it as a lock, or where two winners would do harm.
      */
     public CompletableFuture<WriteResult> create(K key, V value, WriteOptions options) {
-        Address full = full(key);
+        Key full = full(key);
         return write("create", full, put(call(full).header("If-None-Match", "*"), value, options));
     }
 
@@ -200,7 +200,7 @@ public final class AsyncBucket<K, V> {
      * @throws IllegalArgumentException if the context is {@link Context#none()}, which covers no version
      */
     public CompletableFuture<WriteResult> delete(K key, Context context, WriteOptions options) {
-        Address full = full(key);
+        Key full = full(key);
         KvCall call = call(full).context("Gramme-Context", ofDeleted(context));
         return write(
                 "delete",
@@ -217,7 +217,7 @@ public final class AsyncBucket<K, V> {
         return context;
     }
 
-    private CompletableFuture<WriteResult> write(String operation, Address key, Call call) {
+    private CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
         return calls.ask(operation, scope.bucket, call, answered -> {
             WriteResult written = Values.written(answered);
             policy.onSeen(key, written.context());
@@ -286,7 +286,7 @@ public final class AsyncBucket<K, V> {
         return new Changed<>(after, replaced);
     }
 
-    private CompletableFuture<WriteResult> replace(Address key, Changed<V> changed, WriteOptions options) {
+    private CompletableFuture<WriteResult> replace(Key key, Changed<V> changed, WriteOptions options) {
         Replaced replaced = changed.replaced;
         byte[] body = values instanceof StructuredCodec<V> structured
                 ? structured.encodeReplacing(changed.value, replaced.values())
@@ -447,7 +447,7 @@ public final class AsyncBucket<K, V> {
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
-    private KvCall call(Address key) {
+    private KvCall call(Key key) {
         return new KvCall(calls.requests().settings().commonHeaders(), key);
     }
 
@@ -463,11 +463,11 @@ public final class AsyncBucket<K, V> {
         return values.encode(requireNonNull(value, "the value is null: to remove the stored value, delete the key"));
     }
 
-    Address full(K key) {
+    Key full(K key) {
         Key collection = scope.collection;
         return collection == null
-                ? Address.plain(Key.of(scope.bucket, encodedKey(requireNonNull(key, "the key is null"), keys)))
-                : Address.item(collection, encodedKey(requireNonNull(key, "the sort key is null"), keys));
+                ? Key.of(scope.bucket, encodedKey(requireNonNull(key, "the key is null"), keys))
+                : AsyncItems.item(collection, encodedKey(requireNonNull(key, "the sort key is null"), keys));
     }
 
     static <T> byte[] encodedKey(T key, Codec<T> codec) {

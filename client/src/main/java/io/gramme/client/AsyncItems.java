@@ -204,6 +204,19 @@ public final class AsyncItems<S, V> {
                 single.calls(), collection.bucket(), collection, checked(range).selection(), range.cursor());
     }
 
+    /** @throws IllegalArgumentException if the sort key is empty or too long */
+    static Key item(Key collection, byte[] sort) {
+        if (sort.length == 0) {
+            throw new IllegalArgumentException("the sort key is empty, but it needs at least 1 byte");
+        }
+        if (collection.name().length + sort.length > Key.MAX_KEY_BYTES) {
+            throw new IllegalArgumentException("the key has " + collection.name().length + " bytes and the sort key "
+                    + sort.length + ", but together they may have at most " + Key.MAX_KEY_BYTES
+                    + "; shorten one of them");
+        }
+        return collection.item(sort.clone());
+    }
+
     static Range checked(Range range) {
         return requireNonNull(range, "the range is null: use Range.all() to select every item");
     }

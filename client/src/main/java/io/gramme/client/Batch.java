@@ -2,6 +2,7 @@ package io.gramme.client;
 
 import io.gramme.client.json.Json;
 import io.gramme.client.json.JsonObject;
+import io.gramme.ring.Key;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ public final class Batch {
         return delete(items.single(), sort, context, options);
     }
 
-    private JsonObject write(String name, Address key, WriteOptions options) {
+    private JsonObject write(String name, Key key, WriteOptions options) {
         JsonObject json = operation(name, key);
         String id = options.requestId();
         json.put("idempotencyKey", id == null ? calls.requests().wire().newId() : id);
@@ -154,19 +155,18 @@ public final class Batch {
         json.put("siblings", options.rejectSiblings() ? "reject" : null);
     }
 
-    private static JsonObject operation(String name, Address address) {
+    private static JsonObject operation(String name, Key key) {
         Base64.Encoder base64 = Base64.getEncoder();
-        byte[] sort = address.sort();
         return new JsonObject()
                 .put("op", name)
-                .put("bucketBase64", base64.encodeToString(address.key().bucket()))
-                .put("keyBase64", base64.encodeToString(address.key().name()))
-                .put("sortBase64", sort == null ? null : base64.encodeToString(sort));
+                .put("bucketBase64", base64.encodeToString(key.bucket()))
+                .put("keyBase64", base64.encodeToString(key.name()))
+                .put("sortBase64", key.isItem() ? base64.encodeToString(key.sort()) : null);
     }
 
     private <K, V> CompletableFuture<WriteResult> written(Bucket<K, V> bucket, K key, JsonObject json) {
         AsyncBucket<K, V> async = bucket.async();
-        Address full = async.full(key);
+        Key full = async.full(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
         add(json, future, (result, node) -> {
             if (BatchResults.status(result) < 300) {

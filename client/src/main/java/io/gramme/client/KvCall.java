@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -8,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 final class KvCall {
     private static final byte[] NOTHING = new byte[0];
 
-    private final Address address;
+    private final Key key;
     private final Map<String, String> headers;
     private final StringBuilder query = new StringBuilder();
 
     /** @param common the headers sent with every request */
-    KvCall(Map<String, String> common, Address address) {
-        this.address = address;
+    KvCall(Map<String, String> common, Key key) {
+        this.key = key;
         this.headers = new HashMap<>(common);
     }
 
@@ -69,6 +70,6 @@ final class KvCall {
     }
 
     private Call call(String method, byte[] body) {
-        return new Call(method, address.path(), query.toString(), headers, body, address.key());
+        return new Call(method, Paths.value(key), query.toString(), headers, body, key);
     }
 }

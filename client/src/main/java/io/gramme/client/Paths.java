@@ -14,6 +14,11 @@ final class Paths {
 
     private Paths() {}
 
+    /** Returns the path of a plain key or an item. */
+    static String value(Key key) {
+        return key.isItem() ? of(ITEMS, key) + "/" + segment(key.sort()) : of("/v1/kv/", key);
+    }
+
     static String of(String prefix, Key key) {
         StringBuilder path = new StringBuilder(prefix);
         append(path, key.bucket());

@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import io.gramme.ring.Key;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -14,22 +15,22 @@ import java.util.Map;
 public final class Session {
     private static final int KEPT = 10_000;
 
-    private final Map<Address, Context> seen = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<Key, Context> seen = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Address, Context> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Key, Context> eldest) {
             return size() > KEPT;
         }
     };
 
     Session() {}
 
-    synchronized Context seen(Address key) {
+    synchronized Context seen(Key key) {
         return seen.getOrDefault(key, Context.none());
     }
 
-    synchronized void onSeen(Address key, Context context) {
+    synchronized void onSeen(Key key, Context context) {
         if (!context.isNone()) {
             seen.put(key, context);
         }

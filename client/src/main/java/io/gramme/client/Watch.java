@@ -2,6 +2,7 @@ package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
+import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,7 +34,7 @@ public final class Watch implements AutoCloseable {
 
     private final Calls calls;
     private final Requests requests;
-    private final Address address;
+    private final Key key;
     private final Consumer<FinalResponse> onChange;
     private final Consumer<? super RuntimeException> onFailure;
     private final Set<Node> failed = new HashSet<>();
@@ -45,15 +46,11 @@ public final class Watch implements AutoCloseable {
     private @Nullable CompletableFuture<RawAnswer> asked;
 
     /** @param onChange receives each response that shows a change: 200, 300 or 404 */
-    Watch(
-            Calls calls,
-            Address address,
-            Consumer<FinalResponse> onChange,
-            Consumer<? super RuntimeException> onFailure) {
+    Watch(Calls calls, Key key, Consumer<FinalResponse> onChange, Consumer<? super RuntimeException> onFailure) {
         this.onFailure = onFailure;
         this.calls = calls;
         this.requests = calls.requests();
-        this.address = address;
+        this.key = key;
         this.onChange = onChange;
     }
 
@@ -89,7 +86,7 @@ public final class Watch implements AutoCloseable {
                 return;
             }
             requests.nodes().renew();
-            node = requests.nodes().choose(address.key(), failed);
+            node = requests.nodes().choose(key, failed);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
@@ -107,7 +104,7 @@ public final class Watch implements AutoCloseable {
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
         Duration timeout = WAIT.plus(requests.settings().attemptTimeout());
         CompletableFuture<RawAnswer> poll =
-                requests.wire().send(node.address(), RawRequest.of("GET", address.path(), headers), timeout);
+                requests.wire().send(node.address(), RawRequest.of("GET", Paths.value(key), headers), timeout);
         boolean late;
         synchronized (this) {
             asked = poll;
@@ -125,7 +122,7 @@ public final class Watch implements AutoCloseable {
         }
         FinalResponse answered = answer == null || Problems.foreign(answer) != null
                 ? null
-                : new FinalResponse(answer, Outcome.NONE, node.address(), address.path());
+                : new FinalResponse(answer, Outcome.NONE, node.address(), Paths.value(key));
         boolean unchanged = answered != null && answered.answer().status() == 304;
         if (answered == null || !(unchanged || answered.answer().status() < 304 || answered.isNotFound())) {
             Throwable cause = answer == null ? failure : Problems.foreign(answer);
@@ -181,7 +178,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private String bucket() {
-        return Paths.segment(address.key().bucket());
+        return Paths.segment(key.bucket());
     }
 
     private void report(RuntimeException failure) {
