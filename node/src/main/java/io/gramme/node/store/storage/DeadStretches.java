@@ -71,14 +71,14 @@ final class DeadStretches {
         return floor != null && IndexKey.compare(indexKey, floor.getValue().to) < 0 ? floor.getValue() : null;
     }
 
-    /** Remembers a stretch, joined with those that it overlaps. */
+    /** Remembers a stretch, joined with those that it overlaps or touches. */
     void add(Stretch stretch) {
         Stretch joined = stretch;
-        Map.Entry<byte[], Stretch> last = byStart.lowerEntry(stretch.to);
-        while (last != null && IndexKey.compare(last.getValue().to, stretch.from) > 0) {
+        Map.Entry<byte[], Stretch> last = byStart.floorEntry(stretch.to);
+        while (last != null && IndexKey.compare(last.getValue().to, stretch.from) >= 0) {
             joined = joined.join(last.getValue());
             byStart.remove(last.getKey());
-            last = byStart.lowerEntry(stretch.to);
+            last = byStart.floorEntry(stretch.to);
         }
         put(joined);
     }

@@ -33,31 +33,29 @@ public final class KeyNames {
     }
 
     static byte[] ofPlain(byte[] bucket, byte[] key) {
-        return begin(bucket, PLAIN, key.length).put(key).array();
+        return name(bucket, PLAIN, 0, key);
     }
 
-    /** The prefix of the names of all items of a bucket. */
-    static byte[] ofItems(byte[] bucket) {
-        return begin(bucket, ITEM, 0).array();
-    }
-
-    /** With an empty sort key, the result is the prefix of the collection's names. */
+    /** An empty sort key gives the prefix of a collection's names, and an empty key too that of a bucket's items. */
     static byte[] ofItem(byte[] bucket, byte[] key, byte[] sort) {
         int blocks = (key.length + BLOCK_BYTES - 1) / BLOCK_BYTES;
-        ByteBuffer name = begin(bucket, ITEM, blocks * (BLOCK_BYTES + 1) + sort.length);
-        for (int at = 0; at < key.length; at += BLOCK_BYTES) {
-            int left = key.length - at;
-            name.put(name.position(), key, at, Math.min(left, BLOCK_BYTES));
-            name.position(name.position() + BLOCK_BYTES).put(left > BLOCK_BYTES ? MORE_BLOCKS : (byte) left);
+        byte[] name = name(bucket, ITEM, blocks * (BLOCK_BYTES + 1), sort);
+        int at = 2 + bucket.length;
+        for (int left = key.length; left > 0; left -= BLOCK_BYTES, at += BLOCK_BYTES + 1) {
+            System.arraycopy(key, key.length - left, name, at, Math.min(left, BLOCK_BYTES));
+            name[at + BLOCK_BYTES] = left > BLOCK_BYTES ? MORE_BLOCKS : (byte) left;
         }
-        return name.put(sort).array();
+        return name;
     }
 
-    private static ByteBuffer begin(byte[] bucket, byte kind, int moreBytes) {
-        return ByteBuffer.allocate(2 + bucket.length + moreBytes)
-                .put((byte) bucket.length)
-                .put(bucket)
-                .put(kind);
+    /** Returns the bucket and kind, a gap of zeros, and the tail. */
+    private static byte[] name(byte[] bucket, byte kind, int gapBytes, byte[] tail) {
+        byte[] name = new byte[2 + bucket.length + gapBytes + tail.length];
+        name[0] = (byte) bucket.length;
+        System.arraycopy(bucket, 0, name, 1, bucket.length);
+        name[1 + bucket.length] = kind;
+        System.arraycopy(tail, 0, name, name.length - tail.length, tail.length);
+        return name;
     }
 
     /** Whether a name, or the lower bound of a {@link NameRange}, is among a bucket's items. */

@@ -23,6 +23,7 @@ public final class NameCursor implements AutoCloseable {
     private final NameRange range;
 
     private IndexCursor entries;
+    private byte[] previous;
     private byte[] position;
     private byte @Nullable [] current;
 
@@ -55,6 +56,7 @@ public final class NameCursor implements AutoCloseable {
         this.range = range;
         this.nowMillis = nowMillis;
         this.onDamage = onDamage;
+        this.previous = range.start();
         this.position = range.start();
         this.entries = index.scanWithRemovals(range.from(), range.to(), range.reverse());
     }
@@ -78,9 +80,9 @@ public final class NameCursor implements AutoCloseable {
             jumpOver(known);
             return Step.JUMPED;
         }
-        position = range.after(indexKey);
+        moveTo(range.after(indexKey));
         if (entries.entry().removed()) {
-            extend(new Stretch(indexKey, IndexKey.after(indexKey), 0), 1);
+            extend(lastMove(0), 1);
             return Step.SKIPPED;
         }
         current = indexKey;
@@ -88,11 +90,23 @@ public final class NameCursor implements AutoCloseable {
     }
 
     private void jumpOver(Stretch known) {
-        extend(known, WORTH_REMEMBERING);
         NameRange rest = range.rest(range.reverse() ? known.from : known.to);
-        position = rest.start();
+        moveTo(rest.start());
+        extend(lastMove(known.deadSinceMillis), WORTH_REMEMBERING);
         entries.close();
         entries = index.scanWithRemovals(rest.from(), rest.to(), rest.reverse());
+    }
+
+    private void moveTo(byte[] next) {
+        previous = position;
+        position = next;
+    }
+
+    /** Includes the gap before the name, so that the stretches of consecutive scans touch and are joined. */
+    private Stretch lastMove(long deadSinceMillis) {
+        return range.reverse()
+                ? new Stretch(position, previous, deadSinceMillis)
+                : new Stretch(previous, position, deadSinceMillis);
     }
 
     private void extend(Stretch more, int names) {
@@ -114,8 +128,8 @@ public final class NameCursor implements AutoCloseable {
 
     /** Reports that all values of the current name's key have expired, the last of them at the given time. */
     public void expired(long sinceMillis) {
-        byte[] indexKey = Invariants.present(current, "the cursor is not at a name");
-        extend(new Stretch(indexKey, IndexKey.after(indexKey), sinceMillis), 1);
+        Invariants.check(current != null, "the cursor is not at a name");
+        extend(lastMove(sinceMillis), 1);
         current = null;
     }
 

@@ -25,7 +25,9 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
     /** The items of a bucket whose keys begin with a prefix. */
     public static NameRange ofItems(byte[] bucket, byte[] prefix) {
         byte[] end = successor(prefix);
-        byte[] to = end.length == 0 ? successor(KeyNames.ofItems(bucket)) : KeyNames.ofItem(bucket, end, EMPTY);
+        byte[] to = end.length == 0
+                ? successor(KeyNames.ofItem(bucket, EMPTY, EMPTY))
+                : KeyNames.ofItem(bucket, end, EMPTY);
         return new NameRange(KeyNames.ofItem(bucket, prefix, EMPTY), to, false);
     }
 

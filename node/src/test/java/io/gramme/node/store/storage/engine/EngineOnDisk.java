@@ -6,7 +6,11 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.MergePolicy;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Names;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.LogDamage;
@@ -37,6 +41,7 @@ final class EngineOnDisk {
     final List<Runnable> readers = new ArrayList<>();
 
     private final int shards;
+    private long versions;
 
     EngineOnDisk(SimFiles files, long seed) {
         this(files, seed, settings(2));
@@ -175,6 +180,62 @@ final class EngineOnDisk {
 
     Storage.ReadOutcome read(String name) {
         return storage(key(name)).read(Space.LIVE, key(name));
+    }
+
+    /** Writes a record whose header describes a value without a TTL. */
+    void putValue(Key key) {
+        putWithFlags(key, 0);
+    }
+
+    void putTombstone(Key key) {
+        putWithFlags(key, Header.TOMBSTONE);
+    }
+
+    private void putWithFlags(Key key, int flags) {
+        Storage.Entry entry = new Storage.Entry(new Header(++versions, flags, versions, 0), new byte[] {1});
+        storage(key).write(awaitRoom(storage(key), 1), Space.LIVE, key, entry, durability -> {});
+    }
+
+    /** Completes the name index of every shard, and returns the number of entries examined. */
+    int fillNames() {
+        int examined = 0;
+        for (int shard = 0; shard < shards; shard++) {
+            for (boolean finished = false; !finished; loops.settle()) {
+                Names.Fill step = engine.storage(shard).names().fill(50);
+                examined += step.examined();
+                finished = step.finished();
+            }
+        }
+        return examined;
+    }
+
+    /** The partition's live keys that are not tombstones, in hash order. */
+    List<Key> keysWithValues(int partition) {
+        List<Key> keys = new ArrayList<>();
+        try (Storage.Cursor cursor = storage(partition).scan(Space.LIVE, partition, null)) {
+            while (cursor.next()) {
+                if ((cursor.header().flags() & Header.TOMBSTONE) == 0) {
+                    keys.add(cursor.key());
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** The partition's keys in the name index, in its order. */
+    List<Key> namedKeys(int partition) {
+        List<Key> keys = new ArrayList<>();
+        NameRange all = new NameRange(new byte[0], new byte[] {-1}, false);
+        try (NameCursor cursor = storage(partition).names().scan(partition, all, 0)) {
+            for (NameCursor.Step step = cursor.next(); step != NameCursor.Step.END; step = cursor.next()) {
+                if (step == NameCursor.Step.DAMAGED) {
+                    throw new IllegalStateException("the name index is damaged: " + indexDamage);
+                } else if (step == NameCursor.Step.NAME) {
+                    keys.add(KeyNames.key(cursor.name()));
+                }
+            }
+        }
+        return keys;
     }
 
     void flush() {

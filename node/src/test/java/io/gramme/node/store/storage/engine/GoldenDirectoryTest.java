@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,43 +25,62 @@ import org.junit.jupiter.api.Test;
  */
 class GoldenDirectoryTest {
     private static final String VERSION_1 = "/golden/engine-format-1.zip";
+    private static final String LEVEL_4 = "/golden/engine-level-4.zip";
+    private static final Key ROOM = EngineOnDisk.key("room");
 
-    /** Runs, a replayed tail with a removal, a hint, a moved frame or two. */
-    private static SimFiles directory() {
-        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
-        for (int round = 0; round < 12; round++) {
-            for (int i = 0; i < 20; i++) {
-                disk.put("golden" + i, "round " + round + " of a record that fills segments " + i);
-            }
-        }
-        disk.flush();
-        disk.put(Space.HINT, EngineOnDisk.key("golden1"), new byte[] {4, 2}, durability -> {});
-        disk.put("golden2", "after the flush");
-        disk.remove("golden3");
-        return disk.files.crash(Crash.syncedOnly());
-    }
-
+    /** It has runs, a replayed tail with a removal, a hint, and moved frames. */
     @Test
     void opensADirectoryOfFormatOne() throws IOException {
-        String write = System.getProperty("golden.write");
-        if (write != null) {
-            write(directory(), Path.of(write));
-        }
-        SimFiles files = SimFiles.empty();
-        try (InputStream resource = GoldenDirectoryTest.class.getResourceAsStream(VERSION_1)) {
-            assertThat(resource).as(VERSION_1).isNotNull();
-            read(new ZipInputStream(resource), files);
-        }
-        EngineOnDisk disk = new EngineOnDisk(files, 2);
-        assertThat(disk.engine.wasUnclean()).isTrue();
-        assertThat(disk.logDamage).isEmpty();
-        assertThat(disk.indexDamage).isEmpty();
+        EngineOnDisk disk = open(VERSION_1);
+
         assertThat(disk.get("golden0")).isEqualTo("round 11 of a record that fills segments 0");
         assertThat(disk.get("golden2")).isEqualTo("after the flush");
         assertThat(disk.get("golden3")).isNull();
         Storage.ReadOutcome hint =
                 disk.storage(EngineOnDisk.key("golden1")).read(Space.HINT, EngineOnDisk.key("golden1"));
         assertThat(((Storage.Found) hint).entry().payload()).containsExactly(4, 2);
+    }
+
+    /** Items and filled names in runs, and a replayed tail that changes both. */
+    private static SimFiles directoryWithNames() {
+        EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
+        disk.fillNames();
+        for (Key key : List.of(ROOM, ROOM.item("a"), ROOM.item("b"))) {
+            disk.putValue(key);
+        }
+        disk.loops.settle();
+        disk.flush();
+        disk.putTombstone(ROOM.item("a"));
+        disk.putValue(ROOM.item("c"));
+        disk.loops.settle();
+        return disk.files.crash(Crash.syncedOnly());
+    }
+
+    @Test
+    void opensADirectoryWithItemsAndNames() throws IOException {
+        String write = System.getProperty("golden.write");
+        if (write != null) {
+            write(directoryWithNames(), Path.of(write));
+        }
+        EngineOnDisk disk = open(LEVEL_4);
+
+        int partition = EngineOnDisk.PARTITIONS.of(ROOM);
+        assertThat(disk.storage(partition).names().hasPlainKeys(partition)).isTrue();
+        assertThat(disk.namedKeys(partition)).containsExactly(ROOM, ROOM.item("b"), ROOM.item("c"));
+        assertThat(disk.storage(partition).read(Space.LIVE, ROOM.item("b"))).isInstanceOf(Storage.Found.class);
+    }
+
+    private static EngineOnDisk open(String name) throws IOException {
+        SimFiles files = SimFiles.empty();
+        try (InputStream resource = GoldenDirectoryTest.class.getResourceAsStream(name)) {
+            assertThat(resource).as(name).isNotNull();
+            read(new ZipInputStream(resource), files);
+        }
+        EngineOnDisk disk = new EngineOnDisk(files, 2);
+        assertThat(disk.engine.wasUnclean()).isTrue();
+        assertThat(disk.logDamage).isEmpty();
+        assertThat(disk.indexDamage).isEmpty();
+        return disk;
     }
 
     private static void read(ZipInputStream zip, SimFiles into) throws IOException {
