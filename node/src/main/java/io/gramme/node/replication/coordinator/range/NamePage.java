@@ -82,6 +82,7 @@ record NamePage(List<Entry> entries, byte[] position) {
         for (int left = source.count(SMALLEST_ENTRY); left > 0; left--) {
             byte[] name = name(source, range);
             require(range.contains(name) && (last == null || range.compare(last, name) < 0), "is out of order");
+            require(isName(name), "has an invalid name");
             long versionHash = source.fixed64();
             int bytes = source.upTo(Integer.MAX_VALUE);
             int flags = source.raw();
@@ -95,6 +96,15 @@ record NamePage(List<Entry> entries, byte[] position) {
 
     private static byte[] name(ByteSource source, NameRange range) throws MalformedRecordException {
         return range.expand(source.array(source.upTo(KeyNames.MAX_BYTES)));
+    }
+
+    private static boolean isName(byte[] name) {
+        try {
+            KeyNames.key(name);
+            return true;
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
     }
 
     private static void require(boolean valid, String otherwise) throws MalformedRecordException {
