@@ -13,6 +13,10 @@ import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.MessageCodec;
+import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
+import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.replication.snapshot.Snapshots;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
@@ -36,9 +40,18 @@ public final class SimNodes {
     /** Above the watermark, but with room for deletes. */
     private static final long FREE_BYTES_WHEN_FULL = 1L << 30;
 
+    private static final long STALLED_BYTES_PER_SECOND = 64 << 10;
+
     private final SimCluster cluster = new SimCluster(1);
     private final List<SimCluster.Spec> specs = new ArrayList<>();
     private final Map<Integer, Started> started = new HashMap<>();
+    private Interceptor interceptor = (node, message) -> message;
+
+    /** Sees each message that a node sends to a peer, and returns the message to send in its place. */
+    @FunctionalInterface
+    public interface Interceptor {
+        Message onSend(int node, Message message);
+    }
 
     /** The inputs of one node's {@link HttpAssembly}. */
     public record HttpInputs(HttpAssembly.Source source, HttpAssembly.StaticServices services, Timers timers) {}
@@ -54,8 +67,45 @@ public final class SimNodes {
             spec.speaks = FeatureLevel.SPOKEN;
             spec.with("storage.segment", "1MiB");
             settings.forEach(spec::with);
+            spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));
+            int node = i;
+            spec.codec = () -> new InterceptedCodec(node);
             specs.add(spec);
         }
+    }
+
+    private final class InterceptedCodec implements MessageCodec {
+        private final MessageCodec codec = new KryoCodec();
+        private final int node;
+
+        InterceptedCodec(int node) {
+            this.node = node;
+        }
+
+        @Override
+        public int encodeToBuffer(Message message) {
+            return codec.encodeToBuffer(interceptor.onSend(node, message));
+        }
+
+        @Override
+        public byte[] buffer() {
+            return codec.buffer();
+        }
+
+        @Override
+        public Message decode(byte[] bytes, int offset, int length) throws MalformedMessage {
+            return codec.decode(bytes, offset, length);
+        }
+    }
+
+    /** Replaces the interceptor of all nodes. */
+    public void intercept(Interceptor next) {
+        interceptor = next;
+    }
+
+    /** Sets the highest feature level that a node supports from its next start on. */
+    public void speaks(int node, FeatureLevel level) {
+        specs.get(node).speaks = level;
     }
 
     /** Starts a node on its disk. It is not ready yet when this method returns. */
@@ -120,6 +170,46 @@ public final class SimNodes {
     /** Stops a node cleanly and keeps its disk. */
     public void stop(int node) {
         started.get(node).process().stop();
+    }
+
+    /** Cuts a node's power. Its peers notice only that it no longer responds. */
+    public void kill(int node) {
+        started.get(node).process().kill();
+    }
+
+    /** Delays all data to and from a node, until {@link #heal}. */
+    public void lag(int node, Duration eachWay) {
+        cluster.net.lag(specs.get(node).at.host(), eachWay);
+    }
+
+    /** Ends all network faults. */
+    public void heal() {
+        cluster.net.heal();
+    }
+
+    /** Steps a node's wall clock, in either direction. */
+    public void stepClock(int node, Duration step) {
+        started.get(node).process().clock.stepWall(step.toMillis());
+    }
+
+    /** Stalls a node's background work, by overdrawing its budget until {@link #resumeBackground}. */
+    public void stallBackground(int node) {
+        RingMoves.throttle(started.get(node).process(), STALLED_BYTES_PER_SECOND);
+        node(node).shards.repair().budget().compacted(STALLED_BYTES_PER_SECOND * 10_000);
+    }
+
+    public void resumeBackground(int node) {
+        RingMoves.throttle(started.get(node).process(), 10L << 30);
+    }
+
+    /** Takes a snapshot of a node, and returns a new disk to which it has been restored. */
+    public SimFiles backUp(int node) throws IOException {
+        return SimSnapshots.restore(cluster.loop, SimSnapshots.begin(node(node)), disk(node));
+    }
+
+    /** Replaces the disk of a stopped node. */
+    public void replaceDisk(int node, SimFiles disk) {
+        specs.get(node).files = disk;
     }
 
     /** Returns a node's data directory, which its routes report as {@code /}. */

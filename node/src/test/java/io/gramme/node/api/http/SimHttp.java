@@ -10,6 +10,7 @@ import io.gramme.node.app.SimNodes;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.ring.FeatureLevel;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,6 +53,14 @@ public final class SimHttp {
     /** @param settings configuration flags for every node */
     public static SimHttp start(int size, Map<String, String> settings) {
         SimHttp cluster = new SimHttp(size, settings);
+        cluster.startNodes(IntStream.range(0, size).toArray());
+        return cluster;
+    }
+
+    /** Starts a cluster whose nodes support only the given feature level. */
+    static SimHttp startAt(FeatureLevel level, int size, Map<String, String> settings) {
+        SimHttp cluster = new SimHttp(size, settings);
+        IntStream.range(0, size).forEach(node -> cluster.nodes.speaks(node, level));
         cluster.startNodes(IntStream.range(0, size).toArray());
         return cluster;
     }
