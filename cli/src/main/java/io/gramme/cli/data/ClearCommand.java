@@ -79,7 +79,8 @@ public final class ClearCommand implements Callable<Integer> {
             }
             return failure.exitCode();
         }
-        String text = "cleared " + selection + bounds.arguments() + ": " + deleted.get() + " deleted\n";
+        String text = "cleared " + selection + bounds.arguments() + (steps.hasRetried() ? ": at least " : ": ")
+                + deleted.get() + " deleted\n";
         tool.console().document(selection.document().put("deleted", deleted.get()), () -> text);
         return ExitCodes.OK;
     }

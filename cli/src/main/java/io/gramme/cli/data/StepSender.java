@@ -34,6 +34,7 @@ final class StepSender {
     private final String cluster;
     private final Deque<URI> others = new ArrayDeque<>();
     private URI node;
+    private boolean retried;
 
     /** Connects to the first endpoint that responds. */
     StepSender(CliContext tool) {
@@ -55,6 +56,11 @@ final class StepSender {
         return node;
     }
 
+    /** Whether a step failed and was repeated. A failed step may have done a part of its work. */
+    boolean hasRetried() {
+        return retried;
+    }
+
     /** Returns the step's result, or throws the failure of the last attempt. */
     JsonNode send(CliRequest step) {
         for (int attempt = 1; ; attempt++) {
@@ -69,6 +75,7 @@ final class StepSender {
                 }
                 Await.pause(pause(attempt, response));
                 if (!rateLimited) {
+                    retried = true;
                     switchNode();
                     tool.console().note("retrying at " + node + " after: " + failure.getMessage());
                 }

@@ -111,7 +111,7 @@ class ClearIT {
                 .on(CLEAR, 200, Map.of(), step(5, "C1"))
                 .afterwards(CLEAR, 503, AT_ONCE, UNAVAILABLE);
         other.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other)).on(CLEAR, 200, Map.of(), COMPLETE);
-        assertThat(run("clear chat -y").out()).contains("7 deleted");
+        assertThat(run("clear chat -y").out()).contains("at least 7 deleted");
         assertThat(steps(other)).containsExactly(CLEAR + "?cursor=C1");
     }
 
