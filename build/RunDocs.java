@@ -242,7 +242,7 @@ public final class RunDocs {
 
     /** Normalizes a line for comparison by masking numbers, tokens and column widths. */
     private static String shape(String line) {
-        return line.replaceAll("\\bA[A-Za-z0-9_-]{5,}\\b", "@")
+        return line.replaceAll("\\bA[A-Za-z0-9_-]{5,}", "@")
                 .replaceAll("\\b[A-Za-z0-9_-]{16,}", "@")
                 .replaceAll("[0-9]+", "#")
                 .replaceAll("#(\\.#)+", "#")

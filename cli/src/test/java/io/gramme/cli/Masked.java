@@ -17,8 +17,8 @@ final class Masked {
     /** Lines as people read them; the spaces between columns are one. */
     static String text(String text) {
         return text.replaceAll("127\\.0\\.0\\.1:7([0-9])7([0-2])", "ADDRESS_$1_$2")
-                .replaceAll("\\b(?=[A-Za-z_-]*[0-9])[A-Za-z0-9_-]{16,}\\b", "@")
-                .replaceAll("\\bA(?!DDRESS)[A-Za-z0-9_-]{5,}\\b", "@")
+                .replaceAll("\\b(?=[A-Za-z_-]*[0-9])[A-Za-z0-9_-]{16,}", "@")
+                .replaceAll("\\bA(?!DDRESS)[A-Za-z0-9_-]{5,}", "@")
                 .replaceAll("(?<![A-Za-z0-9_])[0-9]+(\\.[0-9]+)*([TZ:-][0-9:.Z]+)*", "0")
                 .replaceAll("[ \\t]+", " ")
                 .replaceAll("(?m)^ +| +$", "")
