@@ -3,7 +3,7 @@
 import sys
 
 from gramme_client import ApiClient, ApiException, Configuration
-from gramme_client.api import HealthApi, RingApi, ValuesApi
+from gramme_client.api import CollectionsApi, HealthApi, RingApi, ValuesApi
 
 passed = 0
 
@@ -42,6 +42,18 @@ try:
     check("a read after the delete", "a value", "404")
 except ApiException as missing:
     check("a read after the delete", missing.status, 404)
+
+items = CollectionsApi(ApiClient(Configuration(host=sys.argv[1])))
+for sort in ["a", "b/1 café", "b/2+", "b/3", "c"]:
+    items.put_item("chat", "room 7", sort, sort.encode(), _content_type="text/plain")
+check("an item", bytes(items.get_item("chat", "room 7", "b/2+")), b"b/2+")
+first = items.range("chat", "room 7", prefix="b/", reverse=True, limit=2)
+check("the first page of a range", [one.sort for one in first.items], ["b/3", "b/2+"])
+last = items.range("chat", "room 7", prefix="b/", reverse=True, cursor=first.next)
+check("its last page", ([one.siblings[0].text for one in last.items], last.next), (["b/1 café"], None))
+check("a count between bounds", items.count_items("chat", "room 7", var_from="b/2+", to="c").items, 2)
+check("a clear", items.clear_items("chat", "room 7", prefix="b/").deleted, 3)
+check("the remaining items", [one.sort for one in items.range("chat", "room 7", values=False).items], ["a", "c"])
 
 check("the ring", len(RingApi(ApiClient(Configuration(host=sys.argv[1]))).ring().members), 1)
 check("health", HealthApi(ApiClient(Configuration(host=sys.argv[2]))).ready_with_http_info().status_code, 200)

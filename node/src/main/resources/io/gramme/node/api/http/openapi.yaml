@@ -4,18 +4,22 @@ info:
   version: "1"
   summary: The HTTP API of a Gramme node, for data and administration.
   description: |
-    A node listens on two ports. The data port (7070) serves the operations tagged `values`, `buckets` and `ring`; the admin
-    port (7071) serves those tagged `health` and `operations`. Configure a generated client with the address of the port
-    that it needs. Any node accepts requests for any key.
+    A node listens on two ports. The data port (7070) serves the operations tagged `values`, `collections`, `buckets` and
+    `ring`; the admin port (7071) serves those tagged `health` and `operations`. Configure a generated client with the
+    address of the port that it needs. Any node accepts requests for any key.
 
-    Buckets and keys are path segments, which the node percent-decodes once into bytes. `.`, `..`, `%2F` and bytes that are
-    not valid UTF-8 are ordinary keys. In JSON, a key appears as `key`, or as `keyBase64` if it is not valid UTF-8.
+    Buckets, keys and sort keys are path segments, which the node percent-decodes once into bytes. `.`, `..`, `%2F` and bytes
+    that are not valid UTF-8 are ordinary keys. In JSON, a key appears as `key`, or as `keyBase64` if it is not valid UTF-8;
+    a sort key appears as `sort` or `sortBase64`. In a query parameter, `+` means a space, so send a plus sign as `%2B`.
+
+    A collection is the items that share a bucket and a key, ordered by their sort keys. `/v1/items`, `/v1/count`,
+    `/v1/clear` and `sort` in batches need feature level 4. Below it, they respond with 409 `older-members`.
 
     You can administer all nodes through one admin port. Its routes accept the parameter `node`, which selects the target
     node, and the response header `Gramme-Node` names the node that responded. `/v1/ring` also returns this header.
 
-    The admin port serves the web console at `/ui/`. It therefore also serves `/v1/kv`, `/v1/buckets` and `/v1/locate`, with
-    the same behaviour and access tokens as the data port.
+    The admin port serves the web console at `/ui/`. It therefore also serves `/v1/kv`, `/v1/items`, `/v1/count`,
+    `/v1/clear`, `/v1/buckets` and `/v1/locate`, with the same behaviour and access tokens as the data port.
 
     Every response carries `Gramme-Request-Id`. If a request has a `Gramme-Timing` header with any value, the response's
     `Server-Timing` header breaks down the latency by replica. Nodes that export traces honour `traceparent` (W3C Trace
@@ -33,18 +37,19 @@ info:
     document.
 
     The build replays the `x-examples` of every operation against a live cluster, in file order, so the examples show actual
-    behaviour. `${name}` stands for a header saved from an earlier response. `x-elsewhere` names the test that covers the
-    statuses that a single request cannot trigger.
+    behaviour. `${name}` stands for a header or field saved from an earlier response. `x-elsewhere` names the test that
+    covers the statuses that a single request cannot trigger.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
 servers:
   - url: http://127.0.0.1:7070
-    description: "Data: values, buckets, ring."
+    description: "Data: values, collections, buckets, ring."
   - url: http://127.0.0.1:7071
     description: "Administration: health, operations."
 tags:
   - {name: values, description: Keys and their values.}
+  - {name: collections, description: "Items that share a key, ordered by sort key."}
   - {name: buckets, description: Bucket settings.}
   - {name: ring, description: The placement of keys on nodes.}
   - {name: health, description: Endpoints for supervisors and monitoring.}
@@ -72,14 +77,14 @@ paths:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
         - $ref: "#/components/parameters/timeout"
-        - {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
-        - {name: returnbody, in: query, schema: {type: boolean}, description: Returns the key's state after the write.}
-        - {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings."}
+        - $ref: "#/components/parameters/ttl"
+        - $ref: "#/components/parameters/returnbody"
+        - $ref: "#/components/parameters/siblings"
         - $ref: "#/components/parameters/context"
-        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
-        - {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
-        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
-        - {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
+        - $ref: "#/components/parameters/writeIfMatch"
+        - $ref: "#/components/parameters/ifAbsent"
+        - $ref: "#/components/parameters/idempotencyKey"
+        - $ref: "#/components/parameters/meta"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "200": {$ref: "#/components/responses/Value"}
@@ -129,15 +134,15 @@ paths:
         or after n seconds. To wait for a key's first value, use the ETag of the 404 response.
       parameters:
         - $ref: "#/components/parameters/r"
-        - {name: pr, in: query, schema: {type: integer}, description: The number of the R responses that must come from owners.}
+        - $ref: "#/components/parameters/pr"
         - $ref: "#/components/parameters/timeout"
-        - {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
-        - {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
+        - $ref: "#/components/parameters/sibling"
+        - $ref: "#/components/parameters/consistent"
         - {name: Accept, in: header, schema: {type: string}}
         - {name: If-Match, in: header, schema: {type: string}}
         - {name: If-None-Match, in: header, schema: {type: string}}
-        - {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
-        - {name: Gramme-Read-After, in: header, schema: {type: string}, description: A context that the result must cover.}
+        - $ref: "#/components/parameters/prefer"
+        - $ref: "#/components/parameters/readAfter"
       responses:
         "200": {$ref: "#/components/responses/Value"}
         "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
@@ -187,7 +192,7 @@ paths:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
         - $ref: "#/components/parameters/timeout"
-        - {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
+        - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/context"
         - {name: If-Match, in: header, schema: {type: string}}
       responses:
@@ -206,6 +211,212 @@ paths:
         - {path: "/v1/kv/cart/session?force=true", headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
         - {path: /v1/kv/cart/session, headers: {Gramme-Context: "${session}"}, status: 204}
         - {path: "/v1/kv/cart/no-such-key?force=true", status: 204}
+
+  /v1/items/{bucket}/{key}/{sort}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/key"
+      - $ref: "#/components/parameters/sort"
+    put:
+      tags: [collections]
+      operationId: putItem
+      summary: Stores an item of a collection.
+      description: |
+        Works like `PUT /v1/kv/{bucket}/{key}`. Each item has its own versions, siblings, context and TTL, and follows its
+        bucket's settings. A collection does not have to be created. It is independent of the plain key of the same name.
+      parameters:
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/ttl"
+        - $ref: "#/components/parameters/returnbody"
+        - $ref: "#/components/parameters/siblings"
+        - $ref: "#/components/parameters/context"
+        - $ref: "#/components/parameters/writeIfMatch"
+        - $ref: "#/components/parameters/ifAbsent"
+        - $ref: "#/components/parameters/idempotencyKey"
+        - $ref: "#/components/parameters/meta"
+      requestBody: {$ref: "#/components/requestBodies/Value"}
+      responses:
+        "200": {$ref: "#/components/responses/Value"}
+        "204": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "412": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/Problem"}
+        "417": {$ref: "#/components/responses/Problem"}
+        "428": {$ref: "#/components/responses/Problem"}
+        "431": {$ref: "#/components/responses/Problem"}
+        "501": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+        "507": {$ref: "#/components/responses/Problem"}
+        "300": {$ref: "#/components/responses/Siblings"}
+      x-elsewhere: {statuses: ["501"], test: HttpSemanticsIT}
+      x-examples:
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", headers: {Content-Type: text/plain}, body: helo, status: 204, save: {item: Gramme-Context}}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00?returnbody=true", headers: {Content-Type: text/plain, Gramme-Context: "${item}"}, body: hello, status: 200, type: text/plain}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05?ttl=30d", body: welcome, status: 204}
+        - {path: "/v1/items/chat/room7/2026-04-01T09:00", body: first, status: 204}
+        - {path: "/v1/items/chat/room7/2026-04-01T09:00?returnbody=true", body: a blind write, status: 300, contains: '"sort":"2026-04-01T09:00"'}
+        - {path: "/v1/items/chat/room8/%FF%2F", body: any bytes are a sort key, status: 204}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05", headers: {Gramme-Context: "${item}"}, body: x, status: 400, problem: invalid-context}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05?siblings=reject", body: x, status: 409, problem: conflict}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05", headers: {If-None-Match: "*"}, body: x, status: 412, problem: precondition-failed}
+        - {path: /v1/items/chat/room7/packed, headers: {Content-Encoding: gzip}, body: x, status: 415, problem: unsupported-header}
+        - {path: /v1/items/chat/room7/odd, headers: {Expect: a-miracle}, body: x, status: 417, problem: unsupported-header}
+        - {path: /v1/items/chat/room7/large, repeat: 1048577, status: 413, problem: value-too-large}
+    get:
+      tags: [collections]
+      operationId: getItem
+      summary: Reads or watches an item.
+      description: Works like `GET /v1/kv/{bucket}/{key}`. The siblings document also has `sort`.
+      parameters:
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/pr"
+        - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/sibling"
+        - $ref: "#/components/parameters/consistent"
+        - {name: Accept, in: header, schema: {type: string}}
+        - {name: If-Match, in: header, schema: {type: string}}
+        - {name: If-None-Match, in: header, schema: {type: string}}
+        - $ref: "#/components/parameters/prefer"
+        - $ref: "#/components/parameters/readAfter"
+      responses:
+        "200": {$ref: "#/components/responses/Value"}
+        "304": {description: Unchanged., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "404": {$ref: "#/components/responses/Problem"}
+        "405": {$ref: "#/components/responses/Problem"}
+        "406": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "412": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "431": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+        "300": {$ref: "#/components/responses/Siblings"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", status: 200, contains: hello, save: {itemTag: ETag}}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", headers: {If-None-Match: "${itemTag}", Prefer: wait=1}, status: 304}
+        - {path: "/v1/items/chat/room7/2026-04-01T09:00", status: 300, type: application/vnd.gramme.siblings+json}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00?r=9", status: 400, problem: invalid-parameter}
+        - {path: /v1/items/chat/room7/no-such-item, status: 404, problem: key-not-found}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", headers: {Accept: image/png}, status: 406, problem: not-acceptable}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
+    head:
+      tags: [collections]
+      operationId: headItem
+      summary: Same as GET, without the body.
+      responses:
+        "200": {$ref: "#/components/responses/Value"}
+        "304": {description: Unchanged.}
+        "404": {description: Nothing is stored under this sort key.}
+        "300": {$ref: "#/components/responses/Siblings"}
+      x-examples:
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", status: 200}
+        - {path: "/v1/items/chat/room7/2026-04-01T09:00", status: 300}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:00", headers: {If-None-Match: "${itemTag}"}, status: 304}
+        - {path: /v1/items/chat/room7/no-such-item, status: 404}
+    delete:
+      tags: [collections]
+      operationId: deleteItem
+      summary: Deletes the versions of an item that the context covers.
+      parameters:
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/force"
+        - $ref: "#/components/parameters/context"
+        - {name: If-Match, in: header, schema: {type: string}}
+      responses:
+        "204": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "412": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "428": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05", status: 428, problem: context-required}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05", headers: {Gramme-Context: "${item}"}, status: 400, problem: invalid-context}
+        - {path: "/v1/items/chat/room7/2026-03-01T10:05?force=true", headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
+        - {path: "/v1/items/chat/room7/no-such-item?force=true", status: 204}
+
+  /v1/items/{bucket}/{key}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/key"
+    get:
+      tags: [collections]
+      operationId: range
+      summary: Reads a range of a collection, ordered by sort key.
+      description: |
+        Returns one page of items, each with `sort`, `context`, `siblings` and `etag`. Sort keys are ordered as unsigned
+        bytes. `prefix`, `from` and `to` may be combined, and select the same items in both directions. An unknown
+        collection is an empty page.
+
+        The range continues as long as the page has `next`, which you pass as `cursor`. Such a page may be short or even
+        empty, because it also ends at about 8 MiB of values, after half the timeout, or after many deleted items.
+
+        R owners are read, and items that differ between them are repaired. Without R owners the request fails; it never
+        returns a partial page. A range is not a snapshot, and does not see writes that only fallbacks hold.
+      parameters:
+        - $ref: "#/components/parameters/sortPrefix"
+        - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/to"
+        - {name: reverse, in: query, schema: {type: boolean}, description: Returns the items in descending order.}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: "The maximum number of items, from 1 to 1000; 100 by default. It may change between pages."}
+        - {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous page. It is valid only with the same bucket, key, `prefix`, `from`, `to` and `reverse`."}
+        - {name: values, in: query, schema: {type: boolean, default: true}, description: "With `false`, each item has only `sort`."}
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200":
+          description: A page of items. If the range continues, `Link` has the URL of the next page.
+          headers: {Link: {schema: {type: string}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ItemPage"}}}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "406": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/items/chat/room7?prefix=2026-03&reverse=true&limit=1", status: 200, type: application/json, contains: '"sort":"2026-03-01T10:05"', saveJson: {older: next}}
+        - {path: "/v1/items/chat/room7?prefix=2026-03&reverse=true&cursor=${older}", status: 200, contains: '"text":"hello"'}
+        - {path: "/v1/items/chat/room7?from=2026-03-01T10:05&to=2026-04&values=false", status: 200, contains: '"items":[{"sort":"2026-03-01T10:05"}]'}
+        - {path: /v1/items/chat/room8, status: 200, contains: '"sortBase64":"/y8="'}
+        - {path: /v1/items/chat/no-such-room, status: 200, contains: '"items":[]'}
+        - {path: "/v1/items/chat/room7?prefix=2026-03&cursor=${older}", status: 400, problem: invalid-parameter}
+        - {path: "/v1/items/chat/room7?from=b&to=a", status: 400, problem: invalid-parameter}
+        - {path: "/v1/items/chat/room7?limit=1001", status: 400, problem: invalid-parameter}
+        - {path: /v1/items/chat/room7, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
+    head:
+      tags: [collections]
+      operationId: rangeHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/items/chat/room7, status: 200}
 
   /v1/kv/{bucket}:
     parameters:
@@ -240,16 +451,19 @@ paths:
     get:
       tags: [values]
       operationId: list
-      summary: Lists the keys of a bucket, in ring order.
+      summary: Lists the keys of a bucket, partition by partition.
       description: |
         Returns one page of keys. With `Accept: application/x-ndjson`, it streams all keys, one per line, and the last line
         reports how the list ended. The work per page is bounded, so a page may be short or even empty; it has a `cursor` if
         the list continues. `Gramme-Coverage: partial` (a trailer in an NDJSON response) means that fewer than R owners of
         some partition responded, so its keys are missing.
+
+        The list is not sorted across partitions. To read data in order, use a collection.
       parameters:
         - {name: prefix, in: query, schema: {type: string}, description: "Lists only keys with this prefix, which may be any bytes, percent-encoded."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: The maximum number of keys. An NDJSON response is unlimited by default.}
-        - {name: cursor, in: query, schema: {type: string}, description: The opaque cursor from the previous page. It is valid only for the same bucket and prefix.}
+        - {name: cursor, in: query, schema: {type: string}, description: "The opaque cursor from the previous page. It is valid only for the same bucket, `prefix` and `items`."}
+        - {name: items, in: query, schema: {type: boolean}, description: "Lists items as well as plain keys. An item's entry has `sort` beside `key`, and `prefix` applies to its key."}
         - {name: values, in: query, schema: {type: boolean}, description: "Includes each key's siblings and context, as in the siblings document."}
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/timeout"
@@ -271,6 +485,7 @@ paths:
         - {path: "/v1/kv/cart?limit=1", status: 200, type: application/json, contains: '"cursor"'}
         - {path: "/v1/kv/cart?prefix=al&values=true", status: 200, contains: '"siblings"'}
         - {path: /v1/kv/cart, headers: {Accept: application/x-ndjson}, status: 200, type: application/x-ndjson, contains: '"coverage":"full"'}
+        - {path: "/v1/kv/chat?items=true&prefix=room7", status: 200, contains: '{"key":"room7","sort":"2026-03-01T10:00"}'}
         - {path: "/v1/kv/cart?cursor=AAAA", status: 400, problem: invalid-parameter}
         - {path: /v1/kv/cart, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
     head:
@@ -281,6 +496,153 @@ paths:
         "200": {description: Same as GET.}
       x-examples:
         - {path: /v1/kv/cart, status: 200}
+
+  /v1/count/{bucket}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+    get:
+      tags: [values]
+      operationId: countBucket
+      summary: Performs one step of counting a bucket's plain keys, items and bytes.
+      description: |
+        Counts for up to half the timeout and returns `keys`, `items`, `bytes` and `complete`. Until `complete` is true,
+        repeat the request with `next` as `cursor`, and add up the steps. A step fails unless R owners respond.
+
+        `bytes` is approximate. It is the stored size of one replica's records, which includes their version metadata.
+      parameters:
+        - $ref: "#/components/parameters/keyPrefix"
+        - $ref: "#/components/parameters/stepCursor"
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {$ref: "#/components/responses/CountStep"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: /v1/count/chat, status: 200, type: application/json, contains: '"keys":0,"items":4'}
+        - {path: "/v1/count/cart?prefix=al", status: 200, contains: '"keys":1,"items":0'}
+        - {path: "/v1/count/chat?cursor=AAAA", status: 400, problem: invalid-parameter}
+    head:
+      tags: [values]
+      operationId: countBucketHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/count/chat, status: 200}
+  /v1/count/{bucket}/{key}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/key"
+    get:
+      tags: [collections]
+      operationId: countItems
+      summary: Performs one step of counting a collection, or a range of it.
+      description: Works like `GET /v1/count/{bucket}`.
+      parameters:
+        - $ref: "#/components/parameters/sortPrefix"
+        - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/to"
+        - $ref: "#/components/parameters/stepCursor"
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {$ref: "#/components/responses/CountStep"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/count/chat/room7?prefix=2026-03", status: 200, contains: '"items":2'}
+        - {path: "/v1/count/chat/room7?from=b&to=a", status: 400, problem: invalid-parameter}
+    head:
+      tags: [collections]
+      operationId: countItemsHead
+      summary: Same as GET, without the body.
+      responses: {"200": {description: Same as GET.}}
+      x-examples:
+        - {path: /v1/count/chat/room7, status: 200}
+
+  /v1/clear/{bucket}/{key}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+      - $ref: "#/components/parameters/key"
+    post:
+      tags: [collections]
+      operationId: clearItems
+      summary: Performs one step of deleting a collection, or a range of it.
+      description: |
+        Works like `POST /v1/clear/{bucket}`. The plain key of the same name is not deleted. An empty key is rejected, so a
+        missing variable in a script cannot clear the whole bucket.
+      parameters:
+        - $ref: "#/components/parameters/sortPrefix"
+        - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/to"
+        - $ref: "#/components/parameters/stepCursor"
+        - $ref: "#/components/parameters/clearLimit"
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {$ref: "#/components/responses/ClearStep"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/clear/chat/room7?to=2026-04&limit=1", status: 200, type: application/json, contains: '"deleted":1,"complete":false', saveJson: {rest: next}}
+        - {path: "/v1/clear/chat/room7?to=2026-04&cursor=${rest}", status: 200, contains: '"deleted":1,"complete":true'}
+        - {path: /v1/clear/chat/, status: 400, problem: invalid-parameter}
+  /v1/clear/{bucket}:
+    parameters:
+      - $ref: "#/components/parameters/bucket"
+    post:
+      tags: [values]
+      operationId: clearBucket
+      summary: Performs one step of deleting a bucket's plain keys and items. Its settings remain.
+      description: |
+        Deletes up to `limit` keys and items, and returns `deleted` and `complete`. Until `complete` is true, repeat the
+        request at any node with `next` as `cursor`. You can retry a failed step, or start again without a cursor.
+
+        A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives.
+        The access token needs both the read and the write permission.
+      parameters:
+        - $ref: "#/components/parameters/keyPrefix"
+        - $ref: "#/components/parameters/stepCursor"
+        - $ref: "#/components/parameters/clearLimit"
+        - $ref: "#/components/parameters/r"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200": {$ref: "#/components/responses/ClearStep"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+      x-elsewhere: {statuses: ["409"], test: ContractTest}
+      x-examples:
+        - {path: "/v1/clear/chat?prefix=room8", status: 200, contains: '"deleted":1,"complete":true'}
+        - {path: "/v1/clear/chat?limit=1001", status: 400, problem: invalid-parameter}
 
   /v1/batch:
     post:
@@ -293,7 +655,8 @@ paths:
         An operation consists of `op` (get, put or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
         also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `context`, `contentType`,
         `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
-        (JSON, stored verbatim), `text` and `base64`.
+        (JSON, stored verbatim), `text` and `base64`. With `sort` or `sortBase64`, the operation applies to an item, and its
+        result has the same field.
 
         A result has `op`, `bucket`, `key` and `status` and, depending on the outcome, `context`, `etag`, `siblings` or
         `problem`. With `application/x-ndjson`, each operation and each result is one line.
@@ -314,6 +677,7 @@ paths:
       x-examples:
         - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"put","bucket":"cart","key":"carol","text":"hi"},{"op":"get","bucket":"cart","key":"carol"}]}', status: 200, contains: '"text":"hi"'}
         - {path: /v1/batch, headers: {Content-Type: application/x-ndjson}, body: '{"op":"get","bucket":"cart","key":"no-such-key"}', status: 200, type: application/x-ndjson, contains: '"status":404'}
+        - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"put","bucket":"chat","key":"room9","sort":"1","text":"hi"}]}', status: 200, contains: '"sort":"1"'}
         - {path: /v1/batch, body: nonsense, status: 400, problem: invalid-parameter}
         - {path: /v1/batch, headers: {Accept: text/html}, body: "[]", status: 406, problem: not-acceptable}
         - {path: /v1/batch, repeat: 16777217, status: 413, problem: value-too-large}
@@ -433,7 +797,9 @@ paths:
     get:
       tags: [ring]
       operationId: locate
-      summary: Returns a key's partition, owners and fallbacks.
+      summary: Returns a key's partition, owners and fallbacks. All items of a collection have those of its key.
+      parameters:
+        - $ref: "#/components/parameters/itemSort"
       responses:
         "200": {description: The key's location., content: {application/json: {schema: {$ref: "#/components/schemas/Place"}}}}
         "400": {$ref: "#/components/responses/Problem"}
@@ -444,6 +810,7 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
       x-examples:
         - {path: /v1/locate/cart/alice, status: 200, type: application/json}
+        - {path: "/v1/locate/chat/room9?sort=1", status: 200, contains: '"sort":"1"'}
         - {path: /v1/locate/cart, status: 400, problem: invalid-parameter}
     head:
       tags: [ring]
@@ -620,10 +987,12 @@ paths:
       operationId: explain
       summary: "Shows a key's state on each replica: dots, siblings, versions, hints and the last repair."
       parameters:
+        - $ref: "#/components/parameters/itemSort"
         - $ref: "#/components/parameters/timeout"
       responses: {"200": {description: The key's state on every owner and fallback.}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "414": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-examples:
         - {path: /v1/admin/explain/cart/alice, status: 200, contains: '"agreement"'}
+        - {path: "/v1/admin/explain/chat/room9?sort=1", status: 200, contains: '"sort":"1"'}
         - {path: /v1/admin/explain/cart, status: 400, problem: invalid-parameter}
   /v1/admin/config:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -1071,12 +1440,33 @@ components:
     pw: {name: pw, in: query, schema: {type: integer, minimum: 0}, description: The number of the W acknowledgements that must come from owners.}
     timeout: {name: timeout, in: query, schema: {type: string}, description: "The request's timeout, such as `500ms`; at most one minute."}
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The opaque context from an earlier response, which identifies the versions that the client has seen."}
+    ttl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
+    returnbody: {name: returnbody, in: query, schema: {type: boolean}, description: Returns the key's state after the write.}
+    siblings: {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings."}
+    writeIfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
+    ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
+    idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
+    meta: {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
+    pr: {name: pr, in: query, schema: {type: integer}, description: The number of the R responses that must come from owners.}
+    sibling: {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
+    consistent: {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
+    prefer: {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
+    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: A context that the result must cover.}
+    force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
+    sort: {name: sort, in: path, required: true, schema: {type: string}, description: The item's sort key. It has at least 1 byte and at most 1024 bytes together with the key.}
+    itemSort: {name: sort, in: query, schema: {type: string}, description: "Selects the item with this sort key instead of the plain key. Any bytes, percent-encoded."}
+    keyPrefix: {name: prefix, in: query, schema: {type: string}, description: "Selects only plain keys and collections whose key has this prefix. Any bytes, percent-encoded."}
+    sortPrefix: {name: prefix, in: query, schema: {type: string}, description: "Selects only sort keys with this prefix. Any bytes, percent-encoded."}
+    from: {name: from, in: query, schema: {type: string}, description: "The lower bound of the sort keys, inclusive. Empty means no bound."}
+    to: {name: to, in: query, schema: {type: string}, description: "The upper bound of the sort keys, exclusive. Empty means no bound. It must not be below `from`."}
+    stepCursor: {name: cursor, in: query, schema: {type: string}, description: "`next` of the previous step. It is valid only for the same selection."}
+    clearLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The maximum number of deletes in this step, from 1 to 1000; 1000 by default."}
   headers:
     PendingNodes:
       description: The comma-separated names of the nodes that have not received the change yet. Absent if all nodes have it.
       schema: {type: string}
     ETag: {schema: {type: string}, description: Changes if and only if the set of visible versions changes.}
-    Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key."}
+    Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key or item."}
     Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Siblings: {schema: {type: integer}}
@@ -1098,6 +1488,12 @@ components:
     Written:
       description: The write reached W replicas.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}}
+    CountStep:
+      description: The counts of this step.
+      content: {application/json: {schema: {$ref: "#/components/schemas/CountStep"}}}
+    ClearStep:
+      description: The result of this step.
+      content: {application/json: {schema: {$ref: "#/components/schemas/ClearStep"}}}
     Bucket:
       description: The settings. After a change, `pendingNodes` lists the nodes that still use the old settings.
       headers: {Gramme-Pending-Nodes: {$ref: "#/components/headers/PendingNodes"}}
@@ -1136,8 +1532,10 @@ components:
         bucketBase64: {type: string}
         key: {type: string}
         keyBase64: {type: string}
+        sort: {type: string, description: Present for an item. Replaced by `sortBase64` if the sort key is not valid UTF-8.}
+        sortBase64: {type: string}
         context: {type: string}
-        siblings:
+        siblings: &siblings
           type: array
           items:
             type: object
@@ -1161,10 +1559,46 @@ components:
         bucketBase64: {type: string}
         keys: {type: array, items: {type: object}}
         cursor: {type: string, description: Present if the list continues.}
+    ItemPage:
+      type: object
+      required: [items]
+      properties:
+        bucket: {type: string}
+        bucketBase64: {type: string}
+        key: {type: string}
+        keyBase64: {type: string}
+        items: {type: array, items: {$ref: "#/components/schemas/Item"}}
+        next: {type: string, description: The cursor of the next page. Absent at the end of the range.}
+    Item:
+      type: object
+      properties:
+        sort: {type: string, description: Replaced by `sortBase64` if the sort key is not valid UTF-8.}
+        sortBase64: {type: string}
+        context: {type: string, description: Valid only for this item.}
+        siblings: *siblings
+        etag: {type: string}
+    CountStep:
+      type: object
+      required: [keys, items, bytes, complete]
+      properties:
+        keys: {type: integer, format: int64, description: The number of plain keys.}
+        items: {type: integer, format: int64}
+        bytes: {type: integer, format: int64, description: The approximate stored size on one replica.}
+        complete: {type: boolean}
+        next: {type: string, description: The cursor of the next step. Absent if the count is complete.}
+    ClearStep:
+      type: object
+      required: [deleted, complete]
+      properties:
+        deleted: {type: integer, description: The number of plain keys and items that this step deleted.}
+        complete: {type: boolean}
+        next: {type: string, description: The cursor of the next step. Absent if the clear is complete.}
     Place:
       type: object
       required: [partition, hash, owners, fallbacks, epoch]
       properties:
+        sort: {type: string, description: Present for an item. Replaced by `sortBase64` if the sort key is not valid UTF-8.}
+        sortBase64: {type: string}
         partition: {type: integer}
         hash: {type: string}
         owners: {type: array, items: {type: string}}
@@ -1327,8 +1761,10 @@ components:
         operation: {type: string, description: "The operation, such as `get` or `put`, or `batch get` within a batch."}
         bucket: {type: string}
         bucketBase64: {type: string}
-        key: {type: string, description: Absent for a list. Replaced by `keyBase64` if the key is not valid UTF-8.}
+        key: {type: string, description: Absent for a list or a count or clear. Replaced by `keyBase64` if the key is not valid UTF-8.}
         keyBase64: {type: string}
+        sort: {type: string, description: Present for an item. Replaced by `sortBase64` if the sort key is not valid UTF-8.}
+        sortBase64: {type: string}
         status: {type: integer, description: Absent if another node responded to the client.}
         bytes: {type: integer, description: The total size of the request and response bodies.}
         who: {type: string, description: "The token's name, the client certificate's subject, or `anyone`. For a forwarded write, the forwarding node."}
@@ -1408,6 +1844,8 @@ components:
         bucketBase64: {type: string}
         key: {type: string}
         keyBase64: {type: string}
+        sort: {type: string, description: Present for an item. Replaced by `sortBase64` if the sort key is not valid UTF-8.}
+        sortBase64: {type: string}
         requests: {type: integer, description: The number of requests since tracking of this entry began.}
         reads: {type: integer}
         writes: {type: integer}

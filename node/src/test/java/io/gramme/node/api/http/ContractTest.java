@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.data.BatchRoutes;
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.RingRoutes;
+import io.gramme.node.api.http.data.SweepRoutes;
 import io.gramme.node.api.http.exchange.KvPath;
+import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -137,6 +139,11 @@ class ContractTest {
             assertThat(value).as("%s of %s", header, what).isNotEmpty();
             saved.put(name, value);
         });
+        map(example.get("saveJson")).forEach((name, field) -> {
+            String value = answer.json().path(field.toString()).asText();
+            assertThat(value).as("%s of %s", field, what).isNotEmpty();
+            saved.put(name, value);
+        });
         return Integer.toString(answer.status());
     }
 
@@ -175,6 +182,29 @@ class ContractTest {
         return found;
     }
 
+    private static String samplePath(String template) {
+        return template.replaceAll("\\{\\w+}", "x");
+    }
+
+    @Test
+    void collectionRoutesRespondWithOlderMembersBelowLevelFour() {
+        SimHttp older = SimHttp.startAt(new FeatureLevel(3, "0.3.0"), 3, Map.of());
+        List<Operation> gated = operations().stream()
+                .filter(operation ->
+                        operation.path.matches("/v1/(items|count|clear)/.*") && !operation.method.equals("head"))
+                .toList();
+        assertThat(gated).isNotEmpty();
+        for (Operation operation : gated) {
+            String path = samplePath(operation.path) + (operation.method.equals("delete") ? "?force=true" : "");
+            Response answer =
+                    older.data(0).request(operation.method.toUpperCase(Locale.ROOT), path, Map.of(), new byte[0]);
+            StatusTableTest.assertProblem(answer, 409, "older-members", "none");
+            assertThat(map(operation.body.get("responses")))
+                    .as(operation.name())
+                    .containsKey("409");
+        }
+    }
+
     @Test
     void documentsExactlyTheAllowedMethods() {
         Map<String, Set<String>> described = new TreeMap<>();
@@ -186,11 +216,7 @@ class ContractTest {
             admin.put(operation.path, operation.admin);
         }
         for (Map.Entry<String, Set<String>> entry : described.entrySet()) {
-            String path = entry.getKey()
-                    .replace("{bucket}", "b")
-                    .replace("{key}", "k")
-                    .replace("{id}", "x")
-                    .replace("{name}", "x");
+            String path = samplePath(entry.getKey());
             SimHttp.Port port = admin.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
             Response answer = port.request("BREW", path, Map.of(), new byte[0]);
             assertThat(answer.status()).as(path).isEqualTo(405);
@@ -216,6 +242,12 @@ class ContractTest {
                 .contains(
                         KvPath.VALUES + "{bucket}/{key}",
                         KvPath.VALUES + "{bucket}",
+                        KvPath.ITEMS + "{bucket}/{key}/{sort}",
+                        KvPath.ITEMS + "{bucket}/{key}",
+                        SweepRoutes.COUNT + "{bucket}",
+                        SweepRoutes.COUNT + "{bucket}/{key}",
+                        SweepRoutes.CLEAR + "{bucket}",
+                        SweepRoutes.CLEAR + "{bucket}/{key}",
                         RingRoutes.RING,
                         RingRoutes.LOCATE + "{bucket}/{key}",
                         BucketRoutes.ALL,

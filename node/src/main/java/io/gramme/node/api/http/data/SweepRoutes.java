@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/count/...} and {@code POST /v1/clear/...}, for a bucket or a collection. Each request performs one
  * {@link Sweep} step, and the client repeats it with the returned cursor until it is complete.
  */
-final class SweepRoutes {
-    static final String COUNT = "/v1/count/";
-    static final String CLEAR = "/v1/clear/";
+public final class SweepRoutes {
+    public static final String COUNT = "/v1/count/";
+    public static final String CLEAR = "/v1/clear/";
 
     private static final Set<String> COUNT_PARAMETERS = Set.of("prefix", "cursor", "r", "timeout");
     private static final Set<String> CLEAR_PARAMETERS = Set.of("prefix", "cursor", "limit", "r", "w", "timeout");
