@@ -3,6 +3,7 @@ import {execFile} from "node:child_process";
 import {promisify} from "node:util";
 
 const run = promisify(execFile);
+const TEXT = "text/plain; charset=utf-8";
 
 /** The trace id that all writes send. */
 export const TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -55,9 +56,22 @@ export class Cluster {
    * @param {BodyInit} body
    * @param {string} [type]
    */
-  async put(path, body, type = "text/plain; charset=utf-8") {
+  async put(path, body, type = TEXT) {
+    await this.#store(`/v1/kv/${path}`, body, type);
+  }
+
+  /**
+   * @param {string} path the bucket, key and sort key
+   * @param {string} text
+   */
+  async putItem(path, text) {
+    await this.#store(`/v1/items/${path}`, text, TEXT);
+  }
+
+  /** @param {string} path @param {BodyInit} body @param {string} type */
+  async #store(path, body, type) {
     const headers = {"Content-Type": type, traceparent: `00-${TRACE}-00f067aa0ba902b7-01`};
-    const answer = await this.ask(`/v1/kv/${path}`, {method: "PUT", headers, body});
+    const answer = await this.ask(path, {method: "PUT", headers, body});
     if (!answer.ok) {
       throw new Error(`${path} was not stored: ${await answer.text()}`);
     }

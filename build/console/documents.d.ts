@@ -107,10 +107,28 @@ interface ExplainDocument {
   replicas: ReplicaDocument[];
 }
 
+interface StepDocument {
+  keys?: number;
+  items?: number;
+  bytes?: number;
+  deleted?: number;
+  complete: boolean;
+  next?: string;
+}
+
 interface TopDocument {
   seconds: number;
   requests: number;
-  keys: {key?: string; keyBase64?: string; bucket?: string; bucketBase64?: string; requests: number; writes: number}[];
+  keys: {
+    key?: string;
+    keyBase64?: string;
+    sort?: string;
+    sortBase64?: string;
+    bucket?: string;
+    bucketBase64?: string;
+    requests: number;
+    writes: number;
+  }[];
 }
 
 interface SlowDocument {

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import {join} from "node:path";
 import {chromium} from "playwright-core";
 import {Cluster, TRACE} from "./cluster.js";
+import {collectionSteps} from "./try-collections.js";
 import {watch} from "./watch.js";
 
 const [command, folder, port, browserPath, pictures] = process.argv.slice(2);
@@ -195,6 +196,7 @@ const steps = [
       await page.reload();
     },
   ],
+  ...collectionSteps({page, cluster, open, see, press, picture}),
   [
     "a bucket's settings are changed and appear in the audit log",
     async () => {
@@ -257,6 +259,7 @@ const steps = [
     async () => {
       await page.setViewportSize({width: 360, height: 740});
       await page.emulateMedia({colorScheme: "dark", reducedMotion: "reduce"});
+      await cluster.putItem(`shop/orders/${"long".repeat(200)}`, "x");
       for (const path of [
         "",
         "nodes",
@@ -265,13 +268,14 @@ const steps = [
         "ring",
         "keys/shop",
         "keys/shop/large",
+        "keys/shop/orders/",
         "buckets",
         "changes",
         "history",
         "tokens",
       ]) {
         await open(path);
-        await page.locator("h1").waitFor();
+        await page.locator(path.endsWith("/") ? "table[aria-label=Items]" : "h1").waitFor();
         const found = await page.evaluate(() => ({
           over: document.documentElement.scrollWidth - innerWidth,
           nameless: [...document.querySelectorAll("input, select, textarea")].filter(
@@ -336,6 +340,10 @@ const steps = [
       await open("keys/shop/basket");
       await press("Save as a file");
       assert.equal(await page.getByRole("button", {name: "Delete"}).count(), 0);
+      await open("keys/shop/orders/");
+      await press("Count");
+      await see(/^1 item, about/u);
+      assert.equal(await page.getByRole("button", {name: "Clear"}).count(), 0);
     },
   ],
 ];

@@ -1,7 +1,9 @@
-/** The page for listing keys, inspecting a key's values and replicas, and resolving conflicts manually. */
+/** The page for browsing keys and items, inspecting their values and replicas, and resolving conflicts manually. */
 import {h} from "./lib/preact.module.js";
+import {cliCommand, hasDots, hashOf, parse} from "./address.js";
 import {everywhere, json} from "./api.js";
 import {draftOf} from "./edit.js";
+import {oneBucket, oneCollection} from "./lists.js";
 import {
   arrive,
   choice,
@@ -19,14 +21,15 @@ import {
   visit,
 } from "./parts.js";
 import {mayIn, redraw, shared} from "./state.js";
-import {isDots, list, nothing, read, remove, write, writeEdited} from "./stored.js";
+import {list, nothing, read, remove, write, writeEdited} from "./stored.js";
 import {bytes, bytesOf, decoded, moment, name, nameIn, segment} from "./text.js";
 import {isLong, value} from "./value.js";
 
 /** @typedef {import("./stored.js").Sight} Sight */
 /** @typedef {import("./stored.js").Sibling} Sibling */
 
-let sight = nothing();
+/** @type {Sight} */
+let sight = {...parse([]), ...nothing()};
 let looks = 0;
 /** The suggested buckets, percent-encoded. @type {string[]} */
 let known = [];
@@ -46,17 +49,10 @@ async function loadKnown() {
 
 /** @param {string[]} path */
 function look(path) {
-  const now = {
-    ...nothing(),
-    path: path.join("/"),
-    place: `look ${++looks}`,
-    bucket: path[0] ?? "",
-    key: path[1] ?? null,
-    prefix: path[2] ?? "",
-  };
+  const now = {...parse(path), ...nothing(), path: path.join("/"), place: `look ${++looks}`};
   sight = now;
-  if (now.bucket !== "" && !isDots(now.bucket) && !isDots(now.key ?? "")) {
-    void run(now.place, () => (now.key ? read(now) : list(now)));
+  if (now.bucket !== "" && !hasDots(now)) {
+    void run(now.place, () => (now.key && !now.collection ? read(now) : list(now)));
   }
 }
 
@@ -232,10 +228,22 @@ function replicas(found, siblings) {
 }
 
 /** @param {Sight} now */
+function collectionNote({bucket, key}) {
+  return h(
+    "p",
+    {class: "remark"},
+    "A collection has the same name as this plain key. ",
+    h("a", {href: hashOf({bucket, key, collection: true})}, "Show its items"),
+  );
+}
+
+/** @param {Sight} now */
 function oneKey(now) {
   const bucket = decoded(bytesOf(now.bucket)) ?? "";
   const several = now.siblings.length > 1;
+  const what = now.sort ? "item" : "key";
   return [
+    now.hasItems && collectionNote(now),
     several &&
       h(
         "p",
@@ -247,7 +255,7 @@ function oneKey(now) {
     now.loaded &&
       now.siblings.length === 0 &&
       empty(
-        "Nothing is stored under this key.",
+        `Nothing is stored under this ${now.sort ? "sort key" : "key"}.`,
         mayIn("write", bucket) &&
           now.draft === null && [
             " ",
@@ -278,37 +286,11 @@ function oneKey(now) {
       h(
         "p",
         {class: "buttons"},
-        risky("Delete", several ? "Delete all siblings?" : "Delete this key?", "write", async () => {
+        risky("Delete", several ? "Delete all siblings?" : `Delete this ${what}?`, "write", async () => {
           await remove(now);
           return "Deleted.";
         }),
       ),
-  ];
-}
-
-/** @param {Sight} now */
-function oneBucket(now) {
-  return [
-    form(
-      "prefix",
-      async (fields) => {
-        location.hash = `#/keys/${now.bucket}//${segment(fields.prefix)}`.replace(/\/\/$/u, "");
-      },
-      {class: "row", key: `prefix ${now.path}`},
-      field("Key prefix", {name: "prefix", defaultValue: decoded(bytesOf(now.prefix)) ?? ""}),
-      h("button", null, "Show"),
-    ),
-    now.loaded &&
-      now.keys.length === 0 &&
-      !now.cursor &&
-      empty("No keys found", now.prefix && " with this prefix", "."),
-    h(
-      "ul",
-      {class: "keys"},
-      now.keys.map((key) => h("li", {key}, h("a", {href: `#/keys/${now.bucket}/${key}`}, name(key)))),
-    ),
-    now.cursor &&
-      h("p", null, h("button", {type: "button", onClick: () => void run(now.place, () => list(now))}, "More")),
   ];
 }
 
@@ -326,7 +308,7 @@ function typed(path, placeholder) {
 function start() {
   visit("known buckets", loadKnown);
   return [
-    empty("Enter a bucket to see its keys, and a key to see its value on every replica."),
+    empty("Enter a bucket to see its keys, a key to see its value on every replica, and a sort key to see an item."),
     known.length > 0 &&
       section(
         "Buckets with settings or recent requests",
@@ -339,42 +321,71 @@ function start() {
   ];
 }
 
+/** Renders the title, and links to the bucket and collection that contain the address. @param {Sight} now */
+function heading({bucket, key, sort, collection}) {
+  const levels = [
+    bucket && {title: ["Bucket ", name(bucket)], href: hashOf({bucket})},
+    (collection || sort) && {title: ["Collection ", name(key)], href: hashOf({bucket, key, collection: true})},
+    key && !collection && {title: name(sort || key), href: ""},
+  ].flatMap((level) => level || []);
+  const title = levels.pop()?.title ?? "Keys";
+  return h(
+    "header",
+    {class: "head"},
+    levels.length > 0 &&
+      h(
+        "p",
+        {class: "back"},
+        levels.map((level, i) => [i > 0 && " / ", h("a", {href: level.href}, level.title)]),
+      ),
+    h("h1", {tabIndex: -1}, title),
+  );
+}
+
+/** @param {Sight} now @param {string[]} path */
+function addressForm(now, path) {
+  return form(
+    "address",
+    async (fields) => {
+      const [bucket, key, sort] = [fields.bucket, fields.key, fields.sort].map((text) => segment(text));
+      if (sort && !key) {
+        throw new Error("a sort key needs a key: enter the key of its collection");
+      }
+      const to = hashOf({bucket, key, sort, collection: now.collection && sort === ""});
+      if (location.hash === to) {
+        look(path);
+      } else {
+        location.hash = to;
+      }
+    },
+    {class: "row", key: now.path},
+    field("Bucket", {name: "bucket", required: true, ...typed(now.bucket, "")}),
+    field("Key", {name: "key", ...typed(now.key, "all keys")}),
+    field("Sort key", {name: "sort", ...typed(now.sort, "only for an item")}),
+    h("button", {class: "main"}, "Look up"),
+  );
+}
+
+/** @param {Sight} now @param {string[]} path */
+function content(now, path) {
+  if (now.bucket === "") {
+    return start();
+  }
+  if (hasDots(now)) {
+    return empty(
+      "A browser cannot request a bucket, key or sort key named “.” or “..”. Use the CLI: ",
+      command(cliCommand(now)),
+    );
+  }
+  // Reload only if the user is still on this page.
+  const reload = () => sight.path === now.path && look(path);
+  return now.collection ? oneCollection(now, reload) : now.key ? oneKey(now) : oneBucket(now, reload);
+}
+
 /** @param {string[]} path */
 export function keys(path) {
   // Reload on every visit, because earlier results may be stale.
   visit(`look ${path.join("/")}`, async () => look(path));
   const now = sight;
-  const dots = isDots(now.bucket) || isDots(now.key ?? "");
-  const title = now.key ? name(now.key) : now.bucket ? ["Bucket ", name(now.bucket)] : "Keys";
-  return [
-    h(
-      "header",
-      {class: "head"},
-      now.key && h("p", {class: "back"}, h("a", {href: `#/keys/${now.bucket}`}, "Bucket ", name(now.bucket))),
-      h("h1", {tabIndex: -1}, title),
-    ),
-    form(
-      "address",
-      async (fields) => {
-        const to = `#/keys/${segment(fields.bucket)}/${segment(fields.key)}`.replace(/\/$/u, "");
-        if (location.hash === to) {
-          look(path);
-        } else {
-          location.hash = to;
-        }
-      },
-      {class: "row", key: now.path},
-      field("Bucket", {name: "bucket", required: true, ...typed(now.bucket, "")}),
-      field("Key", {name: "key", ...typed(now.key ?? "", "all keys")}),
-      h("button", {class: "main"}, "Look up"),
-    ),
-    outcome(now.place),
-    dots &&
-      empty(
-        "A browser cannot request a bucket or key named “.” or “..”. Use the CLI: ",
-        command(`gramme get ${now.bucket}/${now.key ?? ""}`),
-      ),
-    now.bucket === "" && start(),
-    !dots && now.bucket !== "" && (now.key ? oneKey(now) : oneBucket(now)),
-  ];
+  return [heading(now), addressForm(now, path), outcome("address"), outcome(now.place), content(now, path)];
 }

@@ -1,4 +1,5 @@
 /** Pure functions that derive throughput, latency and error rates from the nodes' metrics. */
+import {pathIn} from "./address.js";
 import {nameIn} from "./text.js";
 
 /**
@@ -243,7 +244,7 @@ export function hottest(answers) {
   const all = answers.reduce((sum, top) => sum + top.requests / (top.seconds || 1), 0);
   for (const top of answers) {
     for (const one of top.keys) {
-      const path = `${nameIn(one, "bucket")}/${nameIn(one, "key")}`;
+      const path = pathIn(one);
       const sum = found.get(path) ?? {path, perSecond: 0, share: 0, writes: 0};
       sum.perSecond += one.requests / (top.seconds || 1);
       sum.writes += one.writes / (top.seconds || 1);

@@ -1,9 +1,10 @@
 /** The page with the hottest keys and slowest requests of all nodes. */
+import {pathIn} from "./address.js";
 import {everywhere} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {hottest} from "./metrics.js";
 import {copying, empty, head, members, nodeName, section, steady, table, visit} from "./parts.js";
-import {brief, moment, name, nameIn, number, open} from "./text.js";
+import {brief, moment, name, number, open} from "./text.js";
 
 const OFTEN = 5_000;
 const MOST = 20;
@@ -45,12 +46,15 @@ async function load() {
   loaded = true;
 }
 
-/** @param {string} path the percent-encoded bucket and key */
+/** @param {string} path the percent-encoded bucket, key and sort key; a collection's path ends in a slash */
 const link = (path) =>
   h(
     "a",
     {href: `#/keys/${path}`},
-    path.split("/").map((part, i) => [i > 0 && " / ", name(part)]),
+    path
+      .split("/")
+      .filter(Boolean)
+      .map((part, i) => [i > 0 && " / ", name(part)]),
   );
 
 /**
@@ -86,7 +90,7 @@ function parts({id, trace, phases, replicas}) {
 /** @param {Slow} one */
 function row(one) {
   const {phase, node, millis} = one.longest;
-  const path = [nameIn(one, "bucket"), ...("key" in one || "keyBase64" in one ? [nameIn(one, "key")] : [])].join("/");
+  const path = pathIn(one) + (one.operation === "range" ? "/" : "");
   return {
     key: named(one),
     cells: [

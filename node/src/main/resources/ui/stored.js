@@ -1,4 +1,5 @@
-/** Data access for the keys page: lists keys, and reads and writes one key. Contains no rendering. */
+/** Data access for the keys page: loads lists, and reads and writes one key or item. Contains no rendering. */
+import {query, valuePath} from "./address.js";
 import {LONG, Refusal, json, send} from "./api.js";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
 import {may, redraw} from "./state.js";
@@ -33,16 +34,26 @@ const SIBLINGS = "application/vnd.gramme.siblings+json";
 /** @typedef {import("./edit.js").Draft} Draft */
 /** @typedef {Manner & Found} Sibling */
 
+/** @typedef {{contentType?: string, size: number, lastModified: string}} Summary */
+
 /**
- * The state of the keys page.
- * @typedef {object} Sight
+ * An entry of a list, with percent-encoded names.
+ * @typedef {object} Entry
+ * @property {string} key empty in a collection
+ * @property {string} sort empty for a plain key
+ * @property {Summary[]} siblings empty in a bucket's list
+ */
+
+/** The state of the keys page. @typedef {import("./address.js").Address & Loaded} Sight */
+
+/**
+ * The data that has been loaded for an address.
+ * @typedef {object} Loaded
  * @property {string} path
  * @property {string} place the status key of this lookup; unique, so a slow response cannot affect the next lookup
- * @property {string} bucket percent-encoded, like all names here
- * @property {string | null} key
- * @property {string} prefix
- * @property {string[]} keys the bucket's keys loaded so far
+ * @property {Entry[]} entries the keys or items loaded so far
  * @property {string} cursor
+ * @property {boolean} hasItems whether a plain key shares its name with a collection
  * @property {Sibling[]} siblings
  * @property {{lines: Set<string>, place: number}} difference how the siblings differ
  * @property {string} context
@@ -53,15 +64,13 @@ const SIBLINGS = "application/vnd.gramme.siblings+json";
  * @property {boolean} loaded
  */
 
-/** @returns {Sight} */
+/** @returns {Loaded} */
 export const nothing = () => ({
   path: "",
   place: "",
-  bucket: "",
-  key: null,
-  prefix: "",
-  keys: [],
+  entries: [],
   cursor: "",
+  hasItems: false,
   siblings: [],
   difference: {lines: new Set(), place: 0},
   context: "",
@@ -72,28 +81,55 @@ export const nothing = () => ({
   loaded: false,
 });
 
-/** Browsers normalise these two segments away, however they are encoded. @param {string} path */
-export const isDots = (path) => path === "." || path === "..";
-
-/** @param {Sight} now */
-export const keyPath = (now) => `${now.bucket}/${now.key}`;
+/**
+ * Requests one page of a bucket's list or of a collection.
+ * @param {Sight} now
+ * @returns {Promise<{found: any[], next?: string}>}
+ */
+async function page({bucket, key, collection, prefix, reverse, plain, cursor}) {
+  if (collection) {
+    const path = `v1/items/${bucket}/${key}${query({limit: PAGE, prefix, reverse, cursor})}`;
+    const {items, next} = await json(path, {patience: LONG});
+    return {found: items, next};
+  }
+  const listed = await json(`v1/kv/${bucket}${query({limit: PAGE, prefix, items: !plain, cursor})}`);
+  return {found: listed.keys, next: listed.cursor};
+}
 
 /**
- * Loads the next hundred keys. A node limits its work per page, so this may take several requests.
+ * Loads the next hundred keys or items. A node limits its work per page, so this may take several requests.
  * @param {Sight} now
  */
 export async function list(now) {
-  const until = now.keys.length + PAGE;
+  const until = now.entries.length + PAGE;
   const late = Date.now() + 3_000;
   do {
-    const query = [`limit=${PAGE}`, now.prefix && `prefix=${now.prefix}`, now.cursor && `cursor=${now.cursor}`];
-    const page = await json(`v1/kv/${now.bucket}?${query.filter(Boolean).join("&")}`);
-    now.keys.push(...page.keys.map((/** @type {any} */ entry) => nameIn(entry, "key")));
-    now.cursor = encodeURIComponent(page.cursor ?? "");
+    const {found, next} = await page(now);
+    for (const one of found) {
+      // Keep only the description of each value, because values may be megabytes.
+      const siblings = (one.siblings ?? []).map((/** @type {Summary} */ {contentType, size, lastModified}) => ({
+        contentType,
+        size,
+        lastModified,
+      }));
+      now.entries.push({key: nameIn(one, "key"), sort: nameIn(one, "sort"), siblings});
+    }
+    now.cursor = encodeURIComponent(next ?? "");
     redraw();
-  } while (now.cursor && now.keys.length < until && Date.now() < late);
+  } while (now.cursor && now.entries.length < until && Date.now() < late);
   now.loaded = true;
 }
+
+/**
+ * Checks whether the collection that shares a plain key's name may have items. A cluster below feature level 4 has none.
+ * @param {Sight} now
+ * @returns {Promise<boolean>}
+ */
+const hasItems = ({bucket, key}) =>
+  json(`v1/items/${bucket}/${key}?limit=1&values=false`).then(
+    (found) => found.items.length > 0 || "next" in found,
+    () => false,
+  );
 
 /**
  * Fetches one sibling's raw bytes, because parsing its inline JSON would round large numbers.
@@ -103,7 +139,7 @@ export async function list(now) {
  * @returns {Promise<Sibling>}
  */
 async function sibling(now, found, place) {
-  const raw = await send(`v1/kv/${keyPath(now)}?sibling=${found.tag}`, {patience: LONG});
+  const raw = await send(`${valuePath(now)}?sibling=${found.tag}`, {patience: LONG});
   const deadline = deadlineOf(raw.headers.get("Gramme-Ttl"), performance.now());
   /** @type {Record<string, string>} */
   const meta = {};
@@ -143,10 +179,11 @@ function difference(siblings) {
 
 /** @param {Sight} now */
 export async function read(now) {
-  const path = keyPath(now);
-  const replicas = may("read") ? json(`v1/admin/explain/${path}`).catch(() => null) : Promise.resolve(null);
+  const explain = `v1/admin/explain/${now.bucket}/${now.key}${query({sort: now.sort})}`;
+  const replicas = may("read") ? json(explain).catch(() => null) : Promise.resolve(null);
+  const items = now.sort === "" && hasItems(now);
   try {
-    const answer = await send(`v1/kv/${path}`, {headers: {Accept: SIBLINGS}, patience: LONG});
+    const answer = await send(valuePath(now), {headers: {Accept: SIBLINGS}, patience: LONG});
     const found = await answer.json();
     now.siblings = await Promise.all(
       found.siblings.map((/** @type {any} */ one, /** @type {number} */ place) => sibling(now, one, place)),
@@ -161,6 +198,7 @@ export async function read(now) {
   }
   now.difference = difference(now.siblings);
   now.replicas = await replicas;
+  now.hasItems = await items;
   now.loaded = true;
 }
 
@@ -172,7 +210,7 @@ export async function read(now) {
  */
 export async function write(now, bytes, {type, meta, deadline}) {
   const headers = {...meta, ...(type && {"Content-Type": type}), ...(now.context && {"Gramme-Context": now.context})};
-  const path = `v1/kv/${keyPath(now)}${ttlQuery(deadline, performance.now())}`;
+  const path = valuePath(now) + ttlQuery(deadline, performance.now());
   const body = /** @type {BodyInit} */ (bytes);
   const answer = await send(path, {method: "PUT", headers, body, patience: LONG});
   const durable = Number.parseInt(answer.headers.get("Gramme-Durable") ?? "", 10);
@@ -208,6 +246,6 @@ export async function writeEdited(now, draft, text, type) {
  * @param {Sight} now
  */
 export async function remove(now) {
-  await send(`v1/kv/${keyPath(now)}`, {method: "DELETE", headers: {"Gramme-Context": now.context}});
+  await send(valuePath(now), {method: "DELETE", headers: {"Gramme-Context": now.context}});
   await read(now);
 }

@@ -99,10 +99,10 @@ export function unpacked(base64) {
 }
 
 /**
- * Reads a bucket or key from a document, which has it as text or, if it is binary, as Base64.
+ * Reads a bucket, key or sort key from a document, which has it as text or, if it is binary, as Base64.
  * @param {Record<string, any>} document
- * @param {"bucket" | "key"} what
- * @returns {string} the name encoded by {@link segment}
+ * @param {"bucket" | "key" | "sort"} what
+ * @returns {string} the name encoded by {@link segment}; empty if it is absent
  */
 export function nameIn(document, what) {
   const text = document[what];

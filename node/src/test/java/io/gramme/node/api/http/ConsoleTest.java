@@ -103,20 +103,27 @@ class ConsoleTest {
     void sandboxesStoredPagesOnTheAdminPort() {
         byte[] page = "<script>fetch('/v1/admin/drain', {method: 'POST'})</script>".getBytes();
         Map<String, String> html = Map.of("Content-Type", "text/html");
-        assertThat(cluster.admin(0)
-                        .request("PUT", "/v1/kv/pages/evil", html, page)
-                        .status())
-                .isEqualTo(204);
-        Response read = get("/v1/kv/pages/evil", Map.of());
-        assertThat(read.body()).isEqualTo(page);
-        assertThat(read.header("Content-Security-Policy")).contains("sandbox").doesNotContain("allow-");
-        assertThat(read.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        for (String path : List.of("/v1/kv/pages/evil", "/v1/items/pages/evil/1")) {
+            assertThat(cluster.admin(0).request("PUT", path, html, page).status())
+                    .isEqualTo(204);
+            Response read = get(path, Map.of());
+            assertThat(read.body()).isEqualTo(page);
+            assertThat(read.header("Content-Security-Policy"))
+                    .contains("sandbox")
+                    .doesNotContain("allow-");
+            assertThat(read.header("X-Content-Type-Options")).isEqualTo("nosniff");
+        }
     }
 
     @Test
     void theAdminPortServesOnlyTheDataRoutesThatTheConsoleNeeds() {
         assertThat(get("/v1/locate/pages/evil", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/buckets", Map.of()).status()).isEqualTo(200);
+        assertThat(get("/v1/count/pages", Map.of()).status()).isEqualTo(200);
+        assertThat(cluster.admin(0)
+                        .request("POST", "/v1/clear/pages", Map.of(), NOTHING)
+                        .status())
+                .isEqualTo(200);
         assertThat(get("/v1/ring", Map.of()).problem()).isEqualTo("no-such-route");
         assertThat(cluster.admin(0)
                         .request("POST", "/v1/batch", Map.of(), NOTHING)

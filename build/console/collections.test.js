@@ -1,0 +1,105 @@
+// Unit tests of the keys page's addresses, and of counts and clears, without a browser.
+import assert from "node:assert/strict";
+import {test} from "node:test";
+import {cliCommand, hasDots, hashOf, parse, query, valuePath} from "./ui/address.js";
+import {hottest} from "./ui/metrics.js";
+import {addUp, cleared, counted, zero} from "./ui/steps.js";
+
+/** @param {string} path */
+const at = (path) => parse(path.split("/"));
+
+test("every kind of address survives parsing and formatting", () => {
+  for (const path of [
+    "b",
+    "b//p",
+    "b///plain",
+    "b//p/plain",
+    "b/k",
+    "b/k/s",
+    "b/k/",
+    "b/k//p",
+    "b/k///reverse",
+    "b/%FF//%2F/reverse",
+  ]) {
+    assert.equal(hashOf(at(path)), `#/keys/${path}`);
+  }
+});
+
+test("a plain key, an item and a collection have different addresses", () => {
+  assert.equal(valuePath(at("b/k")), "v1/kv/b/k");
+  assert.equal(valuePath(at("b/k/a%2Fb")), "v1/items/b/k/a%2Fb");
+  assert.deepEqual(
+    ["b/k", "b/k/reverse", "b/k/", "b//"].map((path) => at(path).collection),
+    [false, false, true, false],
+  );
+  assert.deepEqual([at("b/k//reverse").prefix, at("b/k//reverse").reverse], ["reverse", false]);
+});
+
+test("a crafted link cannot change a request", () => {
+  assert.equal(valuePath(at("b/k?force=true/\\")), "v1/items/b/k%3Fforce%3Dtrue/%5C");
+  assert.equal(
+    query({prefix: at("b//a&w=1+").prefix, reverse: false, cursor: "", limit: 5}),
+    "?prefix=a%26w%3D1%2B&limit=5",
+  );
+  assert.deepEqual(
+    ["b/%2e%2E/", "b/k/.", "b/k//.."].map((path) => hasDots(at(path))),
+    [true, true, false],
+  );
+});
+
+test("names in a suggested command are quoted", () => {
+  assert.equal(cliCommand(at("b/k/..")), "gramme get --sort=.. b/k");
+  assert.equal(cliCommand(at("b/../';x")), "gramme get --sort=$'\\x27\\x3Bx' b/..");
+  assert.equal(cliCommand(at("-b/../")), "gramme range -- -b/..");
+});
+
+test("the items of a collection are separate hot keys", () => {
+  const key = {bucket: "b", key: "k", writes: 0};
+  const keys = [
+    {...key, requests: 1},
+    {...key, sort: "a/b", requests: 3},
+    {...key, sortBase64: "/w==", requests: 2},
+  ];
+  assert.deepEqual(
+    hottest([{seconds: 1, requests: 6, keys}]).map((one) => one.path),
+    ["b/k/a%2Fb", "b/k/%FF", "b/k"],
+  );
+});
+
+test("a count adds up its steps and continues after an empty one", async () => {
+  /** @type {Record<string, StepDocument>} */
+  const steps = {
+    "": {keys: 1, items: 1000, bytes: 1024, complete: false, next: "a"},
+    a: {keys: 0, items: 0, bytes: 0, complete: false, next: "b"},
+    b: {keys: 0, items: 5, bytes: 1024, complete: true},
+  };
+  const totals = zero();
+  await addUp(
+    totals,
+    async (cursor) => steps[cursor],
+    () => true,
+  );
+  assert.ok(totals.complete);
+  assert.equal(counted(totals, false), "1 key and 1,005 items, about 2 KiB");
+});
+
+test("a clear that is stopped or fails keeps the number deleted so far", async () => {
+  const step = {deleted: 2, complete: false, next: "a"};
+  const stopped = zero();
+  await addUp(
+    stopped,
+    async () => step,
+    () => stopped.deleted < 4,
+  );
+  assert.deepEqual([cleared(stopped, true), stopped.complete], ["4 items", false]);
+  const failed = zero();
+  await assert.rejects(
+    addUp(
+      failed,
+      async (cursor) => (cursor ? Promise.reject(new Error("no quorum")) : step),
+      () => true,
+    ),
+    /no quorum/u,
+  );
+  assert.equal(cleared(failed, false), "2 keys and items");
+});

@@ -1,0 +1,79 @@
+/**
+ * The addresses of the keys page. No I/O. All names are percent-encoded, because they may be binary.
+ *
+ *   #/keys/BUCKET//PREFIX/plain          a bucket's list; `plain` omits items
+ *   #/keys/BUCKET/KEY                    a plain key
+ *   #/keys/BUCKET/KEY/SORT               an item
+ *   #/keys/BUCKET/KEY//PREFIX/reverse    a collection; a slash after the key is enough
+ */
+import {bytesOf, nameIn, segment} from "./text.js";
+
+/**
+ * @typedef {object} Address
+ * @property {string} bucket empty on the start page
+ * @property {string} key empty for a bucket
+ * @property {string} sort empty except for an item
+ * @property {boolean} collection whether the key names a collection, not a plain key or an item
+ * @property {string} prefix of the keys of a bucket, or of the sort keys of a collection
+ * @property {boolean} reverse whether a collection is shown in descending order
+ * @property {boolean} plain whether a bucket's list omits items
+ */
+
+/**
+ * @param {string[]} path the segments after #/keys/
+ * @returns {Address}
+ */
+export function parse(path) {
+  // Encode the segments again, so that a crafted link cannot add parameters to a request or syntax to a command.
+  const [bucket = "", key = "", ...rest] = path.map((part) => segment(bytesOf(part)));
+  const sort = key === "" ? "" : (rest[0] ?? "");
+  const collection = key !== "" && rest[0] === "";
+  const [prefix = "", option] = key === "" ? rest : collection ? rest.slice(1) : [];
+  return {bucket, key, sort, collection, prefix, reverse: option === "reverse", plain: option === "plain"};
+}
+
+/**
+ * The inverse of {@link parse}.
+ * @param {Partial<Address>} address
+ */
+export function hashOf({bucket, key, sort, collection, prefix, reverse, plain}) {
+  const filter = `/${prefix ?? ""}/${reverse ? "reverse" : plain ? "plain" : ""}`.replace(/\/+$/u, "");
+  if (!key) {
+    return `#/keys/${bucket}${filter && `/${filter}`}`;
+  }
+  return `#/keys/${bucket}/${key}${collection ? `/${filter}` : sort ? `/${sort}` : ""}`;
+}
+
+/**
+ * Reads the names from an entry of the hot keys or slow requests.
+ * @param {Record<string, any>} document
+ * @returns {string} the segments of the entry's address, joined by slashes
+ */
+export const pathIn = (document) =>
+  [nameIn(document, "bucket"), nameIn(document, "key"), nameIn(document, "sort")].filter(Boolean).join("/");
+
+/** Browsers normalise the segments `.` and `..` away, however they are encoded. @param {Address} address */
+export const hasDots = ({bucket, key, sort}) => [bucket, key, sort].some((part) => part === "." || part === "..");
+
+/** Returns the path of the API for a plain key or an item. @param {Address} address */
+export const valuePath = ({bucket, key, sort}) =>
+  sort ? `v1/items/${bucket}/${key}/${sort}` : `v1/kv/${bucket}/${key}`;
+
+/**
+ * Builds a query string, without the parameters that are empty or false.
+ * @param {Record<string, string | number | boolean>} parameters with percent-encoded values
+ */
+export function query(parameters) {
+  const given = Object.entries(parameters).filter(([, value]) => value !== "" && value !== false);
+  return given.map(([name, value], i) => `${i === 0 ? "?" : "&"}${name}=${value}`).join("");
+}
+
+/** Quotes encoded names as one word for Bash or zsh. @param {string} names */
+const shellWord = (names) => (/[%~]/u.test(names) ? `$'${names.replaceAll("%", "\\x")}'` : names);
+
+/** Returns the CLI command that shows an address. @param {Address} address */
+export function cliCommand({bucket, key, sort, collection}) {
+  const verb = key === "" ? "list" : collection ? "range" : "get";
+  const target = shellWord(key === "" ? bucket : `${bucket}/${key}`);
+  return `gramme ${verb}${sort && ` --sort=${shellWord(sort)}`}${bucket.startsWith("-") ? " --" : ""} ${target}`;
+}

@@ -1,0 +1,49 @@
+/** Runs a count or a clear, which a node performs one step per request. No I/O of its own. */
+import {bytes, count} from "./text.js";
+
+/**
+ * The sums of the steps so far.
+ * @typedef {object} Totals
+ * @property {number} keys
+ * @property {number} items
+ * @property {number} bytes
+ * @property {number} deleted
+ * @property {boolean} complete
+ */
+
+/** @returns {Totals} */
+export const zero = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, complete: false});
+
+/**
+ * Requests steps until the work is complete or stopped. If a step fails, `totals` keeps the sums of the earlier ones.
+ * @param {Totals} totals
+ * @param {(cursor: string) => Promise<StepDocument>} step the first cursor is empty
+ * @param {() => boolean} onStep called after each step; returns whether to continue
+ */
+export async function addUp(totals, step, onStep) {
+  let cursor = "";
+  do {
+    const result = await step(cursor);
+    for (const field of /** @type {const} */ (["keys", "items", "bytes", "deleted"])) {
+      totals[field] += result[field] ?? 0;
+    }
+    totals.complete = result.complete;
+    cursor = result.next ?? "";
+  } while (onStep() && !totals.complete);
+}
+
+/**
+ * Describes the result of a count.
+ * @param {Totals} totals
+ * @param {boolean} collection
+ */
+export const counted = (totals, collection) =>
+  `${collection ? "" : `${count(totals.keys, "key")} and `}${count(totals.items, "item")}, about ${bytes(totals.bytes)}`;
+
+/**
+ * Describes the result of a clear.
+ * @param {Totals} totals
+ * @param {boolean} collection
+ */
+export const cleared = (totals, collection) =>
+  collection ? count(totals.deleted, "item") : count(totals.deleted, "key or item", "keys and items");
