@@ -20,9 +20,7 @@ public final class CollectionSupport {
             case OLDER_NODE -> throw olderNode(response);
             case LOWER_LEVEL ->
                 throw new CommandFailure(
-                        ExitCodes.ERROR,
-                        String.valueOf(response.failure().getMessage()),
-                        "once all nodes run this release, finish the upgrade with gramme cluster upgrade");
+                        ExitCodes.ERROR, String.valueOf(response.failure().getMessage()));
             default -> response;
         };
     }
