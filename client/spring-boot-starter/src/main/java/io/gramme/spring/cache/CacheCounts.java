@@ -21,8 +21,8 @@ final class CacheCounts {
         puts.increment();
     }
 
-    void onEviction() {
-        evictions.increment();
+    void onEvictions(long keys) {
+        evictions.add(keys);
     }
 
     long hits() {

@@ -1,6 +1,7 @@
 package io.gramme.spring.cache;
 
 import io.gramme.client.Bucket;
+import io.gramme.client.Cleared;
 import io.gramme.client.Codec;
 import io.gramme.client.ConflictException;
 import io.gramme.client.Context;
@@ -10,9 +11,13 @@ import io.gramme.client.KeyQuery;
 import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteOptions;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The storage operations that a cache needs. Only {@link #read} blocks. Implementations are thread-safe. */
@@ -46,6 +51,14 @@ interface CacheStore {
     CompletableFuture<?> delete(String key, Context context);
 
     CompletableFuture<KeyPage<String>> keys(KeyQuery query);
+
+    /**
+     * Has the cluster delete all keys, step by step.
+     *
+     * @param onStep receives the number of keys that a step has deleted, and returns whether to continue
+     * @return false if keys may remain, because {@code onStep} stopped the clear or the cluster is too old for it
+     */
+    CompletableFuture<Boolean> clear(LongPredicate onStep);
 
     /** Returns the underlying bucket. */
     Bucket<String, byte[]> bucket();
@@ -138,6 +151,38 @@ interface CacheStore {
         @Override
         public CompletableFuture<KeyPage<String>> keys(KeyQuery query) {
             return bucket.async().keys(query);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> clear(LongPredicate onStep) {
+            AtomicLong reported = new AtomicLong();
+            Consumer<Cleared> onProgress = progress -> {
+                long deleted = progress.deleted() - reported.getAndSet(progress.deleted());
+                if (!onStep.test(deleted) && progress.next().isPresent()) {
+                    throw new ClearStoppedException();
+                }
+            };
+            return bucket.async().clear(KeyQuery.all(), onProgress).handle((cleared, failure) -> {
+                if (failure == null) {
+                    return true;
+                }
+                Throwable cause = cause(failure);
+                if (cause instanceof ClearStoppedException || isOlderCluster(cause)) {
+                    return false;
+                }
+                throw new CompletionException(cause);
+            });
+        }
+
+        /** Unlike a cancellation, this stops a clear in such a way that its future completes after the last step. */
+        private static final class ClearStoppedException extends RuntimeException {
+            private static final long serialVersionUID = 1L;
+        }
+
+        private static boolean isOlderCluster(Throwable failure) {
+            return failure instanceof InvalidRequestException invalid
+                    && List.of("older-members", "no-such-route")
+                            .contains(invalid.failure().type());
         }
 
         @Override

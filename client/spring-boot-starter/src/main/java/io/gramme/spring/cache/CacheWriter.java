@@ -9,6 +9,7 @@ import io.gramme.spring.cache.CacheStore.Encoded;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +84,7 @@ final class CacheWriter {
         if (found.isEmpty()) {
             return completedFuture(null);
         }
-        counts.onEviction();
+        counts.onEvictions(1);
         return store.delete(key, found.context());
     }
 
@@ -103,11 +104,24 @@ final class CacheWriter {
     }
 
     /**
+     * Lets the cluster delete all keys, in steps that cannot spare any.
+     *
+     * @param proceed asked after each step whether to take another
+     * @return whether the clear is complete
+     */
+    CompletableFuture<Boolean> clearInSteps(BooleanSupplier proceed) {
+        return store.clear(deleted -> {
+            counts.onEvictions(deleted);
+            return proceed.getAsBoolean();
+        });
+    }
+
+    /**
      * Lists the keys and deletes them, one page at a time.
      *
      * @param keep called after a key has been read; returns whether the value that was read must stay
      */
-    CompletableFuture<Void> clear(Function<String, CompletableFuture<Boolean>> keep) {
+    CompletableFuture<Void> clearByKey(Function<String, CompletableFuture<Boolean>> keep) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         clearPage(KeyQuery.all().withLimit(KEYS_PER_PAGE), keep, done);
         return done;

@@ -323,7 +323,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return write(CacheKeys.text(key), null);
     }
 
-    /** Lists the keys and deletes them in groups. Values that other processes put concurrently may survive. */
+    /** Deletes all keys, except those that this process puts in the meantime. Values that other processes put concurrently may survive. */
     @Override
     public void clear() {
         loads.clear();

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * <p>Each key has at most one running write and one waiting write. A newer write takes the place of the waiting one and
  * shares its result. Clears are queued in the same way. A clear starts after the earlier writes have finished, and
  * spares the keys that have been written since it was requested.
+ *
+ * <p>A clear lets the cluster delete the keys for as long as there are none to spare. A put waits for the step in
+ * progress, and the clear then continues key by key.
  */
 final class PendingWrites {
     /** With this many keys or bytes pending, a background put evicts its key instead, which needs no value. */
@@ -46,6 +49,11 @@ final class PendingWrites {
 
     private @Nullable Lane clears;
     private long clearsRequested;
+    /** The value of {@link #clearsRequested} when the latest put was submitted. */
+    private long clearsBeforeLastPut;
+    /** Completes when the cluster is no longer deleting keys for a clear. */
+    private CompletableFuture<?> clearSteps = completedFuture(null);
+
     private long bytes;
     private int inFlight;
     private boolean starting;
@@ -148,6 +156,9 @@ final class PendingWrites {
             write.value = background && value != null && !hasRoomFor(value) ? null : value;
             write.clearsBefore = clearsRequested;
             write.background |= background;
+            if (write.value != null) {
+                clearsBeforeLastPut = clearsRequested;
+            }
             bytes += sizeOf(write.value);
         }
         if (idle) {
@@ -201,7 +212,7 @@ final class PendingWrites {
     }
 
     private void start(String key, Write write) {
-        completedFuture(key).thenCompose(same -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
+        turnOf(write).thenCompose(turn -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
             Write next = onWritten(key, write, failure == null);
             if (next != null) {
                 schedule(key, next);
@@ -209,6 +220,10 @@ final class PendingWrites {
             startReady();
             finish(write, write.value == null ? "evict a key from" : "put a value into", existed, failure);
         });
+    }
+
+    private synchronized CompletableFuture<?> turnOf(Write write) {
+        return write.value == null ? completedFuture(null) : clearSteps;
     }
 
     /** Returns the next write of the key, if there is one. */
@@ -261,8 +276,15 @@ final class PendingWrites {
     }
 
     private void startClear(Write clear) {
-        finished(lastWrites())
-                .thenCompose(ready -> writer.clear(this::isRewritten))
+        long number;
+        List<Write> earlier;
+        synchronized (this) {
+            number = clearsRequested;
+            earlier = lastWrites();
+        }
+        finished(earlier)
+                .thenCompose(ready -> clearInSteps(number))
+                .thenCompose(complete -> complete ? completedFuture(null) : writer.clearByKey(this::isRewritten))
                 .whenComplete((done, failure) -> {
                     Write next = onCleared();
                     if (next != null) {
@@ -270,6 +292,24 @@ final class PendingWrites {
                     }
                     finish(clear, "clear", false, failure);
                 });
+    }
+
+    /** Returns whether the clear of the given number is complete. */
+    private CompletableFuture<Boolean> clearInSteps(long number) {
+        CompletableFuture<?> stopped = new CompletableFuture<>();
+        synchronized (this) {
+            if (hasPutAfter(number)) {
+                return completedFuture(false);
+            }
+            clearSteps = stopped;
+        }
+        return completedFuture(number)
+                .thenCompose(same -> writer.clearInSteps(() -> !hasPutAfter(number)))
+                .whenComplete((complete, failure) -> stopped.complete(null));
+    }
+
+    private synchronized boolean hasPutAfter(long clear) {
+        return clearsBeforeLastPut >= clear;
     }
 
     private synchronized @Nullable Write onCleared() {

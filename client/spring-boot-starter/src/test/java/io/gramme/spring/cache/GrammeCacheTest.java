@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.annotation.AnnotationCacheOperationSource;
@@ -135,8 +137,44 @@ class GrammeCacheTest {
                 .isCompletedExceptionally();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aClearListsTheKeysOnlyInAnOlderCluster(boolean older) {
+        store.older = older;
+        List<String> keys = List.of("a", "b", "c", "d", "e");
+        keys.forEach(key -> cache.put(key, 1));
+        cache.clear();
+        assertThat(keys).allMatch(key -> stored(key) == null);
+        assertThat(store.lists > 0).isEqualTo(older);
+        assertThat(cache.counts().evictions()).isEqualTo(5);
+    }
+
     @Test
-    void backgroundWritesBehaveLikeAMap() {
+    void aPutDuringAClearWaitsForOneStepAndIsSpared() {
+        List<String> keys = List.of("a", "b", "c", "d", "e", "f", "g");
+        keys.forEach(key -> cache.put(key, 1));
+        store.paused = true;
+        prices.clear();
+        prices.put("f", 2);
+        assertThat(store.inFlight()).as("only the step is in flight").isEqualTo(1);
+        store.drain();
+        assertThat(store.clearSteps).isEqualTo(1);
+        assertThat(keys.stream().map(this::stored)).containsExactly(null, null, null, null, null, 2, null);
+    }
+
+    @Test
+    void aFailedClearIsReportedAndDoesNotHoldUpPuts() {
+        store.failWrites = true;
+        assertThatThrownBy(cache::clear).hasMessageContaining("unavailable");
+        store.failWrites = false;
+        cache.put("a", 1);
+        assertThat(stored("a")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void backgroundWritesBehaveLikeAMap(boolean older) {
+        store.older = older;
         store.paused = true;
         Map<String, Object> model = new HashMap<>();
         Random random = new Random(1);

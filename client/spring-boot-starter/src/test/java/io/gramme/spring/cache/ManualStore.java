@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** A bucket in memory. While it is paused, the test decides when each request is applied and answered. */
@@ -24,6 +25,11 @@ final class ManualStore implements CacheStore {
     private long versions;
     boolean paused;
     boolean failWrites;
+    /** Whether the cluster is too old to clear a bucket. */
+    boolean older;
+
+    int lists;
+    int clearSteps;
 
     /** A context is the number of the latest version that it covers. */
     private record Version(long number, Encoded value) {}
@@ -119,12 +125,40 @@ final class ManualStore implements CacheStore {
     /** Returns pages of two keys. */
     @Override
     public CompletableFuture<KeyPage<String>> keys(KeyQuery query) {
+        lists++;
         return request(() -> {
             List<String> page = keys.tailMap(query.cursor() == null ? "" : query.cursor(), false).keySet().stream()
                     .limit(2)
                     .toList();
             return new KeyPage<>(page, page.size() < 2 ? Optional.empty() : Optional.of(page.get(1)), true);
         });
+    }
+
+    @Override
+    public CompletableFuture<Boolean> clear(LongPredicate onStep) {
+        return older ? request(() -> false) : clearAfter("", onStep);
+    }
+
+    /** Deletes two keys in each step. */
+    private CompletableFuture<Boolean> clearAfter(String cursor, LongPredicate onStep) {
+        clearSteps++;
+        return request(() -> {
+                    if (failWrites) {
+                        throw new IllegalStateException("the cluster is unavailable");
+                    }
+                    List<String> step = keys.tailMap(cursor, false).keySet().stream()
+                            .limit(2)
+                            .toList();
+                    step.forEach(keys::remove);
+                    return step;
+                })
+                .thenCompose(step -> {
+                    boolean proceed = onStep.test(step.size());
+                    boolean complete = step.size() < 2;
+                    return proceed && !complete
+                            ? clearAfter(step.get(1), onStep)
+                            : CompletableFuture.completedFuture(complete);
+                });
     }
 
     @Override
