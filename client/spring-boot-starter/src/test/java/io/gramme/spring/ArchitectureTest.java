@@ -20,6 +20,7 @@ class ArchitectureTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "java..",
+                        "jakarta.servlet..",
                         "io.gramme.spring..",
                         "io.gramme.client",
                         "io.gramme.client.metrics",

@@ -22,9 +22,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
+import org.springframework.web.filter.RequestContextFilter;
 
 /**
  * Stores HTTP sessions in Gramme if {@code gramme.session.enabled=true} and there is no other
@@ -32,6 +34,10 @@ import org.springframework.session.config.annotation.web.http.SpringHttpSessionC
  */
 @AutoConfiguration(
         after = GrammeAutoConfiguration.class,
+        afterName = {
+            "org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguration",
+            "org.springframework.boot.webmvc.autoconfigure.WebMvcAutoConfiguration"
+        },
         beforeName = {
             "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration",
             "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration"
@@ -65,6 +71,24 @@ public class GrammeSessionAutoConfiguration implements BeanClassLoaderAware {
                 .or(() -> timeoutProperty(new Settings(environment)))
                 .ifPresent(sessions::setDefaultMaxInactiveInterval);
         return sessions;
+    }
+
+    /**
+     * Lets a lookup in Spring Security's filters recognize the current request's session. Boot registers such a filter
+     * only with its own configuration of Spring MVC, which {@code @EnableWebMvc} turns off.
+     */
+    @Bean
+    @ConditionalOnMissingBean(RequestContextFilter.class)
+    CurrentRequestFilter grammeRequestContextFilter() {
+        return new CurrentRequestFilter();
+    }
+
+    /** Has the order of Boot's filter, whose package differs between versions: before Spring Security. */
+    static final class CurrentRequestFilter extends RequestContextFilter implements Ordered {
+        @Override
+        public int getOrder() {
+            return -105;
+        }
     }
 
     /** Reads the properties as Spring Boot does, whose classes for them differ between versions. */

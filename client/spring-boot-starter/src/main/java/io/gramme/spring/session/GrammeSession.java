@@ -38,7 +38,9 @@ public final class GrammeSession implements Session {
     private final SessionDependencies surroundings;
     private final Map<String, Change> changes = new TreeMap<>();
     private final Map<String, Object> decoded = new HashMap<>();
-    private SessionId id;
+    /** The session id, or the handle with which the session was opened. */
+    private String id;
+
     private StoredSession stored;
     private Context context;
     private boolean isNew;
@@ -52,7 +54,7 @@ public final class GrammeSession implements Session {
     private long announcedSeconds;
 
     private GrammeSession(
-            SessionDependencies surroundings, SessionId id, StoredSession stored, Context context, boolean isNew) {
+            SessionDependencies surroundings, String id, StoredSession stored, Context context, boolean isNew) {
         this.surroundings = surroundings;
         this.id = id;
         this.stored = stored;
@@ -76,20 +78,26 @@ public final class GrammeSession implements Session {
                 new Entry(now, id.hash()),
                 new Entry(now, StoredSession.seconds(timeout)),
                 Map.of(),
-                0);
-        return new GrammeSession(surroundings, id, empty, Context.none(), true);
+                0,
+                null);
+        return new GrammeSession(surroundings, id.toString(), empty, Context.none(), true);
     }
 
     /** Wraps a valid stored session, from a read that was started at {@code readAt}. */
     static GrammeSession of(
-            SessionDependencies surroundings, SessionId id, StoredSession stored, Context context, long readAt) {
+            SessionDependencies surroundings, String id, StoredSession stored, Context context, long readAt) {
         GrammeSession session = new GrammeSession(surroundings, id, stored, context, false);
         session.validAt = readAt;
         return session;
     }
 
     String key() {
-        return id.key();
+        return SessionId.keyOf(id).orElseThrow();
+    }
+
+    /** Returns the state that was last read or written. */
+    StoredSession stored() {
+        return stored;
     }
 
     Context context() {
@@ -150,7 +158,8 @@ public final class GrammeSession implements Session {
                 secret,
                 timeout,
                 attributes,
-                stored.longestSeconds());
+                stored.longestSeconds(),
+                stored.receipt());
     }
 
     /** Records a successful write. Attribute objects that the request holds keep their identity. */
@@ -203,14 +212,15 @@ public final class GrammeSession implements Session {
 
     @Override
     public String getId() {
-        return id.toString();
+        return id;
     }
 
     @Override
     public String changeSessionId() {
-        id = id.changed(surroundings.random);
-        secret = new Entry(next(), id.hash());
-        return getId();
+        SessionId renewed = SessionId.renewed(key(), surroundings.random);
+        id = renewed.toString();
+        secret = new Entry(next(), renewed.hash());
+        return id;
     }
 
     /** Sets the idle timeout. As in the Servlet API, zero or a negative value means no timeout. */

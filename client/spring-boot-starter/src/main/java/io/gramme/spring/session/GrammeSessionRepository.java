@@ -8,12 +8,15 @@ import io.gramme.client.Sibling;
 import io.gramme.client.Siblings;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.session.SessionRepository;
+import org.springframework.session.FindByIndexNameSessionRepository;
 
 /**
  * Stores HTTP sessions in a bucket, one key per session. Thread-safe.
@@ -23,8 +26,10 @@ import org.springframework.session.SessionRepository;
  *
  * <p>A request writes the session only if it has changed. The write carries the context of the read, so concurrent
  * writes become siblings, which the next reader merges. Expired sessions are removed by their TTL.
+ *
+ * <p>The same bucket holds an index of the sessions by principal name, if the cluster is at feature level 4 or later.
  */
-public final class GrammeSessionRepository implements SessionRepository<GrammeSession> {
+public final class GrammeSessionRepository implements FindByIndexNameSessionRepository<GrammeSession> {
     /*
      * A logout, a new id or a removed attribute takes effect by winning the merge, so its sibling must not expire while
      * a concurrent sibling is valid. Three rules ensure that, wherever a request pauses or fails:
@@ -46,6 +51,9 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSessionRepository.class);
 
     private final SessionStore store;
+    private final PrincipalIndex index;
+    private final SessionHandles handles = new SessionHandles();
+    private final AtomicBoolean copiedHandleLogged = new AtomicBoolean();
     private final GrammeSession.SessionDependencies surroundings;
     private volatile Duration timeout = Duration.ofMinutes(30);
 
@@ -60,11 +68,13 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
             GrammeClient client, String bucket, Codec<Object> attributes, Clock clock, RandomGenerator random) {
         this(
                 SessionStore.of(bucket, client.bucket(bucket, Codec.utf8(), new SessionFormat())),
+                IndexStore.of(client.bucket(bucket, Codec.utf8(), Codec.utf8())),
                 new GrammeSession.SessionDependencies(attributes, clock, random));
     }
 
-    GrammeSessionRepository(SessionStore store, GrammeSession.SessionDependencies surroundings) {
+    GrammeSessionRepository(SessionStore store, IndexStore entries, GrammeSession.SessionDependencies surroundings) {
         this.store = store;
+        this.index = new PrincipalIndex(entries, surroundings);
         this.surroundings = surroundings;
     }
 
@@ -78,22 +88,76 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         return GrammeSession.create(surroundings, timeout);
     }
 
+    /**
+     * Returns the session of an id, or {@code null} if it has ended or the id is not valid. A handle is accepted only as
+     * the {@code String} object that a lookup returned, so that a client cannot use its text as a session id.
+     */
     @Override
     public @Nullable GrammeSession findById(String text) {
         SessionId id = SessionId.parse(text).orElse(null);
-        if (id == null) {
-            return null;
+        String key = id != null ? id.key() : keyOfIssuedHandle(text);
+        GrammeSession session = key == null ? null : read(key, text);
+        return session != null && isValid(session) && (id == null || id.opens(session.stored())) ? session : null;
+    }
+
+    private @Nullable String keyOfIssuedHandle(String text) {
+        String key = SessionHandles.key(text).orElse(null);
+        if (key == null || handles.isIssued(text)) {
+            return key;
         }
+        if (!copiedHandleLogged.getAndSet(true)) {
+            LOG.warn("findById does not accept a copy of a session handle, such as a request parameter or a cookie;"
+                    + " select the session from the result of findByPrincipalName, or use deleteById");
+        }
+        return null;
+    }
+
+    /** Reads a session, which may have ended or expired, and gives it the id. */
+    private @Nullable GrammeSession read(String key, String id) {
         long readAt = surroundings.clock().millis();
-        Siblings<StoredSession> found = store.read(id.key());
+        Siblings<StoredSession> found = store.read(key);
         StoredSession session = merged(found).orElse(null);
-        if (session != null) {
-            discardLateWrites(id.key(), found, session);
-        }
-        if (session == null || session.isOver(surroundings.clock().millis()) || !id.opens(session)) {
+        if (session == null) {
             return null;
         }
+        discardLateWrites(key, found, session);
         return GrammeSession.of(surroundings, id, session, found.context(), readAt);
+    }
+
+    private boolean isValid(GrammeSession session) {
+        return !session.stored().isOver(surroundings.clock().millis());
+    }
+
+    /**
+     * Returns the valid sessions of a principal, with one read for each. The session of the current servlet request has
+     * its session id. The others have handles as their ids, which are the same in every process and which
+     * {@link #deleteById} accepts, but which cannot serve as a cookie.
+     *
+     * @throws IllegalArgumentException if the index is not {@link #PRINCIPAL_NAME_INDEX_NAME}
+     * @throws IllegalStateException if the cluster is below feature level 4
+     * @throws GrammeException if the index or one of the sessions cannot be read
+     */
+    @Override
+    public Map<String, GrammeSession> findByIndexNameAndIndexValue(String indexName, String principal) {
+        if (!PRINCIPAL_NAME_INDEX_NAME.equals(indexName)) {
+            throw new IllegalArgumentException("sessions have no index named '" + indexName
+                    + "'; the only index is FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME");
+        }
+        SessionId current = CurrentRequest.sessionId().orElse(null);
+        Map<String, GrammeSession> sessions = new LinkedHashMap<>();
+        for (String key : index.keys(principal)) {
+            String id = current != null && current.key().equals(key) ? current.toString() : handles.issue(key);
+            GrammeSession session = read(key, id);
+            if (session == null) {
+                continue;
+            }
+            if (session.stored().over()) {
+                index.remove(PrincipalIndex.collection(principal), key);
+            } else if (isValid(session) && principal.equals(PrincipalIndex.principal(session))) {
+                sessions.put(id, session);
+            }
+        }
+        return sessions;
     }
 
     private static Optional<StoredSession> merged(Siblings<StoredSession> found) {
@@ -106,13 +170,14 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
     /** Stores the changes to a session. They are dropped if the session has ended in the meantime. */
     @Override
     public void save(GrammeSession session) {
-        if (!session.isChanged() || (session.isStale() && !readAgain(session))) {
+        boolean due = session.isChanged() || index.lacks(session);
+        if (!due || (session.isStale() && !readAgain(session))) {
             return;
         }
         boolean modified = session.isModified() && !session.isNew();
         for (int tries = 0; tries < TRIES; tries++) {
             StoredSession announcement = session.announcement();
-            StoredSession next = announcement != null ? announcement : session.changed();
+            StoredSession next = indexed(session.key(), announcement != null ? announcement : session.changed());
             Optional<Context> written = store.write(session.key(), next, session.context(), life(next));
             if (written.isPresent() && announcement == null) {
                 session.onWritten(next, written.get());
@@ -128,6 +193,10 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         throw contended("save");
     }
 
+    private StoredSession indexed(String key, StoredSession session) {
+        return index.cover(key, session, life(session));
+    }
+
     /** Reads the key after a write, and merges the write with any concurrent sibling that has a longer TTL. */
     private void outliveSiblings(String key, StoredSession written) {
         long covered = written.longestSeconds();
@@ -138,7 +207,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
                 discardLateWrites(key, found, merged);
                 return;
             }
-            StoredSession next = merged.over() ? merged.ended() : merged;
+            StoredSession next = merged.over() ? merged.ended() : indexed(key, merged);
             if (store.write(key, next, found.context(), life(next)).isPresent()) {
                 covered = next.longestSeconds();
             }
@@ -146,7 +215,7 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
         throw contended(written.over() ? "delete" : "save");
     }
 
-    private static IllegalStateException contended(String action) {
+    static IllegalStateException contended(String action) {
         return new IllegalStateException(
                 "cannot " + action + " the session: too many requests are writing to it concurrently");
     }
@@ -187,21 +256,26 @@ public final class GrammeSessionRepository implements SessionRepository<GrammeSe
 
     /**
      * Ends the session, even for requests in flight. An id that {@link GrammeSession#changeSessionId()} has replaced is
-     * accepted too, so that a logout which overlaps a change of the id takes effect.
+     * accepted too, so that a logout which overlaps a change of the id takes effect. So is a handle from a lookup in any process.
      */
     @Override
     public void deleteById(String text) {
-        SessionId id = SessionId.parse(text).orElse(null);
-        if (id == null) {
+        String key = SessionId.keyOf(text).orElse(null);
+        if (key == null) {
             return;
         }
         for (int tries = 0; tries < TRIES; tries++) {
-            Siblings<StoredSession> found = store.read(id.key());
+            Siblings<StoredSession> found = store.read(key);
             // Write the end even if no session is found, because a replica that this read missed may still have it.
-            StoredSession ended =
-                    merged(found).orElseGet(() -> createSession().changed()).ended();
-            if (store.write(id.key(), ended, found.context(), life(ended)).isPresent()) {
-                outliveSiblings(id.key(), ended);
+            StoredSession session =
+                    merged(found).orElseGet(() -> createSession().changed());
+            StoredSession ended = session.ended();
+            if (store.write(key, ended, found.context(), life(ended)).isPresent()) {
+                outliveSiblings(key, ended);
+                IndexReceipt receipt = session.receipt();
+                if (receipt != null) {
+                    index.remove(receipt.collection(), key);
+                }
                 return;
             }
         }

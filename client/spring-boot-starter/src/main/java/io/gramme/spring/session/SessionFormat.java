@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The binary format of a session: a version byte, then the fields in order. Numbers are written by
  * {@link DataOutputStream}; strings and values are length-prefixed. A format version must never change, because two
- * releases of an application serve the same session during a deployment. The last field,
- * the longest timeout, is present only if it exceeds the current one; readers that do not know it ignore it.
+ * releases of an application serve the same session during a deployment. The last fields, the longest timeout and
+ * the index receipt, are optional. Readers that do not know them ignore them, and drop them when they write.
  */
 final class SessionFormat implements Codec<StoredSession> {
     private static final int VERSION = 1;
@@ -38,8 +38,13 @@ final class SessionFormat implements Codec<StoredSession> {
                 write(out, attribute.getKey().getBytes(StandardCharsets.UTF_8));
                 write(out, attribute.getValue());
             }
-            if (session.longestSeconds() > StoredSession.limit(session.timeout())) {
+            IndexReceipt receipt = session.receipt();
+            if (receipt != null || session.longestSeconds() > StoredSession.limit(session.timeout())) {
                 out.writeLong(session.longestSeconds());
+            }
+            if (receipt != null) {
+                write(out, receipt.collection().getBytes(StandardCharsets.UTF_8));
+                out.writeLong(receipt.until());
             }
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -75,14 +80,19 @@ final class SessionFormat implements Codec<StoredSession> {
             Entry timeout = entry(in);
             Map<String, Entry> attributes = new TreeMap<>();
             for (int left = in.readInt(); left > 0; left--) {
-                byte[] name = value(in);
-                attributes.put(new String(name == null ? new byte[0] : name, StandardCharsets.UTF_8), entry(in));
+                attributes.put(text(in), entry(in));
             }
             long longest = in.available() > 0 ? in.readLong() : 0;
-            return new StoredSession(created, accessed, over, secret, timeout, attributes, longest);
+            IndexReceipt receipt = in.available() > 0 ? new IndexReceipt(text(in), in.readLong()) : null;
+            return new StoredSession(created, accessed, over, secret, timeout, attributes, longest, receipt);
         } catch (IOException unreadable) {
             throw new UncheckedIOException("the stored value is not a valid session: " + unreadable, unreadable);
         }
+    }
+
+    private static String text(DataInputStream in) throws IOException {
+        byte[] bytes = value(in);
+        return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
     private static Entry entry(DataInputStream in) throws IOException {

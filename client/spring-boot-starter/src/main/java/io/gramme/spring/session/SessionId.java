@@ -30,7 +30,13 @@ record SessionId(String key, String secret) {
                 : Optional.empty();
     }
 
-    SessionId changed(RandomGenerator random) {
+    /** Returns the key of the session that a session id or a handle refers to, whether or not it opens the session. */
+    static Optional<String> keyOf(String text) {
+        return parse(text).map(SessionId::key).or(() -> SessionHandles.key(text));
+    }
+
+    /** Returns an id with a new secret for the session of the given key. */
+    static SessionId renewed(String key, RandomGenerator random) {
         return new SessionId(key, half(random));
     }
 
@@ -42,8 +48,12 @@ record SessionId(String key, String secret) {
     }
 
     byte[] hash() {
+        return sha256(secret);
+    }
+
+    static byte[] sha256(String text) {
         try {
-            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.US_ASCII));
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException(impossible);
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored state of a session. {@link #merge} combines concurrent writes regardless of their order: the latest change
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param timeout the idle timeout in seconds, as eight bytes; negative for none
  * @param attributes the attributes by name, including tombstones of recently removed ones
  * @param longestSeconds the longest timeout that the session has had or that a request has announced; determines the TTL
+ * @param receipt the session's entry in the principal index, or {@code null} if none is known
  */
 record StoredSession(
         long created,
@@ -25,7 +27,8 @@ record StoredSession(
         Entry secret,
         Entry timeout,
         Map<String, Entry> attributes,
-        long longestSeconds) {
+        long longestSeconds,
+        @Nullable IndexReceipt receipt) {
 
     StoredSession {
         longestSeconds = Math.max(longestSeconds, limit(timeout));
@@ -70,18 +73,23 @@ record StoredSession(
                 Entry.later(secret, other.secret),
                 Entry.later(timeout, other.timeout),
                 merged,
-                Math.max(longestSeconds, other.longestSeconds));
+                Math.max(longestSeconds, other.longestSeconds),
+                IndexReceipt.later(receipt, other.receipt));
     }
 
     /** Returns an ended copy without attributes. */
     StoredSession ended() {
-        return new StoredSession(created, accessed, true, secret, timeout, Map.of(), longestSeconds);
+        return new StoredSession(created, accessed, true, secret, timeout, Map.of(), longestSeconds, null);
     }
 
     /** Returns a copy that announces a longer timeout without putting it into effect. */
     StoredSession announcing(long seconds) {
         return new StoredSession(
-                created, accessed, over, secret, timeout, attributes, Math.max(longestSeconds, seconds));
+                created, accessed, over, secret, timeout, attributes, Math.max(longestSeconds, seconds), receipt);
+    }
+
+    StoredSession withReceipt(IndexReceipt entry) {
+        return new StoredSession(created, accessed, over, secret, timeout, attributes, longestSeconds, entry);
     }
 
     long timeoutSeconds() {

@@ -43,7 +43,9 @@ class ConcurrentRequestsTest {
 
     private GrammeSessionRepository repository(Codec<Object> codec, int seed) {
         return new GrammeSessionRepository(
-                store, new GrammeSession.SessionDependencies(codec, clock, new Random(seed)));
+                store,
+                new MemoryIndex(() -> now),
+                new GrammeSession.SessionDependencies(codec, clock, new Random(seed)));
     }
 
     /** Numbers below 256 as a byte. */

@@ -74,7 +74,7 @@ class InterleavedRequestsTest {
         assertThat(completed).as("runs in which the revocation completed").isGreaterThan(SEEDS / 4);
     }
 
-    private static Clock clock(LongSupplier millis) {
+    static Clock clock(LongSupplier millis) {
         return new Clock() {
             @Override
             public ZoneId getZone() {
@@ -121,7 +121,9 @@ class InterleavedRequestsTest {
 
         private static GrammeSessionRepository repository(SessionStore store, LongSupplier now, long seed) {
             return new GrammeSessionRepository(
-                    store, new GrammeSession.SessionDependencies(TEXT, clock(now), new Random(seed)));
+                    store,
+                    new MemoryIndex(now),
+                    new GrammeSession.SessionDependencies(TEXT, clock(now), new Random(seed)));
         }
 
         /** Returns whether the revocation completed. */

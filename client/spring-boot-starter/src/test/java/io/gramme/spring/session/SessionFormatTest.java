@@ -15,7 +15,8 @@ class SessionFormatTest {
             new Entry(3, new byte[] {7, 7}),
             new Entry(4, StoredSession.seconds(1800)),
             Map.of("user", new Entry(5, new byte[] {9})),
-            0);
+            0,
+            null);
     private static final byte[] GOLDEN = HexFormat.of()
             .parseHex("01" + "0000000000000001" + "0000000000000002" + "00"
                     + "0000000000000003" + "00000002" + "0707"
@@ -36,6 +37,16 @@ class SessionFormatTest {
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(HexFormat.of().formatHex(GOLDEN) + "0000000000000e10");
         assertThat(new SessionFormat().decode(bytes, "").longestSeconds()).isEqualTo(3600);
         assertThat(new SessionFormat().decode(GOLDEN, "").longestSeconds()).isEqualTo(1800);
+    }
+
+    @Test
+    void appendsTheIndexReceiptAfterTheLongestTimeout() {
+        IndexReceipt receipt = new IndexReceipt("p", 6);
+        byte[] bytes = new SessionFormat().encode(SESSION.withReceipt(receipt));
+        assertThat(HexFormat.of().formatHex(bytes))
+                .isEqualTo(HexFormat.of().formatHex(GOLDEN) + "0000000000000708" + "0000000170" + "0000000000000006");
+        assertThat(new SessionFormat().decode(bytes, "").receipt()).isEqualTo(receipt);
+        assertThat(new SessionFormat().decode(GOLDEN, "").receipt()).isNull();
     }
 
     @Test

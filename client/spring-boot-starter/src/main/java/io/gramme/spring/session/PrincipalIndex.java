@@ -1,0 +1,131 @@
+package io.gramme.spring.session;
+
+import io.gramme.client.Context;
+import io.gramme.client.Sibling;
+import io.gramme.client.Siblings;
+import io.gramme.spring.session.GrammeSession.SessionDependencies;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.session.PrincipalNameIndexResolver;
+
+/**
+ * Maps principal names to the keys of their sessions: one collection per principal, one item per session. Thread-safe.
+ *
+ * <p>An entry is written before any version of the session that has the principal, and outlives that version. The index
+ * may therefore name too many sessions, which the reader filters, but never too few. An entry is deleted only after a
+ * logout, which is final. All others expire, because a request in flight may still rely on them.
+ */
+final class PrincipalIndex {
+    private static final Logger LOG = LoggerFactory.getLogger(PrincipalIndex.class);
+    private static final PrincipalNameIndexResolver<GrammeSession> NAMES = new PrincipalNameIndexResolver<>();
+    /** Stands in for the lifetime of a session without a TTL. With its reserve, it stays below the longest TTL. */
+    private static final Duration FOREVER = Duration.ofDays(13 * 365);
+    /** How long unchanged sessions are not written for the index's sake after the cluster has rejected collections. */
+    private static final long PAUSE_MILLIS = 5_000;
+
+    private static final int TRIES = 8;
+
+    private final IndexStore store;
+    private final SessionDependencies surroundings;
+    /** Zero unless the latest request found a cluster without collections. */
+    private volatile long pausedUntil;
+
+    PrincipalIndex(IndexStore store, SessionDependencies surroundings) {
+        this.store = store;
+        this.surroundings = surroundings;
+    }
+
+    /** Returns the key of a principal's collection. A hash has a fixed length and keeps names out of logs and metrics. */
+    static String collection(String principal) {
+        return "principal." + Base64.getUrlEncoder().withoutPadding().encodeToString(SessionId.sha256(principal));
+    }
+
+    /** Returns the session's principal name, or {@code null} if it has none. */
+    static @Nullable String principal(GrammeSession session) {
+        return NAMES.resolveIndexValueFor(session);
+    }
+
+    /** Whether the session has a principal but was stored without an entry, by an older release or in an older cluster. */
+    boolean lacks(GrammeSession session) {
+        return session.stored().receipt() == null
+                && surroundings.clock().millis() >= pausedUntil
+                && principal(session) != null;
+    }
+
+    /**
+     * Adds or extends the entry of a session that is about to be written, if necessary. Does nothing if the cluster has
+     * no collections.
+     *
+     * @param life the TTL of that write, or {@code null} for none
+     * @return the session to write
+     */
+    StoredSession cover(String key, StoredSession session, @Nullable Duration life) {
+        // Decodes the bytes that will be stored, because the request may have modified its objects since it set them.
+        String principal = principal(GrammeSession.of(surroundings, key, session, Context.none(), 0));
+        if (principal == null) {
+            return session;
+        }
+        String collection = collection(principal);
+        long now = surroundings.clock().millis();
+        long needed = (life == null || life.compareTo(FOREVER) > 0 ? FOREVER : life).toMillis();
+        IndexReceipt receipt = session.receipt();
+        if (receipt != null && receipt.collection().equals(collection) && receipt.until() >= now + needed) {
+            return session;
+        }
+        try {
+            // The reserve of half a lifetime lets the writes of about one timeout pass without a renewal.
+            long until = extend(collection, key, now, now + needed + needed / 2);
+            pausedUntil = 0;
+            return session.withReceipt(new IndexReceipt(collection, until));
+        } catch (IndexStore.NoCollectionsException older) {
+            if (pausedUntil == 0) {
+                LOG.info("Sessions cannot be found by principal name until the cluster has reached feature level 4");
+            }
+            pausedUntil = now + PAUSE_MILLIS;
+            return session;
+        }
+    }
+
+    /** Returns the entry's new expiry time, which is never earlier than that of a version that it replaces. */
+    private long extend(String collection, String key, long now, long wanted) {
+        for (int tries = 0; tries < TRIES; tries++) {
+            Siblings<String> found = store.read(collection, key);
+            long until =
+                    found.all().stream().map(Sibling::value).map(Long::valueOf).reduce(wanted, Math::max);
+            if (store.write(collection, key, Long.toString(until), found.context(), Duration.ofMillis(until - now))) {
+                return until;
+            }
+        }
+        throw GrammeSessionRepository.contended("save");
+    }
+
+    /** Returns the keys of all sessions that may belong to the principal. */
+    List<String> keys(String principal) {
+        try {
+            List<String> keys = store.keys(collection(principal));
+            pausedUntil = 0;
+            return keys;
+        } catch (IndexStore.NoCollectionsException older) {
+            throw new IllegalStateException(
+                    "cannot find sessions by principal name: the cluster is below feature level 4; upgrade all nodes"
+                            + " to release 0.4.0 or later, then run: gramme cluster upgrade",
+                    older.getCause());
+        }
+    }
+
+    /** Deletes the entry of a session that has been logged out. A failure is only logged. */
+    void remove(String collection, String key) {
+        try {
+            Siblings<String> found = store.read(collection, key);
+            if (!found.isEmpty()) {
+                store.delete(collection, key, found.context());
+            }
+        } catch (RuntimeException failure) {
+            LOG.debug("cannot delete the index entry of an ended session; the next lookup retries", failure);
+        }
+    }
+}

@@ -1,0 +1,308 @@
+package io.gramme.spring.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
+
+import io.gramme.client.Context;
+import io.gramme.spring.JavaCodec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Lookups by principal name, on virtual time. */
+class PrincipalIndexTest {
+    private static final JavaCodec CODEC = new JavaCodec(PrincipalIndexTest.class.getClassLoader());
+    private static final RuntimeException OLDER = new IndexStore.NoCollectionsException(new RuntimeException("409"));
+    private static final RuntimeException UNAVAILABLE = new IllegalStateException("the cluster is unavailable");
+
+    private long now = 1_700_000_000_000L;
+    private final VersionedStore store = new VersionedStore(() -> now, 100);
+    private final MemoryIndex index = new MemoryIndex(() -> now);
+    private final GrammeSessionRepository sessions = process(1);
+
+    private GrammeSessionRepository process(int seed) {
+        return new GrammeSessionRepository(
+                store,
+                index,
+                new GrammeSession.SessionDependencies(
+                        CODEC, InterleavedRequestsTest.clock(() -> now), new Random(seed)));
+    }
+
+    private String logIn(String name) {
+        return logIn(name, Duration.ofMinutes(30));
+    }
+
+    private String logIn(String name, Duration timeout) {
+        GrammeSession session = sessions.createSession();
+        session.setMaxInactiveInterval(timeout);
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, name);
+        sessions.save(session);
+        return session.getId();
+    }
+
+    private GrammeSession request(String id) {
+        GrammeSession session = sessions.findById(id);
+        assertThat(session).isNotNull();
+        session.setLastAccessedTime(Instant.ofEpochMilli(now));
+        return session;
+    }
+
+    private Set<String> found(String name) {
+        return sessions.findByPrincipalName(name).keySet();
+    }
+
+    private static String key(String id) {
+        return SessionId.keyOf(id).orElseThrow();
+    }
+
+    private void pass(Duration time) {
+        now += time.toMillis();
+    }
+
+    @Test
+    void findsTheSessionsOfOnlyThatPrincipal() {
+        String longName = "Ålice/../%00".repeat(200);
+        List<String> ids = List.of(logIn("alice"), logIn("alice"), logIn("Alice"), logIn(longName));
+
+        assertThat(found("alice")).map(PrincipalIndexTest::key).containsOnly(key(ids.get(0)), key(ids.get(1)));
+        assertThat(found(longName)).map(PrincipalIndexTest::key).containsOnly(key(ids.get(3)));
+        assertThat(found("bob")).isEmpty();
+    }
+
+    @Test
+    void rejectsAnUnknownIndex() {
+        assertThatThrownBy(() -> sessions.findByIndexNameAndIndexValue("email", "alice"))
+                .hasMessageContainingAll("'email'", "PRINCIPAL_NAME_INDEX_NAME");
+    }
+
+    @Test
+    void aSessionWithoutAPrincipalCostsNoIndexRequest() {
+        GrammeSession session = sessions.createSession();
+        session.setAttribute("basket", "apples");
+        sessions.save(session);
+        sessions.deleteById(session.getId());
+        assertThat(index.requests).isZero();
+    }
+
+    @Test
+    void aSessionMovesWithItsPrincipal() {
+        GrammeSession session = request(logIn("alice"));
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "bob");
+        sessions.save(session);
+        assertThat(found("alice")).isEmpty();
+        assertThat(found("bob")).hasSize(1);
+
+        session.removeAttribute(PRINCIPAL_NAME_INDEX_NAME);
+        sessions.save(session);
+        assertThat(found("bob")).isEmpty();
+    }
+
+    @Test
+    void aHandleOpensTheSessionOnlyAsTheObjectThatALookupReturned() {
+        String id = logIn("alice");
+        String handle = found("alice").iterator().next();
+        assertThat(handle).doesNotContain(id.substring(22));
+        assertThat(found("alice")).singleElement().isSameAs(handle);
+        assertThat(sessions.findById(String.valueOf(handle.toCharArray()))).isNull();
+        assertThat(process(2).findById(handle)).isNull();
+
+        GrammeSession opened = sessions.findById(handle);
+        opened.setAttribute("expired", true);
+        sessions.save(opened);
+        assertThat(request(id).<Boolean>getAttribute("expired")).isTrue();
+    }
+
+    @Test
+    void aHandleIsTheSameInEveryProcessAndEndsTheSessionThere() {
+        String id = logIn("alice");
+        String handle = found("alice").iterator().next();
+        GrammeSessionRepository other = process(2);
+        assertThat(other.findByPrincipalName("alice")).containsOnlyKeys(handle);
+
+        other.deleteById(String.valueOf(handle.toCharArray()));
+        assertThat(sessions.findById(id)).isNull();
+        assertThat(sessions.findById(handle)).isNull();
+    }
+
+    @Test
+    void changingTheIdLeavesOneEntryWhichALogoutRemoves() {
+        String id = logIn("alice");
+        for (int change = 0; change < 5; change++) {
+            GrammeSession session = request(id);
+            id = session.changeSessionId();
+            sessions.save(session);
+        }
+        assertThat(found("alice")).hasSize(1);
+        assertThat(index.size()).isEqualTo(1);
+
+        sessions.deleteById(id);
+        assertThat(index.size()).isZero();
+    }
+
+    @Test
+    void theIndexEmptiesWhileNoApplicationRuns() {
+        logIn("alice");
+        GrammeSession moved = request(logIn("bob"));
+        moved.changeSessionId();
+        moved.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "carol");
+        sessions.save(moved);
+        assertThat(index.size()).isEqualTo(3);
+
+        pass(Duration.ofMinutes(3 * 30 + 15));
+        assertThat(index.size()).isZero();
+    }
+
+    @Test
+    void doesNotReturnAnExpiredSession() {
+        logIn("alice");
+        pass(Duration.ofMinutes(30));
+        assertThat(index.size()).isEqualTo(1);
+        assertThat(found("alice")).isEmpty();
+    }
+
+    @Test
+    void aLookupRemovesTheEntryThatALogoutCouldNotRemove() {
+        String id = logIn("alice", Duration.ZERO);
+        index.failure = UNAVAILABLE;
+        sessions.deleteById(id);
+        assertThat(sessions.findById(id)).isNull();
+
+        index.failure = null;
+        assertThat(found("alice")).isEmpty();
+        assertThat(index.size()).isZero();
+    }
+
+    @Test
+    void anActiveSessionStaysIndexedWithAboutOneWritePerTimeout() {
+        String id = logIn("alice");
+        for (int request = 0; request < 50; request++) {
+            pass(Duration.ofMinutes(6));
+            sessions.save(request(id));
+            assertThat(found("alice")).hasSize(1);
+        }
+        assertThat(index.writes).isLessThanOrEqualTo(10);
+        assertThat(index.size()).isEqualTo(1);
+    }
+
+    @Test
+    void aSessionWithoutATimeoutStaysIndexed() {
+        logIn("alice", Duration.ZERO);
+        pass(Duration.ofDays(10 * 365));
+        assertThat(found("alice")).hasSize(1);
+    }
+
+    @Test
+    void aLoginIsIndexedForTheTimeoutThatAConcurrentRequestSets() {
+        GrammeSession anonymous = sessions.createSession();
+        sessions.save(anonymous);
+        GrammeSession login = request(anonymous.getId());
+        GrammeSession remember = request(anonymous.getId());
+        remember.setMaxInactiveInterval(Duration.ofDays(30));
+        sessions.save(remember);
+        login.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
+        sessions.save(login);
+
+        pass(Duration.ofDays(29));
+        assertThat(found("alice")).hasSize(1);
+    }
+
+    @Test
+    void aRenewalNeverShortensAnEntry() {
+        PrincipalIndex entries = new PrincipalIndex(
+                index,
+                new GrammeSession.SessionDependencies(CODEC, InterleavedRequestsTest.clock(() -> now), new Random(1)));
+        GrammeSession session = sessions.createSession();
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
+        entries.cover("key", session.changed(), Duration.ofDays(30));
+        entries.cover("key", session.changed(), Duration.ofHours(1));
+
+        pass(Duration.ofDays(30));
+        assertThat(entries.keys("alice")).containsExactly("key");
+    }
+
+    @Test
+    void aLoginThatCannotBeIndexedIsNotStored() {
+        index.failure = UNAVAILABLE;
+        assertThatThrownBy(() -> logIn("alice")).isSameAs(UNAVAILABLE);
+        assertThatThrownBy(() -> found("alice")).isSameAs(UNAVAILABLE);
+        index.failure = null;
+        index.conflicts = 8;
+        assertThatThrownBy(() -> logIn("alice")).hasMessageContaining("too many requests");
+        assertThat(store.writes).isZero();
+
+        index.conflicts = 7;
+        logIn("alice");
+        assertThat(found("alice")).hasSize(1);
+    }
+
+    @Test
+    void anOlderClusterStoresSessionsAndIndexesThemAfterItsUpgrade() {
+        index.failure = OLDER;
+        String id = logIn("alice");
+        assertThatThrownBy(() -> found("alice")).hasMessageContainingAll("feature level 4", "gramme cluster upgrade");
+        int requests = index.requests;
+        sessions.save(request(id));
+        assertThat(index.requests).as("an unchanged session causes no request").isEqualTo(requests);
+
+        index.failure = null;
+        pass(Duration.ofSeconds(5));
+        sessions.save(request(id));
+        assertThat(found("alice")).hasSize(1);
+    }
+
+    @Test
+    void aSessionOfAnOlderReleaseEntersTheIndexAtItsNextSave() {
+        GrammeSession old = sessions.createSession();
+        old.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
+        store.write(old.key(), old.changed(), Context.none(), Duration.ofMinutes(70));
+
+        sessions.save(request(old.getId()));
+        assertThat(found("alice")).hasSize(1);
+        int writes = store.writes;
+        sessions.save(request(old.getId()));
+        assertThat(store.writes).isEqualTo(writes);
+    }
+
+    @Test
+    void lookupsAgreeWithTheSessionsWhileRequestsOverlap() {
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            List<String> names = List.of("alice" + seed, "bob" + seed);
+            String id = logIn(names.get(0));
+            List<GrammeSession> inFlight = new ArrayList<>();
+            for (int step = 0; step < 30; step++) {
+                GrammeSession begun = sessions.findById(id);
+                if (begun != null && (inFlight.isEmpty() || random.nextBoolean())) {
+                    inFlight.add(changed(begun, names, random));
+                } else if (!inFlight.isEmpty()) {
+                    sessions.save(inFlight.remove(random.nextInt(inFlight.size())));
+                }
+                long timeout =
+                        begun == null ? 1 : begun.getMaxInactiveInterval().toMillis();
+                now += random.nextInt(4) == 0 ? random.nextLong(timeout) : 1;
+
+                GrammeSession valid = sessions.findById(id);
+                for (String name : names) {
+                    boolean expected = valid != null && name.equals(valid.getAttribute(PRINCIPAL_NAME_INDEX_NAME));
+                    assertThat(found(name)).as("seed %d, step %d", seed, step).hasSize(expected ? 1 : 0);
+                }
+            }
+        }
+    }
+
+    private GrammeSession changed(GrammeSession session, List<String> names, Random random) {
+        session.setLastAccessedTime(Instant.ofEpochMilli(now));
+        switch (random.nextInt(4)) {
+            case 0 -> session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, names.get(random.nextInt(names.size())));
+            case 1 -> session.removeAttribute(PRINCIPAL_NAME_INDEX_NAME);
+            case 2 -> session.setMaxInactiveInterval(Duration.ofMinutes(30L << (4 * random.nextInt(3))));
+            default -> {}
+        }
+        return session;
+    }
+}
