@@ -1,5 +1,6 @@
 package io.gramme.examples.boot;
 
+import java.time.Instant;
 import java.util.Map;
 
 /**
@@ -7,4 +8,4 @@ import java.util.Map;
  *
  * @param items the quantity of each item
  */
-public record Order(String customer, Map<String, Integer> items) {}
+public record Order(String number, Instant placed, Map<String, Integer> items) {}

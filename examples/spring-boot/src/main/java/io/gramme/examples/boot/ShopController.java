@@ -2,20 +2,32 @@ package io.gramme.examples.boot;
 
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
+import io.gramme.client.Failure;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.Versioned;
-import jakarta.servlet.http.HttpServletRequest;
+import io.gramme.client.InvalidRequestException;
+import io.gramme.client.ItemPage;
+import io.gramme.client.Items;
+import io.gramme.client.Range;
+import io.gramme.client.SortKeys;
+import io.gramme.client.SortKeys.Pair;
 import jakarta.servlet.http.HttpSession;
+import java.security.Principal;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
@@ -24,6 +36,9 @@ class ShopController {
 
     private final Prices prices;
     private final Bucket<String, Order> orders;
+
+    /** @param next the cursor of the next page, or {@code null} on the last one */
+    record OrderPage(List<Order> orders, @Nullable String next) {}
 
     ShopController(Prices prices, GrammeClient gramme) {
         this.prices = prices;
@@ -57,27 +72,29 @@ class ShopController {
         return items;
     }
 
-    @PostMapping("/login/{customer}")
-    void login(@PathVariable String customer, HttpServletRequest request) {
-        request.getSession();
-        request.changeSessionId();
-        request.getSession().setAttribute("customer", customer);
-    }
-
-    @PostMapping("/logout")
-    void logout(HttpSession session) {
-        session.invalidate();
+    /** Each customer's orders are a collection, sorted by time and then by number. */
+    private Items<Pair<Instant, String>, Order> ordersOf(Principal customer) {
+        return orders.items(customer.getName(), SortKeys.pair(SortKeys.instants(), Codec.utf8()));
     }
 
     @PostMapping("/orders")
-    String order(HttpSession session) {
-        String number = UUID.randomUUID().toString();
-        orders.create(number, new Order(String.valueOf(session.getAttribute("customer")), basket(session)));
-        return number;
+    String order(Principal customer, HttpSession session) {
+        Order order = new Order(UUID.randomUUID().toString(), Instant.now(), basket(session));
+        ordersOf(customer).create(new Pair<>(order.placed(), order.number()), order);
+        return order.number();
     }
 
-    @GetMapping("/orders/{number}")
-    Optional<Order> order(@PathVariable String number) {
-        return orders.get(number).map(Versioned::value);
+    @GetMapping("/orders")
+    OrderPage newestOrders(Principal customer, @RequestParam(defaultValue = "") String cursor) {
+        Range range = Range.all().reversed().withLimit(10).withCursor(cursor);
+        ItemPage<?, Order> page = ordersOf(customer).range(range);
+        return new OrderPage(page.values(), page.next().orElse(null));
+    }
+
+    /** Reports a request that the cluster has rejected, such as one with a damaged cursor. */
+    @ExceptionHandler
+    ProblemDetail rejected(InvalidRequestException rejection) {
+        Failure failure = rejection.failure();
+        return ProblemDetail.forStatusAndDetail(HttpStatusCode.valueOf(failure.status()), failure.detail());
     }
 }

@@ -2,20 +2,30 @@ package io.gramme.examples.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.Items;
+import io.gramme.client.Range;
+import io.gramme.client.metrics.MicrometerListener;
 import io.gramme.spring.JavaCodec;
 import io.gramme.spring.cache.GrammeCacheManager;
 import io.gramme.spring.session.GrammeSession;
 import io.gramme.spring.session.GrammeSessionRepository;
+import io.gramme.testkit.Await;
 import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -24,6 +34,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -40,6 +51,10 @@ class CachesAndSessionsIT {
     static final GrammeExtension CLUSTER = PatientCluster.extension();
 
     private static final JavaCodec CODEC = new JavaCodec(CachesAndSessionsIT.class.getClassLoader());
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The collection of alice's sessions. It must not change, because releases share the index. */
+    private static final String ALICE = "principal.K9gGyX8OAK8aH8Myj6djqSaXI8jbj6xPk69x2xhtbpA";
+
     private static GrammeClient client;
 
     static class Evictions {
@@ -50,11 +65,24 @@ class CachesAndSessionsIT {
     }
 
     @BeforeAll
-    static void connect(RealCluster cluster) {
+    static void connect() {
+        client = builder().build();
+    }
+
+    private static GrammeClient.Builder builder() {
         GrammeClient.Builder builder =
-                GrammeClient.builder().requestTimeout(Duration.ofSeconds(60)).attemptTimeout(Duration.ofSeconds(20));
-        cluster.nodes().forEach(node -> builder.endpoint(node.data().toString()));
-        client = builder.build();
+                GrammeClient.builder().requestTimeout(PATIENCE).attemptTimeout(Duration.ofSeconds(20));
+        CLUSTER.cluster().nodes().forEach(node -> builder.endpoint(node.data().toString()));
+        return builder;
+    }
+
+    private static void setBucket(RealCluster cluster, String bucket, String settings) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(cluster.node(1).data().resolve("/v1/buckets/" + bucket))
+                .header("Content-Type", "application/json")
+                .PUT(HttpRequest.BodyPublishers.ofString(settings))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
     }
 
     @AfterAll
@@ -143,6 +171,58 @@ class CachesAndSessionsIT {
                         "a session of 1100",
                         "attribute upload takes 1100027",
                         "bucket set limits-sessions maxValueBytes");
+    }
+
+    @Test
+    void aClearDeletesAllKeysWithoutARequestForEach() {
+        Cache cache = manager().getCache("cleared");
+        Cache neighbour = manager().getCache("cleared.not");
+        neighbour.put("key", "value");
+        IntStream.range(0, 20).forEach(key -> cache.put(key, "value"));
+        SimpleMeterRegistry metrics = new SimpleMeterRegistry();
+        try (GrammeClient observed =
+                builder().listener(new MicrometerListener(metrics)).build()) {
+            new GrammeCacheManager(observed, "limits.", CODEC)
+                    .getCache("cleared")
+                    .clear();
+            Await.until("the metrics", PATIENCE, () -> operations(metrics).isEmpty() ? "none yet" : "");
+        }
+        assertThat(operations(metrics)).containsOnly("clear");
+        assertThat(IntStream.range(0, 20)).allMatch(key -> cache.get(key) == null);
+        assertThat(neighbour.get("key")).isNotNull();
+    }
+
+    private static List<String> operations(SimpleMeterRegistry metrics) {
+        return metrics.find("gramme.client.requests").meters().stream()
+                .map(meter -> meter.getId().getTag("operation"))
+                .toList();
+    }
+
+    @Test
+    void indexEntriesExpireAfterTheirSessionsAndLeaveAtLogout(RealCluster cluster) throws Exception {
+        String bucket = "short-lived";
+        // The bucket's TTL must not apply to the entries.
+        setBucket(cluster, bucket, "{\"ttl\":\"1ms\",\"requireContext\":true}");
+        GrammeSessionRepository sessions =
+                new GrammeSessionRepository(client, bucket, CODEC, Clock.systemUTC(), new SecureRandom());
+        GrammeSession session = sessions.createSession();
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "alice");
+        sessions.save(session);
+        session.changeSessionId();
+        sessions.save(session);
+
+        Bucket<String, byte[]> stored = client.bucket(bucket, Codec.utf8(), Codec.bytes());
+        String key = session.getId().substring(0, 22);
+        Instant sessionExpires = stored.getAll(key).all().get(0).expires();
+        Items<String, byte[]> entries = stored.items(ALICE, Codec.utf8());
+        assertThat(entries.stream(Range.all())).singleElement().satisfies(entry -> {
+            assertThat(entry.sort()).isEqualTo(key);
+            assertThat(entry.versioned().expires()).isBetween(sessionExpires, sessionExpires.plusSeconds(3600));
+        });
+        assertThat(sessions.findByPrincipalName("alice")).hasSize(1);
+
+        sessions.deleteById(session.getId());
+        assertThat(entries.allSortKeys(Range.all())).isEmpty();
     }
 
     @Test

@@ -12,16 +12,13 @@ import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.ReadableSpan;
-import java.io.IOException;
-import java.net.CookieManager;
-import java.net.HttpCookie;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -34,6 +31,9 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.provisioning.UserDetailsManager;
+import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 
 /** Runs two instances of the application against three nodes. examples/spring-boot-4 repeats this on Boot 4. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -44,16 +44,18 @@ class ShopIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<ConfigurableApplicationContext> SHOPS = new ArrayList<>();
 
-    private final CookieManager cookies = new CookieManager();
-    private final HttpClient browser =
-            HttpClient.newBuilder().cookieHandler(cookies).build();
+    private final Browser browser = new Browser(SHOPS);
+
+    /** Turns off Boot's configuration of Spring MVC, including the filter that exposes the current request. */
+    @EnableWebMvc
+    static class OwnMvcConfiguration {}
 
     @BeforeAll
     static void start(RealCluster cluster) {
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).collect(Collectors.joining(","));
-        for (int shop = 0; shop < 2; shop++) {
-            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, SpanRecorder.class}, new String[] {
+        for (Class<?> addition : List.of(SpanRecorder.class, OwnMvcConfiguration.class)) {
+            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, addition}, new String[] {
                 "--server.port=0",
                 "--server.servlet.session.cookie.name=SHOP",
                 "--server.servlet.session.cookie.same-site=strict",
@@ -70,75 +72,123 @@ class ShopIT {
         SHOPS.forEach(ConfigurableApplicationContext::close);
     }
 
-    private static URI address(int shop, String path) {
-        return URI.create(
-                "http://127.0.0.1:" + SHOPS.get(shop).getEnvironment().getProperty("local.server.port") + path);
-    }
-
-    private HttpResponse<String> ask(int shop, String method, String path) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(address(shop, path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        return browser.send(request, HttpResponse.BodyHandlers.ofString());
-    }
-
-    private String get(int shop, String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(shop, "GET", path);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
-    }
-
-    private void send(int shop, String method, String path) throws IOException, InterruptedException {
-        HttpResponse<String> answer = ask(shop, method, path);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    /** Registers a customer whom no other test uses. */
+    private static String newCustomer() {
+        String name = UUID.randomUUID().toString();
+        for (ConfigurableApplicationContext shop : SHOPS) {
+            shop.getBean(UserDetailsManager.class)
+                    .createUser(User.withUsername(name)
+                            .password("{noop}" + Browser.PASSWORD)
+                            .build());
+        }
+        return name;
     }
 
     /** Runs last, so that no other test meets the killed node or the clients' memory of it. */
     @Test
     @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
     void aBasketLosesNothingToConcurrentRequestsOrAKilledNode(RealCluster cluster) throws Exception {
-        send(0, "PUT", "/basket/apples/1");
-        List<CompletableFuture<HttpResponse<Void>>> puts = new ArrayList<>();
+        browser.send(0, "PUT", "/basket/apples/1");
+        List<CompletableFuture<HttpResponse<String>>> puts = new ArrayList<>();
         for (int item = 0; item < 20; item++) {
-            HttpRequest put = HttpRequest.newBuilder(address(item % 2, "/basket/item" + item + "/" + item))
-                    .PUT(HttpRequest.BodyPublishers.noBody())
-                    .build();
-            puts.add(browser.sendAsync(put, HttpResponse.BodyHandlers.discarding()));
+            puts.add(browser.start(item % 2, "PUT", "/basket/item" + item + "/" + item));
         }
-        for (CompletableFuture<HttpResponse<Void>> put : puts) {
+        for (CompletableFuture<HttpResponse<String>> put : puts) {
             assertThat(put.join().statusCode()).isEqualTo(200);
         }
-        assertThat(JSON.readTree(get(0, "/basket"))).hasSize(21);
+        assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(21);
 
         RealNode dead = cluster.node(2);
         dead.kill();
-        send(1, "PUT", "/basket/pears/2");
-        assertThat(JSON.readTree(get(0, "/basket"))).hasSize(22);
+        browser.send(1, "PUT", "/basket/pears/2");
+        assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(22);
     }
 
     @Test
     void aLoginChangesTheIdAndALogoutEndsItEverywhere() throws Exception {
-        send(0, "PUT", "/basket/apples/1");
-        HttpCookie before = cookies.getCookieStore().getCookies().get(0);
-        send(1, "POST", "/login/alice");
-        HttpCookie after = cookies.getCookieStore().getCookies().get(0);
-        assertThat(after.getValue()).isNotEqualTo(before.getValue());
-        String order = ask(0, "POST", "/orders").body();
-        assertThat(get(1, "/orders/" + order)).isEqualTo("{\"customer\":\"alice\",\"items\":{\"apples\":1}}");
+        browser.send(0, "PUT", "/basket/apples/1");
+        String before = browser.cookie();
+        String after = browser.logIn(1, "alice").cookie();
+        assertThat(after).isNotEqualTo(before);
+        assertThat(browser.isLoggedIn(0)).isTrue();
 
-        assertThat(basketOf(before)).isEqualTo("{}");
-        assertThat(basketOf(after)).isEqualTo("{\"apples\":1}");
-        send(1, "POST", "/logout");
-        assertThat(basketOf(after)).isEqualTo("{}");
+        assertThat(browser.basketWith(before)).isEqualTo("{}");
+        assertThat(browser.basketWith(after)).isEqualTo("{\"apples\":1}");
+        browser.send(1, "POST", "/logout");
+        assertThat(browser.basketWith(after)).isEqualTo("{}");
     }
 
-    private static String basketOf(HttpCookie cookie) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(address(0, "/basket"))
-                .header("Cookie", cookie.getName() + "=" + cookie.getValue())
-                .build();
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
+    @Test
+    void aThirdLoginEndsTheLeastRecentlyUsedSession() throws Exception {
+        String customer = newCustomer();
+        Browser first = new Browser(SHOPS).logIn(0, customer);
+        Browser second = new Browser(SHOPS).logIn(0, customer);
+        Browser third = new Browser(SHOPS).logIn(1, customer);
+
+        assertThat(first.isLoggedIn(0)).isFalse();
+        assertThat(first.isLoggedIn(1)).isFalse();
+        assertThat(second.isLoggedIn(1)).isTrue();
+        assertThat(third.isLoggedIn(0)).isTrue();
+    }
+
+    @Test
+    void loggingInAgainInTheSameSessionEndsNoOther() throws Exception {
+        String customer = newCustomer();
+        Browser other = new Browser(SHOPS).logIn(0, customer);
+        browser.logIn(0, customer).logIn(0, customer).logIn(1, customer);
+
+        assertThat(other.isLoggedIn(0)).isTrue();
+        assertThat(browser.isLoggedIn(0)).isTrue();
+    }
+
+    @Test
+    void loggingOutEverywhereEndsAllSessionsOfOnlyThatCustomer() throws Exception {
+        String customer = newCustomer();
+        Browser other = new Browser(SHOPS).logIn(0, customer);
+        Browser stranger = new Browser(SHOPS).logIn(0, newCustomer());
+        browser.logIn(1, customer).send(1, "DELETE", "/sessions");
+
+        assertThat(other.isLoggedIn(0)).isFalse();
+        assertThat(browser.isLoggedIn(0)).isFalse();
+        assertThat(stranger.isLoggedIn(1)).isTrue();
+    }
+
+    @Test
+    void aListedSessionCanBeEndedOnAnotherInstanceButNotEntered() throws Exception {
+        String customer = newCustomer();
+        Browser other = new Browser(SHOPS).logIn(1, customer);
+        other.send(1, "PUT", "/basket/apples/1");
+        JsonNode listed = JSON.readTree(browser.logIn(1, customer).get(0, "/sessions"));
+        assertThat(listed).hasSize(1);
+        String handle = listed.at("/0/id").asText();
+
+        String cookie = Base64.getEncoder().encodeToString(handle.getBytes(StandardCharsets.US_ASCII));
+        assertThat(browser.basketWith(cookie)).isEqualTo("{}");
+        browser.send(1, "DELETE", "/sessions/" + handle);
+        assertThat(other.isLoggedIn(0)).isFalse();
+        assertThat(browser.isLoggedIn(0)).isTrue();
+    }
+
+    @Test
+    void showsACustomersOrdersNewestFirstInPages() throws Exception {
+        new Browser(SHOPS).logIn(0, newCustomer()).send(0, "POST", "/orders");
+        browser.logIn(0, newCustomer());
+        List<String> newestFirst = new ArrayList<>();
+        for (int order = 0; order < 13; order++) {
+            newestFirst.add(0, browser.send(order % 2, "POST", "/orders"));
+        }
+
+        List<String> shown = new ArrayList<>();
+        String cursor = "";
+        for (int shop = 0; cursor != null; shop = 1 - shop) {
+            JsonNode page = JSON.readTree(browser.get(shop, "/orders?cursor=" + cursor));
+            assertThat(page.get("orders")).hasSizeLessThanOrEqualTo(10);
+            shown.addAll(page.findValuesAsText("number"));
+            cursor = page.get("next").textValue();
+        }
+        assertThat(shown).isEqualTo(newestFirst);
+        assertThat(browser.exchange(0, "GET", "/orders?cursor=damaged").statusCode())
+                .isEqualTo(400);
     }
 
     private static int asked() {
@@ -151,12 +201,12 @@ class ShopIT {
     void computesEachPriceOnce() throws Exception {
         int before = asked();
         for (int time = 0; time < 3; time++) {
-            assertThat(get(time % 2, "/prices/pears")).isEqualTo("{\"item\":\"pears\",\"cents\":500}");
-            assertThat(get(time % 2, "/prices/nothing")).isEmpty();
+            assertThat(browser.get(time % 2, "/prices/pears")).isEqualTo("{\"item\":\"pears\",\"cents\":500}");
+            assertThat(browser.get(time % 2, "/prices/nothing")).isEmpty();
         }
         assertThat(asked() - before).isEqualTo(2);
-        send(1, "DELETE", "/prices");
-        get(0, "/prices/pears");
+        browser.send(1, "DELETE", "/prices");
+        browser.get(0, "/prices/pears");
         assertThat(asked() - before).isEqualTo(3);
     }
 
@@ -164,8 +214,8 @@ class ShopIT {
     void recomputesAPriceThatCannotBeDecoded(GrammeClient gramme) throws Exception {
         int before = asked();
         gramme.bucket("cache.prices", Codec.utf8(), Codec.utf8()).put("plums", "an older Price", Context.none());
-        assertThat(get(0, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
-        assertThat(get(1, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
+        assertThat(browser.get(0, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
+        assertThat(browser.get(1, "/prices/plums")).isEqualTo("{\"item\":\"plums\",\"cents\":500}");
         assertThat(asked() - before).isEqualTo(1);
     }
 
@@ -182,7 +232,7 @@ class ShopIT {
 
     @Test
     void appliesTheCookieSettings() throws Exception {
-        assertThat(ask(0, "PUT", "/basket/apples/1")
+        assertThat(browser.exchange(0, "PUT", "/basket/apples/1")
                         .headers()
                         .firstValue("Set-Cookie")
                         .orElseThrow())
@@ -193,8 +243,8 @@ class ShopIT {
     @Test
     void tracesRequestsAsChildrenOfTheHttpRequest() throws Exception {
         SpanRecorder spans = SHOPS.get(0).getBean(SpanRecorder.class);
-        get(0, "/orders/unknown");
-        ReadableSpan read = spans.last(span -> span.getName().equals("get orders"));
+        browser.logIn(0, newCustomer()).get(0, "/orders");
+        ReadableSpan read = spans.last(span -> span.getName().equals("range orders"));
         ReadableSpan parent = spans.last(span -> span.getSpanContext().equals(read.getParentSpanContext()));
         assertThat(parent.getKind()).isEqualTo(SpanKind.SERVER);
     }
@@ -209,15 +259,15 @@ class ShopIT {
 
     @Test
     void reportsHealthAndMetrics() throws Exception {
-        get(0, "/prices/figs");
-        JsonNode health = JSON.readTree(get(0, "/actuator/health")).at("/components/gramme");
+        browser.get(0, "/prices/figs");
+        JsonNode health = JSON.readTree(browser.get(0, "/actuator/health")).at("/components/gramme");
         assertThat(health.at("/status").asText()).isEqualTo("UP");
         assertThat(health.at("/details/nodes").asInt()).isEqualTo(3);
-        assertThat(JSON.readTree(get(0, "/actuator/metrics/gramme.client.requests?tag=operation:get"))
+        assertThat(JSON.readTree(browser.get(0, "/actuator/metrics/gramme.client.requests?tag=operation:get"))
                         .at("/measurements/0/value")
                         .asInt())
                 .isPositive();
-        assertThat(JSON.readTree(get(0, "/actuator/metrics/cache.gets?tag=cache:prices&tag=result:miss"))
+        assertThat(JSON.readTree(browser.get(0, "/actuator/metrics/cache.gets?tag=cache:prices&tag=result:miss"))
                         .at("/measurements/0/value")
                         .asInt())
                 .isPositive();
