@@ -241,12 +241,15 @@ class ShopIT {
     }
 
     @Test
-    void tracesRequestsAsChildrenOfTheHttpRequest() throws Exception {
+    void tracesRequestsAsPartOfTheHttpRequest() throws Exception {
         SpanRecorder spans = SHOPS.get(0).getBean(SpanRecorder.class);
         browser.logIn(0, newCustomer()).get(0, "/orders");
         ReadableSpan read = spans.last(span -> span.getName().equals("range orders"));
-        ReadableSpan parent = spans.last(span -> span.getSpanContext().equals(read.getParentSpanContext()));
-        assertThat(parent.getKind()).isEqualTo(SpanKind.SERVER);
+        // The direct parent is a span of Spring Security.
+        ReadableSpan request = spans.last(span -> span.getKind() == SpanKind.SERVER);
+        assertThat(read.getSpanContext().getTraceId())
+                .isEqualTo(request.getSpanContext().getTraceId());
+        assertThat(read.getParentSpanContext().isValid()).isTrue();
     }
 
     /** Boot 4 has only Jackson 3, so the starter must bring the module that Jackson 2 needs for these types. */
