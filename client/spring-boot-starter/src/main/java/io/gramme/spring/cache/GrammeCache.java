@@ -323,7 +323,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
         return write(CacheKeys.text(key), null);
     }
 
-    /** Deletes all keys, except those that this process puts in the meantime. Values that other processes put concurrently may survive. */
+    /** Deletes all keys but those that this process puts in the meantime. Other processes' puts may survive too. */
     @Override
     public void clear() {
         loads.clear();
