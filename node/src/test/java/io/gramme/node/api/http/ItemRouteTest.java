@@ -221,6 +221,8 @@ class ItemRouteTest {
         assertThat(sortKeys("")).containsExactly("a");
 
         JsonNode item = cluster.data(0).get("/v1/locate/chat/room7?sort=a").json();
+        assertThat(cluster.data(0).get("/v1/locate/chat/room7?sort=%zz").status())
+                .isEqualTo(400);
         JsonNode plain = cluster.data(0).get("/v1/locate/chat/room7").json();
         assertThat(item.path("owners")).isEqualTo(plain.path("owners"));
         assertThat(item.path("hash")).isNotEqualTo(plain.path("hash"));

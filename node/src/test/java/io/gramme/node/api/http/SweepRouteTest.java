@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,22 @@ class SweepRouteTest {
         assertThat(cluster.data(0).get("/v1/items/chat/room1").json().findValuesAsText("sort"))
                 .containsExactly("5", "6", "7", "8", "9");
         assertThat(count("chat")).isEqualTo("10 keys, 15 items");
+    }
+
+    @Test
+    void onlyAllowedWebPagesMayClear() {
+        SimHttp open = SimHttp.start(1, Map.of("listen.allowedOrigins", "https://app.example.org"));
+        Map.of(
+                        Map.of("Origin", "https://other.example.org", "Sec-Fetch-Site", "same-site"), 403,
+                        Map.of("Origin", "null"), 403,
+                        Map.of("Origin", "https://app.example.org"), 200,
+                        Map.of("Origin", "http://n1:7600", "Host", "n1:7600"), 200,
+                        Map.of("Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"), 200)
+                .forEach((headers, status) -> assertThat(open.data(0)
+                                .request("POST", "/v1/clear/chat", headers, new byte[0])
+                                .status())
+                        .as(headers.toString())
+                        .isEqualTo(status));
     }
 
     @Test

@@ -139,8 +139,12 @@ public final class RingRoutes {
         if (!isRead(exchange)) {
             return;
         }
-        // Other parameters have always been ignored here.
         Query query = new Query(exchange.query(), SORT, SORT);
+        // Earlier releases ignored the query, so it is validated only if it has a sort key.
+        if (query.problem() != null && ("&" + exchange.query()).contains("&sort=")) {
+            exchange.problem(query.problem());
+            return;
+        }
         KvPath path = KvPath.withSort(KvPath.parse(exchange.path(), LOCATE), query);
         if (path instanceof KvPath.Bad bad) {
             exchange.problem(bad.problem());

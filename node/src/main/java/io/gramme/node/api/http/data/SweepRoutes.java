@@ -20,7 +20,10 @@ import io.gramme.node.replication.coordinator.SweepResult.Step;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.Sweep;
 import io.gramme.ring.Ring;
+import io.vertx.core.http.HttpHeaders;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,6 +78,11 @@ public final class SweepRoutes {
             exchange.methodNotAllowed("POST");
             return;
         }
+        if (isFromForeignPage(exchange)) {
+            String detail = "a web page of another origin may not clear data; add its origin to listen.allowedOrigins";
+            exchange.problem(Problem.of(403, "forbidden", detail));
+            return;
+        }
         KvPath path = KvPath.parse(exchange.path(), CLEAR);
         Query query = query(exchange, path, CLEAR_PARAMETERS);
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
@@ -88,6 +96,23 @@ public final class SweepRoutes {
                     new WriteRequest.Options(w, null, Preconditions.NONE, false),
                     answer(exchange, request, step -> Json.object().put("deleted", step.keys() + step.items())));
         }
+    }
+
+    /**
+     * A browser sends a POST without custom headers to any origin, without a preflight request. Any web page could
+     * otherwise clear a cluster that has no access tokens, such as one on a developer's machine.
+     */
+    private boolean isFromForeignPage(HttpExchange exchange) {
+        String origin = exchange.header(HttpHeaders.ORIGIN);
+        if (origin == null
+                || exchange.header(HttpHeaders.AUTHORIZATION) != null
+                || "same-origin".equals(exchange.header("Sec-Fetch-Site"))) {
+            return false;
+        }
+        List<String> allowed = services.settings().allowedOrigins();
+        return !origin.endsWith("://" + exchange.header(HttpHeaders.HOST))
+                && !allowed.contains("*")
+                && !allowed.contains(origin.toLowerCase(Locale.ROOT));
     }
 
     private static Query query(HttpExchange exchange, KvPath path, Set<String> ofBucket) {
