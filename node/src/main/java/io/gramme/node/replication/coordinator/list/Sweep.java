@@ -121,7 +121,8 @@ public final class Sweep {
         }
         pages++;
         boolean full = pages >= MAX_PAGES || (deleting != null && keys + items >= request.limit());
-        if (next == null || full || leftMillis() <= request.budgetMillis() / 2) {
+        boolean late = deadlineNanos - ports.clock().monotonicNanos() <= request.budgetMillis() * 500_000L;
+        if (next == null || full || late) {
             finish(next);
         } else {
             position = next;
