@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.OperatorRoutes;
+import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
@@ -12,11 +13,14 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.logging.Logging;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
+import io.gramme.node.replication.snapshot.SnapshotMerger;
 import io.gramme.node.replication.snapshot.Snapshots;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
@@ -207,6 +211,13 @@ public final class SimNodes {
         return SimSnapshots.restore(cluster.loop, SimSnapshots.begin(node(node)), disk(node));
     }
 
+    /** Takes a snapshot of a node, for an offline export. */
+    public SnapshotMerger.PartDirectory snapshotPart(int node) throws IOException {
+        SimFiles part = backUp(node);
+        SimSnapshots.copyFileList(disk(node), part);
+        return new SnapshotMerger.PartDirectory(specs.get(node).name, part, NodeDisk.Cell.BUCKETS.in(part));
+    }
+
     /** Replaces the disk of a stopped node. */
     public void replaceDisk(int node, SimFiles disk) {
         specs.get(node).files = disk;
@@ -226,6 +237,40 @@ public final class SimNodes {
     /** Makes every fsync on a node's disk take this long. */
     public void slowDownFsyncs(int node, Duration duration) {
         disk(node).slowDown(new EpochSimTest.SlowFsyncs(cluster.loop, duration));
+    }
+
+    /** Gives a node's disk an empty page cache, and makes every read that misses it take this long. */
+    public void slowDownReads(int node, Duration duration) {
+        disk(node).slowDown(new SlowReads(cluster.loop, duration));
+    }
+
+    private record SlowReads(SimLoop loop, Duration each) implements DiskLatency {
+        @Override
+        public void onAccess(Access access, String path, long bytes) {
+            if (access == Access.UNCACHED_READ) {
+                loop.spend(each.toNanos());
+            }
+        }
+
+        @Override
+        public int cachedPages() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public long nowNanos() {
+            return loop.eventNanos();
+        }
+
+        @Override
+        public long doneNanos() {
+            return loop.nowNanos();
+        }
+
+        @Override
+        public long turn() {
+            return loop.turn();
+        }
     }
 
     /** Advances virtual time, and fails if a node has reported a fatal fault. */

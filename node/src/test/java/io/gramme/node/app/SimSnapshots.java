@@ -1,10 +1,12 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.Restore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,5 +49,15 @@ public final class SimSnapshots {
         SimFiles restored = SimFiles.empty();
         Restore.copy(disk, begun.get(0), restored);
         return restored;
+    }
+
+    /** Adds the snapshot's list of files to a restored disk, which can then be read as that snapshot. */
+    static void copyFileList(SimFiles disk, SimFiles restored) throws IOException {
+        try (Files.ReadFile list = disk.open("snapshots/" + NAME + "/SNAPSHOT");
+                Files.AppendFile copy = restored.create("SNAPSHOT")) {
+            ByteBuffer bytes = ByteBuffer.allocate((int) list.size());
+            list.read(0, bytes);
+            copy.append(bytes.flip());
+        }
     }
 }

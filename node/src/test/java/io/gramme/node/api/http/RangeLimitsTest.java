@@ -1,0 +1,140 @@
+package io.gramme.node.api.http;
+
+import static io.gramme.node.api.http.SimRoom.numbered;
+import static io.gramme.node.api.http.SimRoom.tombstone;
+import static io.gramme.node.api.http.SimRoom.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.runtime.sim.SimPageCache;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The bounds on the work, size and duration of a range's page. Both nodes are owners, and the first coordinates. */
+class RangeLimitsTest {
+    private static final int MIB = 1 << 20;
+
+    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2", "storage.segment", "64MiB"));
+    private final SimRoom room = new SimRoom(cluster);
+
+    private static List<Integer> sizes(List<JsonNode> pages) {
+        return pages.stream().map(page -> page.path("items").size()).toList();
+    }
+
+    /** Compare scylladb/scylladb#11053, in which such a query timed out until compaction removed the tombstones. */
+    @Test
+    void findsALiveItemBehindManyDeletedOnesInBoundedStepsAndThenAtOnce() {
+        List<String> deleted = numbered("s", 17_000);
+        room.store(deleted, value(1, "v"), 0, 1);
+        room.store(deleted, tombstone(2), 0, 1);
+        room.store(List.of("z"), value(1, "v"), 0, 1);
+        // A round trip takes over half of the timeout, so each page has one round, which passes 8,192 names.
+        cluster.nodes().lag(1, Duration.ofMillis(300));
+
+        List<JsonNode> pages = room.pages(0, "timeout=1s");
+
+        assertThat(sizes(pages)).as("an empty page with a cursor continues").containsExactly(0, 0, 1);
+        assertThat(SimRoom.sortKeys(pages)).containsExactly("z");
+        assertThat(room.sent(Scanned.class)).allMatch(page -> page.body().length < 200);
+        for (String query : List.of("limit=1", "reverse=true", "from=s105000")) {
+            room.forgetMessages();
+            assertThat(room.sortKeys(0, query)).containsExactly("z");
+            assertThat(room.sent(ScanNames.class)).as(query).hasSize(1);
+        }
+
+        room.store(List.of(deleted.get(9_000)), value(3, "v"), 0, 1);
+        assertThat(room.sortKeys(0, "")).containsExactly(deleted.get(9_000), "z");
+    }
+
+    @Test
+    void aPageEndsWithTheItemThatReaches8MiB() {
+        List<String> items = numbered("s", 10);
+        room.store(items, value(1, "v".repeat(MIB)), 0, 1);
+
+        List<JsonNode> pages = room.pages(0, "timeout=1m");
+
+        assertThat(sizes(pages)).containsExactly(8, 2);
+        assertThat(SimRoom.sortKeys(pages)).isEqualTo(items);
+        room.forgetMessages();
+        assertThat(sizes(room.pages(0, "values=false"))).containsExactly(10);
+        assertThat(room.sent(ScanNames.class)).hasSize(1);
+    }
+
+    @Test
+    void aRecordThatExceedsAnOwnersPageTravelsAlone() {
+        room.store(List.of("a", "b", "c"), value(1, "small"), 0, 1);
+        Content large = Content.value(ValueBytes.of("v".repeat(MIB)), "text/plain", 1);
+        room.store(List.of("b"), SimRoom.record(2, 1, large), 0, 1);
+        room.store(List.of("b"), SimRoom.record(3, 1, large), 0, 1);
+
+        JsonNode page = room.page(0, "");
+
+        assertThat(page.findValuesAsText("text")).extracting(String::length).containsExactly(5, 5, MIB, MIB, 5);
+        assertThat(room.sent(ScanNames.class)).hasSize(3);
+    }
+
+    @Test
+    void readsAtMost16ItemsAtATimeAndStopsAtHalfTheTimeout() {
+        List<String> items = numbered("s", 100);
+        room.store(items, value(1, "v"), 0);
+        cluster.nodes().lag(1, Duration.ofMillis(100));
+
+        SimRequest request = cluster.data(0).begin("GET", SimRoom.PATH + "?timeout=1s", Map.of(), new byte[0]);
+        cluster.run(Duration.ofMillis(300));
+        assertThat(room.sent(ReplicaRead.class)).hasSize(16);
+        cluster.run(Duration.ofMillis(350));
+
+        // The scan ends at 200 ms, and the reads end at 400 ms and 600 ms.
+        assertThat(request.isDone()).isTrue();
+        JsonNode page = SimRoom.ok(request.response());
+        assertThat(page.findValuesAsText("sort")).isEqualTo(items.subList(0, 17));
+        assertThat(room.page(0, "timeout=1m&cursor=" + page.path("next").asText())
+                        .findValuesAsText("sort"))
+                .isEqualTo(items.subList(17, 100));
+    }
+
+    @Test
+    void aPageEndsAfter1024Rounds() {
+        List<String> deleted = numbered("s", 1_030);
+        room.store(deleted, tombstone(2), 0);
+        room.store(deleted, value(1, "v"), 1);
+        room.store(List.of("z"), value(1, "v"), 0, 1);
+        room.intercept((node, message) -> message instanceof ScanNames scan
+                ? new ScanNames(scan.partition(), scan.rows(), scan.from(), scan.to(), false, 1, scan.records())
+                : message);
+
+        JsonNode page = room.page(0, "timeout=1m");
+
+        assertThat(room.sent(ScanNames.class)).hasSize(1_024);
+        assertThat(page.path("items")).isEmpty();
+        assertThat(room.sortKeys(0, "cursor=" + page.path("next").asText())).containsExactly("z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"262144,32", "8192,100"})
+    void prefetchesThePageAndLittleMore(int valueBytes, int items) {
+        room.store(numbered("s", 100), value(1, "v".repeat(valueBytes)), 0);
+        cluster.nodes().slowDownReads(0, Duration.ofMillis(1));
+        SimPageCache cache = cluster.nodes().disk(0).pageCache();
+        for (String sort : numbered("s", 2)) {
+            assertThat(cluster.data(0).get(SimRoom.PATH + "/" + sort + "?r=1").status())
+                    .isEqualTo(200);
+        }
+        int blocking = cache.blockingMisses();
+
+        JsonNode page = room.page(0, "r=1&limit=1000&timeout=1m");
+
+        assertThat(page.path("items")).hasSize(items);
+        assertThat(cache.blockingMisses()).isEqualTo(blocking);
+        assertThat(cache.prefetchedMisses()).isBetween(items - 2, items + 16);
+    }
+}
