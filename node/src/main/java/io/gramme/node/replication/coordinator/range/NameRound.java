@@ -62,7 +62,7 @@ final class NameRound {
         /** @param responders the owners whose pages were merged */
         void onMerged(NameMerge merge, List<Integer> responders);
 
-        /** R cannot be reached, and at least one owner has yet to fill its name index. */
+        /** R cannot be reached soon, and at least one owner has yet to fill its name index. */
         void onNotIndexed();
 
         /** An owner reported a newer ring, which has now arrived. */
@@ -96,6 +96,11 @@ final class NameRound {
         if (!over && nowNanos - plan.deadlineNanos >= 0) {
             pending.forEach(owner -> failed.add(new FailedNode(plan.route.view().name(owner), "no response yet")));
             miss(Reason.QUORUM_TIMEOUT, pages.size());
+        }
+        if (!over && notIndexed && nowNanos - hedgeNanos >= 0) {
+            // The replacement is late, and the walk by hash does not need it.
+            over = true;
+            listener.onNotIndexed();
         }
         while (!over && nowNanos - hedgeNanos >= 0 && asked < plan.owners.size()) {
             askAnother();
