@@ -58,7 +58,11 @@ record PageParameters(
 
     private static @Nullable Problem checkBounds(Query query, Key collection) {
         for (String bound : BOUNDS) {
-            KvPath.Bad tooLong = KvPath.checkSortLength(collection, "the parameter " + bound, query.bytes(bound));
+            byte[] value = query.bytes(bound);
+            // A client continues after a sort key by appending a zero byte, which must also work for the longest one.
+            boolean after = bound.equals("from") && value.length > 0 && value[value.length - 1] == 0;
+            KvPath.Bad tooLong = KvPath.checkSortLength(
+                    collection, "the parameter " + bound, after ? Arrays.copyOf(value, value.length - 1) : value);
             if (tooLong != null) {
                 return tooLong.problem();
             }
