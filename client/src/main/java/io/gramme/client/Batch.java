@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * batch.send();
  * }</pre>
  *
+ * <p>Operations on {@linkplain Items items} need feature level 4. On an older cluster, each of them fails with {@link
+ * InvalidRequestException} and has no effect.
+ *
  * <p>Later reads in a {@link Session} see the batch's writes, but reads within a batch do not have the session's
  * guarantees.
  *

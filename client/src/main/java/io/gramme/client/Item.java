@@ -36,7 +36,7 @@ public final class Item<S, V> {
     }
 
     /**
-     * Returns the value with its context, ETag and times, as {@link Items#get} does.
+     * Returns the value with its context, ETag and times. As in a batch result, the ETag has no quotes.
      *
      * @throws SiblingsException like {@link #value()}
      */
@@ -52,7 +52,7 @@ public final class Item<S, V> {
         return siblings.context();
     }
 
-    /** Returns all values without resolving them, as {@link Items#getAll} does. */
+    /** Returns all values without resolving them. */
     public Siblings<V> siblings() {
         return siblings;
     }

@@ -32,11 +32,16 @@ public final class Range {
 
     private record Bounds(byte[] prefix, byte[] from, byte[] to) {
         Bounds {
-            if (to.length > 0 && Arrays.compareUnsigned(from, to) > 0) {
+            if (to.length > 0 && Arrays.compareUnsigned(from, justAfter(to)) > 0) {
                 throw new IllegalArgumentException("the lower bound '" + Paths.segment(from)
                         + "' is above the upper bound '" + Paths.segment(to)
                         + "'; swap them, and use reversed() for descending order");
             }
+        }
+
+        /** The lower bound to send. {@code after(x).to(x)} is an empty range, but a node would reject it. */
+        byte[] lower() {
+            return to.length > 0 && Arrays.compareUnsigned(from, to) > 0 ? to : from;
         }
     }
 
@@ -93,8 +98,7 @@ public final class Range {
      * sort key: longer sort keys that start with the bound are above it.
      */
     public <S> Range after(S sort, Codec<S> codec) {
-        byte[] bytes = encoded(sort, codec);
-        return from(Arrays.copyOf(bytes, bytes.length + 1));
+        return from(justAfter(encoded(sort, codec)));
     }
 
     /** Returns a copy with an exclusive upper bound. */
@@ -151,6 +155,10 @@ public final class Range {
         return new Range(other, reverse, limit, cursor, r);
     }
 
+    private static byte[] justAfter(byte[] sort) {
+        return Arrays.copyOf(sort, sort.length + 1);
+    }
+
     private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -186,7 +194,7 @@ public final class Range {
     private StringJoiner selecting() {
         StringJoiner query = new StringJoiner("&");
         add(query, "prefix", bounds.prefix.length == 0 ? null : Paths.segment(bounds.prefix));
-        add(query, "from", bounds.from.length == 0 ? null : Paths.segment(bounds.from));
+        add(query, "from", bounds.from.length == 0 ? null : Paths.segment(bounds.lower()));
         add(query, "to", bounds.to.length == 0 ? null : Paths.segment(bounds.to));
         add(query, "r", r);
         return query;

@@ -67,6 +67,12 @@ class RangesTest {
     }
 
     @Test
+    void anExclusiveLowerBoundMayEqualTheUpperBound() {
+        assertThat(Range.all().after("a", Codec.utf8()).to("a"))
+                .isEqualTo(Range.all().from("a").to("a"));
+    }
+
+    @Test
     void decodesValuesContextsAndTimes() {
         ItemPage<String, String> page = blocking(ok(PAGE)).room.range(Range.all());
         assertThat(page.next()).hasValue("n/1");

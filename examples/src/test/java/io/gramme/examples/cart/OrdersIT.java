@@ -3,27 +3,41 @@ package io.gramme.examples.cart;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.client.GrammeClient;
 import io.gramme.examples.cart.Orders.Order;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.WithGramme;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 @WithGramme
 class OrdersIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
 
-    private static List<String> run(RealCluster cluster, int second, String command) {
+    @AutoClose
+    private final GrammeClient client;
+
+    OrdersIT(RealCluster cluster) {
+        client = cluster.clientBuilder()
+                .requestTimeout(PATIENCE)
+                .attemptTimeout(PATIENCE)
+                .build();
+    }
+
+    private List<String> run(int second, String command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Clock clock = Clock.fixed(NOON.plusSeconds(second), ZoneOffset.UTC);
-        CartMain shop = new CartMain(cluster.client(), clock, new PrintStream(out, true, UTF_8));
+        CartMain shop = new CartMain(client, clock, new PrintStream(out, true, UTF_8));
         assertThat(shop.run(List.of(command.split(" ", -1)))).as(command).isTrue();
         return out.toString(UTF_8).lines().toList();
     }
@@ -34,27 +48,27 @@ class OrdersIT {
                 .toList();
     }
 
-    private static void order(RealCluster cluster, String customer, int n) {
-        run(cluster, n, "add " + customer + " book " + n);
-        run(cluster, n, "checkout " + customer);
+    private void order(String customer, int n) {
+        run(n, "add " + customer + " book " + n);
+        run(n, "checkout " + customer);
     }
 
     @Test
-    void showsOrdersNewestFirstInPagesThatANewOrderDoesNotShift(RealCluster cluster) {
-        IntStream.rangeClosed(1, 12).forEach(n -> order(cluster, "carol", n));
-        order(cluster, "caroline", 5);
+    void showsOrdersNewestFirstInPagesThatANewOrderDoesNotShift() {
+        IntStream.rangeClosed(1, 12).forEach(n -> order("carol", n));
+        order("caroline", 5);
 
-        List<String> first = run(cluster, 0, "orders carol");
+        List<String> first = run(0, "orders carol");
         assertThat(first).hasSize(11).startsWith(lines(12, 3).toArray(String[]::new));
-        order(cluster, "carol", 13);
-        assertThat(run(cluster, 0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
-        assertThat(run(cluster, 14, "checkout carol")).containsExactly("the cart is empty");
-        assertThat(run(cluster, 0, "orders nobody")).isEmpty();
+        order("carol", 13);
+        assertThat(run(0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
+        assertThat(run(14, "checkout carol")).containsExactly("the cart is empty");
+        assertThat(run(0, "orders nobody")).isEmpty();
     }
 
     @Test
-    void keepsOrdersWithTheSameTimeApartAndStoresARepeatedOrderOnce(RealCluster cluster) {
-        Orders orders = new Orders(cluster.client());
+    void keepsOrdersWithTheSameTimeApartAndStoresARepeatedOrderOnce() {
+        Orders orders = new Orders(client);
         Order pen = new Order(Map.of("pen", 1));
         Order ink = new Order(Map.of("ink", 1));
         orders.place("dave", NOON, "a", pen);

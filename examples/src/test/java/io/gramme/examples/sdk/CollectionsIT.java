@@ -7,6 +7,7 @@ import io.gramme.client.Batch;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
 import io.gramme.client.InvalidRequestException;
 import io.gramme.client.Item;
 import io.gramme.client.Items;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** The SDK's collections against real nodes, which the tests of the SDK's own module cannot start. */
@@ -36,14 +38,23 @@ import org.junit.jupiter.api.Test;
 class CollectionsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static Bucket<String, String> bucket(RealCluster cluster, String name) {
-        return cluster.client().bucket(name, Codec.utf8(), Codec.utf8());
+    @AutoClose
+    private final GrammeClient client;
+
+    CollectionsIT(RealCluster cluster) {
+        client = cluster.clientBuilder()
+                .requestTimeout(PATIENCE)
+                .attemptTimeout(PATIENCE)
+                .build();
+    }
+
+    private Bucket<String, String> bucket(String name) {
+        return client.bucket(name, Codec.utf8(), Codec.utf8());
     }
 
     @Test
-    void anItemBehavesLikeAPlainKeyAndIsIndependentOfIt(RealCluster cluster) {
-        Bucket<String, String> bucket =
-                bucket(cluster, "single").in(cluster.client().session());
+    void anItemBehavesLikeAPlainKeyAndIsIndependentOfIt() {
+        Bucket<String, String> bucket = bucket("single").in(client.session());
         Items<String, String> items = bucket.items("k", Codec.utf8());
         List<String> seen = new CopyOnWriteArrayList<>();
         try (Watch watch =
@@ -61,7 +72,10 @@ class CollectionsIT {
         Item<String, String> item = merging.range(Range.all()).items().get(0);
         assertThat(item.value()).isEqualTo("ab");
         assertThat(item.versioned().expires()).isNotNull();
-        assertThat(item.versioned()).isEqualTo(merging.get("s").orElseThrow());
+        assertThat(item.versioned())
+                .usingRecursiveComparison()
+                .ignoringFields("etag")
+                .isEqualTo(merging.get("s").orElseThrow());
         assertThatThrownBy(() -> items.delete("t", item.context())).isInstanceOf(InvalidRequestException.class);
         assertThat(merging.update("s", () -> "", value -> value + "c")).isEqualTo("abc");
 
@@ -75,8 +89,8 @@ class CollectionsIT {
     }
 
     @Test
-    void sortKeysMayHoldAnyBytes(RealCluster cluster) {
-        Items<byte[], String> items = bucket(cluster, "any-bytes").items("a/b", Codec.bytes());
+    void sortKeysMayHoldAnyBytes() {
+        Items<byte[], String> items = bucket("any-bytes").items("a/b", Codec.bytes());
         List<byte[]> sorts = Stream.of(
                         "\0",
                         "\n",
@@ -105,9 +119,9 @@ class CollectionsIT {
     }
 
     @Test
-    void writesInABatchThenReadsCountsAndClearsRanges(RealCluster cluster) {
-        Items<Long, String> items = bucket(cluster, "numbers").items("k", SortKeys.longs());
-        Batch batch = cluster.client().batch();
+    void writesInABatchThenReadsCountsAndClearsRanges() {
+        Items<Long, String> items = bucket("numbers").items("k", SortKeys.longs());
+        Batch batch = client.batch();
         var writes = LongStream.range(-20, 20)
                 .mapToObj(n -> batch.put(items, n, "v" + n, Context.none()))
                 .toList();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.client.Bucket;
 import io.gramme.client.Cleared;
 import io.gramme.client.Codec;
+import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
 import io.gramme.client.Sibling;
 import io.gramme.client.Watch;
@@ -50,7 +51,15 @@ class SdkTourIT {
 
     @Test
     void collectionSnippetsRun(RealCluster cluster) {
-        CollectionsTour tour = new CollectionsTour(cluster.client());
+        try (GrammeClient client = cluster.clientBuilder()
+                .requestTimeout(PATIENCE)
+                .attemptTimeout(PATIENCE)
+                .build()) {
+            runSnippets(new CollectionsTour(client));
+        }
+    }
+
+    private static void runSnippets(CollectionsTour tour) {
         Instant noon = Instant.parse("2026-03-01T12:00:00Z");
         for (int minute = -2; minute < 3; minute++) {
             tour.record(noon.plusSeconds(60L * minute), "v" + minute);
