@@ -226,6 +226,9 @@ public final class ExportCommand implements Callable<Integer> {
         }
         document.remove(List.of("context", "etag"));
         document.put("bucket", bucket);
+        if (JsonNames.has(document, "sort")) {
+            document.put(ImportLine.TYPE, ImportLine.ITEM);
+        }
         document.path("siblings").forEach(sibling -> ((ObjectNode) sibling).remove("tag"));
         return document;
     }

@@ -2,6 +2,7 @@ package io.gramme.cli.data;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.client.transport.StoredJson;
@@ -27,6 +28,14 @@ import org.jspecify.annotations.Nullable;
  * rejected, because an empty or altered value would look like a correct one once stored.
  */
 record ImportLine(KeyName name, List<ImportValue> values) {
+    /**
+     * An exported item has {@code "type":"item"}. Release 0.3.0 rejects this field, whereas it would ignore the sort key
+     * and import a collection as siblings of one plain key.
+     */
+    static final String TYPE = "type";
+
+    static final String ITEM = "item";
+
     private static final Set<String> OF_KEY = new TreeSet<>(
             Set.of("bucket", "bucketBase64", "key", "keyBase64", "sort", "sortBase64", "siblings", "context", "etag"));
 
@@ -62,6 +71,9 @@ record ImportLine(KeyName name, List<ImportValue> values) {
         JsonNode document = document(line);
         if (!document.isObject()) {
             throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
+        }
+        if (JsonNames.has(document, "sort") && document.path(TYPE).asText().equals(ITEM)) {
+            ((ObjectNode) document).remove(TYPE);
         }
         List<ImportValue> values = new ArrayList<>();
         if (document.has("siblings")) {

@@ -180,6 +180,9 @@ class ItemsIT {
         String file = folder.resolve("b.ndjson").toString();
         assertThat(run("export", "b", file).err()).contains("1 keys and 2 items of b written");
         assertThat(requests(LIST)).singleElement().asString().contains("items=true");
+        assertThat(Files.readAllLines(Path.of(file)))
+                .map(line -> line.contains(json("'type':'item'")))
+                .containsExactly(false, true, true);
 
         List<String> puts = List.of("PUT /v1/kv/b/k", "PUT /v1/items/b/k/a%2Fb", "PUT /v1/items/b/k/%00%FF");
         puts.forEach(put -> node.on(put, 204, Map.of(), ""));

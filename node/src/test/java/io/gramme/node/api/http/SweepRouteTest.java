@@ -79,7 +79,7 @@ class SweepRouteTest {
                         Map.of("Origin", "https://other.example.org", "Sec-Fetch-Site", "same-site"), 403,
                         Map.of("Origin", "null"), 403,
                         Map.of("Origin", "https://app.example.org"), 200,
-                        Map.of("Origin", "http://n1:7600", "Host", "n1:7600"), 200,
+                        Map.of("Origin", "http://localhost"), 200,
                         Map.of("Origin", "https://proxy.example.org", "Sec-Fetch-Site", "same-origin"), 200)
                 .forEach((headers, status) -> assertThat(open.data(0)
                                 .request("POST", "/v1/clear/chat", headers, new byte[0])

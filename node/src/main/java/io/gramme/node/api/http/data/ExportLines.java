@@ -21,6 +21,10 @@ public final class ExportLines {
     public byte[] line(Key key, LiveView view) {
         ObjectNode document = shown.document(key, view);
         document.remove("context");
+        if (key.isItem()) {
+            // The import of release 0.3.0 rejects this field, whereas it would ignore the sort key.
+            document.put("type", "item");
+        }
         for (int i = 0; i < view.siblings().size(); i++) {
             ObjectNode sibling = (ObjectNode) document.path("siblings").path(i);
             sibling.remove("tag");
