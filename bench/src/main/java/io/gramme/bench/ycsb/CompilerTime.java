@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads the CPU time of a JVM's JIT compiler threads from Linux's {@code /proc}. */
-final class CompilerTime {
+public final class CompilerTime {
     /** Linux truncates thread names to 15 characters. */
     private static final String NAME_END = " CompilerThre) ";
     /** The index of {@code utime} among the fields after the name; {@code stime} is the next field. */
@@ -18,7 +18,7 @@ final class CompilerTime {
     private CompilerTime() {}
 
     /** Returns the total CPU time of the compiler threads that currently exist in the process. */
-    static long nanos(long pid) throws IOException {
+    public static long nanos(long pid) throws IOException {
         long ticks = 0;
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + pid + "/task"))) {
             for (Path thread : threads) {

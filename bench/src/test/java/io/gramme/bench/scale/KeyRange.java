@@ -4,15 +4,14 @@ import io.gramme.client.AsyncBucket;
 import io.gramme.client.Context;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.WriteResult;
+import io.gramme.testkit.load.Burst;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Phase;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Numbered keys with values of one size, and the requests that scenes send for them. Thread-safe. */
@@ -20,9 +19,9 @@ final class KeyRange {
     /** The number of requests in flight at full speed, as in {@code bench/ycsb}. */
     static final int CONCURRENCY = 64;
 
-    private static final int FILL_CONCURRENCY = 240;
+    static final int FILL_CONCURRENCY = 240;
+
     private static final int FILL_BYTES_IN_FLIGHT = 4_000_000;
-    private static final int FILL_ATTEMPTS = 30;
 
     private final AsyncBucket<String, byte[]> bucket;
     private final String prefix;
@@ -47,34 +46,13 @@ final class KeyRange {
     }
 
     /** Writes every key once. Throws if a write keeps failing. */
-    void fill(WriteOptions options) throws InterruptedException {
-        long begun = System.nanoTime();
+    void fill(WriteOptions options) {
         int concurrency = Math.max(1, Math.min(FILL_CONCURRENCY, FILL_BYTES_IN_FLIGHT / value.length));
-        Semaphore permits = new Semaphore(concurrency);
-        AtomicReference<Throwable> firstFailure = new AtomicReference<>();
-        for (int key = 0; key < count && firstFailure.get() == null; key++) {
-            permits.acquire();
-            put(key, options, FILL_ATTEMPTS).whenComplete((result, failure) -> {
-                firstFailure.compareAndSet(null, failure);
-                permits.release();
-            });
-            if ((key + 1) % 1_000_000 == 0 || key + 1 == count) {
-                System.err.printf("%d of %d keys sent after %.0f s%n", key + 1, count, Run.secondsSince(begun));
-            }
-        }
-        permits.acquire(concurrency);
-        if (firstFailure.get() != null) {
-            throw new IllegalStateException("cannot write the data set", firstFailure.get());
-        }
+        Burst.fill(count, concurrency, key -> put(key, options));
     }
 
-    private CompletableFuture<WriteResult> put(int key, WriteOptions options, int attempts) {
-        CompletableFuture<WriteResult> put = bucket.put(prefix + key, value, Context.none(), options);
-        return attempts == 1
-                ? put
-                : put.exceptionallyCompose(failure -> CompletableFuture.runAsync(
-                                () -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
-                        .thenCompose(waited -> put(key, options, attempts - 1)));
+    private CompletableFuture<WriteResult> put(int key, WriteOptions options) {
+        return bucket.put(prefix + key, value, Context.none(), options);
     }
 
     /** Returns requests for uniformly chosen keys. */
@@ -94,7 +72,7 @@ final class KeyRange {
             CompletableFuture<?> request = random.nextInt(100) < readPercent
                     ? bucket.get(prefix + key)
                             .thenAccept(found -> found.orElseThrow(() -> new IllegalStateException("key not found")))
-                    : put(key, WriteOptions.defaults(), 1);
+                    : put(key, WriteOptions.defaults());
             return request.whenComplete((result, failure) -> (failure == null ? succeeded : failed).increment());
         };
     }

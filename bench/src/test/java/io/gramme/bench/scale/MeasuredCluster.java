@@ -1,5 +1,6 @@
 package io.gramme.bench.scale;
 
+import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.WriteOptions;
@@ -57,17 +58,38 @@ final class MeasuredCluster implements AutoCloseable {
         return nodes.node(1);
     }
 
+    /** Calls {@link #bucket(String)} for the {@code lww} bucket. */
+    Bucket<String, byte[]> bucket() {
+        return bucket(BUCKET);
+    }
+
+    /** Returns a bucket whose client has long timeouts, for scenes that stop at the first failed request. */
+    Bucket<String, byte[]> bucket(String name) {
+        return bucket(
+                name,
+                nodes.clientBuilder().attemptTimeout(PATIENCE.dividedBy(3)).requestTimeout(PATIENCE));
+    }
+
+    private Bucket<String, byte[]> bucket(String name, GrammeClient.Builder builder) {
+        GrammeClient client = builder.build();
+        clients.add(client);
+        return client.bucket(name, Codec.utf8(), Codec.bytes());
+    }
+
     /** Returns a range of keys with its own client, as a separate application would have. */
     KeyRange keys(String prefix, int count) {
-        GrammeClient client = nodes.clientBuilder().build();
-        clients.add(client);
-        return new KeyRange(client.bucket(BUCKET, Codec.utf8(), Codec.bytes()).async(), prefix, count, valueBytes);
+        return new KeyRange(bucket(BUCKET, nodes.clientBuilder()).async(), prefix, count, valueBytes);
+    }
+
+    /** Returns the options of a write that waits for all replicas. */
+    WriteOptions toAllReplicas() {
+        return WriteOptions.defaults().withW(nodes.nodes().size());
     }
 
     /** Writes keys to all replicas. */
-    KeyRange fill(String prefix, int count) throws InterruptedException {
+    KeyRange fill(String prefix, int count) {
         KeyRange keys = keys(prefix, count);
-        keys.fill(WriteOptions.defaults().withW(nodes.nodes().size()));
+        keys.fill(toAllReplicas());
         return keys;
     }
 

@@ -45,7 +45,11 @@ final class Run implements AutoCloseable {
 
     /** Estimates the disk space for one copy of the scene's keys. */
     long dataBytes() {
-        return (long) number("keys") * (number("value-bytes") + RECORD_OVERHEAD_BYTES);
+        return dataBytes(number("keys"));
+    }
+
+    long dataBytes(long records) {
+        return records * (number("value-bytes") + RECORD_OVERHEAD_BYTES);
     }
 
     /** Creates a cluster without starting it. */

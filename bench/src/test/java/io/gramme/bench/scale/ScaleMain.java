@@ -21,7 +21,17 @@ public final class ScaleMain {
             new Scene(
                     "requests",
                     "keys=50000 value-bytes=1000 rate=2500 warm=120 rounds=3 seconds=25",
-                    SpeedScenes::requests));
+                    SpeedScenes::requests),
+            new Scene("writes", "nodes=3 keys=100000 value-bytes=100 puts=20000 warm=150 rounds=16", WritesScene::run),
+            new Scene("lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScene::run),
+            new Scene(
+                    "ranges",
+                    "keys=1000000 deleted=200000 value-bytes=100 warm=60 rounds=8 seconds=1",
+                    RangesScene::run),
+            new Scene(
+                    "latest",
+                    "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8 cassandra=",
+                    LatestScene::run));
 
     private ScaleMain() {}
 
