@@ -8,28 +8,44 @@ import java.util.List;
  *
  * @param isShort for builds on shared machines: rolls back only one node and uses longer SDK timeouts
  * @param perSecond the total request rate of all applications
+ * @param keys the size of the bucket whose lists are checked
  */
-record UpgradeOptions(boolean isShort, int perSecond) {
-    static final String USAGE = "usage: ./chaos/run upgrade [--from RELEASE] [--short] [--rate REQUESTS_PER_SECOND]";
+record UpgradeOptions(boolean isShort, int perSecond, int keys) {
+    static final String USAGE =
+            "usage: ./chaos/run upgrade [--from RELEASE] [--short] [--rate REQUESTS_PER_SECOND] [--keys N]";
+
+    /** Enough for the slowest fill of the name index to last more than half a minute, and so longer than a list. */
+    private static final int DEFAULT_KEYS = 150_000;
+
+    private static final int MIN_KEYS = 10_000;
+    private static final int MAX_KEYS = 10_000_000;
 
     static UpgradeOptions parse(List<String> arguments) {
         boolean isShort = false;
         int perSecond = 0;
+        int keys = DEFAULT_KEYS;
         for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
             String word = words.next();
             if (word.equals("--short")) {
                 isShort = true;
             } else if (word.equals("--rate") && words.hasNext()) {
-                String rate = words.next();
-                if (!rate.matches("[1-9][0-9]{1,4}")) {
-                    throw new IllegalArgumentException("--rate must be between 10 and 99999, not '" + rate + "'");
-                }
-                perSecond = Integer.parseInt(rate);
+                perSecond = number(word, words.next(), 10, 99_999);
+            } else if (word.equals("--keys") && words.hasNext()) {
+                keys = number(word, words.next(), MIN_KEYS, MAX_KEYS);
             } else {
                 throw new IllegalArgumentException("'" + word + "' is not an option, or its value is missing");
             }
         }
         int usual = isShort ? 100 : 500;
-        return new UpgradeOptions(isShort, perSecond == 0 ? usual : perSecond);
+        return new UpgradeOptions(isShort, perSecond == 0 ? usual : perSecond, keys);
+    }
+
+    private static int number(String option, String text, int min, int max) {
+        int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
+        if (number < min || number > max) {
+            throw new IllegalArgumentException(
+                    option + " must be between " + min + " and " + max + ", not '" + text + "'");
+        }
+        return number;
     }
 }

@@ -15,17 +15,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Upgrades three nodes of the older release, rolls back, upgrades again and raises the feature level. */
+/**
+ * Upgrades three nodes of the older release, rolls back, upgrades again and raises the feature level. Between these
+ * steps it checks the lists of a bucket that the older release has written.
+ */
 final class UpgradeRun implements AutoCloseable {
     private static final List<String> JVM =
             List.of("-Xms48m", "-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     private static final Duration ENDING = Duration.ofSeconds(60);
     private static final int SETTLING_MILLIS = 10_000;
+    private static final int COLLECTIONS_LEVEL = 4;
 
     private final Releases releases;
     private final UpgradeOptions options;
     private final RealCluster cluster;
     private final Tool tool;
+    private final ListChecks lists;
+    private final ItemChecks items;
     private final List<String> table = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
     private final long begun = System.nanoTime();
@@ -43,6 +49,8 @@ final class UpgradeRun implements AutoCloseable {
                 .set("cluster.secret", "a secret that all nodes know")
                 .create();
         this.tool = new Tool(releases.newer, cluster);
+        this.lists = new ListChecks(cluster, options.keys(), line -> say("  %s", line), broken::add);
+        this.items = new ItemChecks(cluster, broken::add);
     }
 
     /** Returns whether all checks passed. */
@@ -50,6 +58,8 @@ final class UpgradeRun implements AutoCloseable {
         cluster.nodes().forEach(node -> node.release(releases.older).start());
         cluster.awaitReady();
         say("three nodes of the older release are ready");
+        lists.write();
+        say("wrote %d keys", options.keys());
         Haproxy proxy = Haproxy.isInstalled() ? Haproxy.before(cluster) : null;
         try (Applications working = new Applications(cluster, options, releases.older)) {
             applications = working;
@@ -76,17 +86,18 @@ final class UpgradeRun implements AutoCloseable {
         pause(SETTLING_MILLIS);
         felt("baseline", () -> pause(SETTLING_MILLIS));
         int older = level(cluster.node(1));
+        felt("list on the older release", lists::listOnOlderRelease);
         felt("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::forth));
         expectLevel(older);
         List<RealNode> returning = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
-        felt("rollback, node by node", () -> returning.forEach(node -> restart(node, this::back)));
+        felt("rollback of one node", () -> restart(returning.get(0), this::back));
+        felt("list on both releases", () -> lists.list("on both releases"));
+        if (returning.size() > 1) {
+            felt("rollback of the others", () -> returning.stream().skip(1).forEach(node -> restart(node, this::back)));
+        }
         felt("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::forth)));
         expectLevel(older);
-        felt("feature level raised", () -> {
-            say("  %s", tool.run("cluster", "upgrade", "--yes").strip());
-            pause(3_000);
-        });
-        expectLevel(FeatureLevel.NEWEST);
+        raiseLevel(older < COLLECTIONS_LEVEL);
         if (older < FeatureLevel.NEWEST) {
             felt("an older node tries to rejoin", this::refuseOlder);
         } else {
@@ -103,6 +114,25 @@ final class UpgradeRun implements AutoCloseable {
             broken.add(lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
         say("read every acknowledged write from all replicas through each node: %d lost", lost.size());
+    }
+
+    /** @param addsCollections whether the new level introduces items and the name index */
+    private void raiseLevel(boolean addsCollections) {
+        if (addsCollections) {
+            items.expectRefusals();
+            lists.slowDownFill();
+        }
+        felt("feature level raised", () -> {
+            say("  %s", tool.run("cluster", "upgrade", "--yes").strip());
+            pause(3_000);
+        });
+        expectLevel(FeatureLevel.NEWEST);
+        items.expectCollection("first");
+        if (addsCollections) {
+            felt("lists while the name index is filled", lists::listDuringFill);
+        }
+        felt("lists from the name index", lists::listAfterFill);
+        items.expectCollection("second");
     }
 
     private void forth(RealNode node) {

@@ -1,0 +1,209 @@
+package io.gramme.chaos.system.upgrade;
+
+import io.gramme.client.AsyncBucket;
+import io.gramme.client.Codec;
+import io.gramme.client.Context;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.WriteOptions;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Burst;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Checks that the lists of a bucket return every key exactly once, with full coverage: on the older release, on both
+ * releases, while the nodes fill their name indexes, and afterwards. Some lists pause in one of these stages and end in
+ * a later one. Not thread-safe.
+ */
+final class ListChecks {
+    private static final String PENDING_GAUGE = "gramme_name_index_pending_partitions";
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
+    private static final int POLL_MILLIS = 250;
+    private static final int CONCURRENCY = 200;
+    private static final int REPLACED_KEYS = 300;
+    private static final String VALUE = "v".repeat(100);
+    /** Longer than the interval at which a node updates the gauge. */
+    private static final int GAUGE_DELAY_MILLIS = 6_000;
+    /** The lowest background budget that a node accepts. It indexes about 4,000 keys a second. */
+    private static final int SLOWEST_KIB_PER_SECOND = 64;
+    /** A budget of one KiB/s for this many keys makes the fill last about two minutes. */
+    private static final int KEYS_PER_KIB_PER_SECOND = 8_000;
+    /** The factors on the first budget for the lists that follow the first, which meet more and more of the index. */
+    private static final List<Integer> SPEED_UPS = List.of(4, 16);
+
+    private final RealCluster cluster;
+    private final int keys;
+    private final Consumer<String> log;
+    private final Consumer<String> onFault;
+    private final BitSet existing = new BitSet();
+    private final List<Begun> paused = new ArrayList<>();
+
+    /** A list, and the keys that existed when it began. */
+    private record Begun(String name, ListWalk walk, BitSet existing) {}
+
+    ListChecks(RealCluster cluster, int keys, Consumer<String> log, Consumer<String> onFault) {
+        this.cluster = cluster;
+        this.keys = keys;
+        this.log = log;
+        this.onFault = onFault;
+    }
+
+    void write() {
+        withBucket(bucket -> Burst.fill(keys, CONCURRENCY, number -> put(bucket, number)));
+        existing.set(0, keys);
+    }
+
+    private void withBucket(Consumer<AsyncBucket<String, String>> action) {
+        try (GrammeClient client = cluster.clientBuilder()
+                .attemptTimeout(REQUEST_TIMEOUT.dividedBy(2))
+                .requestTimeout(REQUEST_TIMEOUT)
+                .build()) {
+            action.accept(
+                    client.bucket(ListWalk.BUCKET, Codec.utf8(), Codec.utf8()).async());
+        }
+    }
+
+    private static CompletableFuture<?> put(AsyncBucket<String, String> bucket, int number) {
+        return bucket.put(ListWalk.key(number), VALUE, Context.none(), WriteOptions.defaults());
+    }
+
+    /** Lists the bucket, and keeps a cursor of the older release for {@link #listAfterFill}. */
+    void listOnOlderRelease() {
+        Begun list = begin("on the older release");
+        paused.add(forkHalfway(list, "from a cursor of the older release"));
+        finish(list);
+    }
+
+    void list(String name) {
+        finish(begin(name));
+    }
+
+    /** Lowers the background budget. Call before the feature level rises. */
+    void slowDownFill() {
+        throttle(1);
+    }
+
+    /** Lists the bucket until the fill ends or runs at full speed. The first list must end before the fill does. */
+    void listDuringFill() {
+        replaceSomeKeys();
+        Begun first = begin("during the fill");
+        paused.add(forkHalfway(first, "from a cursor issued during the fill"));
+        finish(first);
+        UpgradeRun.pause(GAUGE_DELAY_MILLIS);
+        if (!logPending()) {
+            onFault.accept("the list did not provably end before the fill did; pass a larger --keys");
+        }
+        for (int factor : SPEED_UPS) {
+            throttle(factor);
+            list("with " + factor + " times the background budget");
+            if (!logPending()) {
+                break;
+            }
+        }
+        cluster.nodes().forEach(node -> admin(node, RawRequest.of("DELETE", "/v1/admin/throttle", Map.of())));
+    }
+
+    /** Returns whether the name index of some node is incomplete. */
+    private boolean logPending() {
+        List<Integer> pending = pending();
+        log.accept("partitions without a name index, by node: " + pending + " of " + partitions());
+        return !isComplete(pending);
+    }
+
+    private static boolean isComplete(List<Integer> pending) {
+        return pending.stream().allMatch(count -> count == 0);
+    }
+
+    /** Deletes and creates keys, which a list must reflect whether or not the fill has passed their partitions. */
+    private void replaceSomeKeys() {
+        withBucket(bucket -> Burst.fill(
+                REPLACED_KEYS,
+                32,
+                number -> bucket.getAll(ListWalk.key(number))
+                        .thenCompose(found -> bucket.delete(ListWalk.key(number), found.context()))
+                        .thenCompose(deleted -> put(bucket, keys + number))));
+        existing.clear(0, REPLACED_KEYS);
+        existing.set(keys, keys + REPLACED_KEYS);
+    }
+
+    /** Ends the paused lists, and checks that a new list comes from the name index. */
+    void listAfterFill() {
+        Await.until("the nodes did not fill their name indexes", FILL_TIMEOUT, POLL_MILLIS, () -> {
+            List<Integer> pending = pending();
+            return isComplete(pending) ? "" : pending + " partitions are pending";
+        });
+        log.accept("every name index is complete");
+        paused.forEach(this::finish);
+        Begun list = begin("after the fill");
+        finish(list);
+        if (list.walk.descents() >= partitions()) {
+            onFault.accept("the list after the fill is not in name order within partitions: " + list.walk);
+        }
+    }
+
+    private Begun begin(String name) {
+        return new Begun(name, new ListWalk(cluster), (BitSet) existing.clone());
+    }
+
+    private Begun forkHalfway(Begun list, String name) {
+        return new Begun(name, list.walk.advanceTo(keys / 2).fork(), list.existing);
+    }
+
+    private void finish(Begun list) {
+        // The bound ends a list whose cursors go round in a circle.
+        list.walk.advanceTo(2 * keys);
+        log.accept("list " + list.name + ": " + list.walk);
+        BitSet required = (BitSet) list.existing.clone();
+        required.and(existing);
+        BitSet allowed = (BitSet) list.existing.clone();
+        allowed.or(existing);
+        list.walk.faults(required, allowed).forEach(fault -> onFault.accept("list " + list.name + ": " + fault));
+    }
+
+    private int partitions() {
+        return cluster.client().ring().partitions().count();
+    }
+
+    private List<Integer> pending() {
+        return cluster.nodes().stream().map(this::pending).toList();
+    }
+
+    private int pending(RealNode node) {
+        return admin(node, RawRequest.of("GET", "/metrics", Map.of()))
+                .lines()
+                .filter(line -> line.startsWith(PENDING_GAUGE))
+                .mapToInt(line -> (int) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Integer::sum)
+                .orElseThrow(() -> new AssertionError(node.name() + " has no metric " + PENDING_GAUGE));
+    }
+
+    private void throttle(int factor) {
+        int kibPerSecond = factor * Math.max(SLOWEST_KIB_PER_SECOND, keys / KEYS_PER_KIB_PER_SECOND);
+        byte[] body = ("{\"rate\":\"" + kibPerSecond + "KiB/s\"}").getBytes(StandardCharsets.UTF_8);
+        RawRequest put = new RawRequest("PUT", "/v1/admin/throttle", Map.of("Content-Type", "application/json"), body);
+        cluster.nodes().forEach(node -> admin(node, put));
+    }
+
+    private String admin(RealNode node, RawRequest request) {
+        RawAnswer response = cluster.client()
+                .exchange(node.admin(), request, REQUEST_TIMEOUT)
+                .join();
+        String body = new String(response.body(), StandardCharsets.UTF_8);
+        if (response.status() != 200) {
+            throw new AssertionError(
+                    node.name() + " responded to " + request + " with " + response.status() + ": " + body);
+        }
+        return body;
+    }
+}

@@ -1,0 +1,141 @@
+package io.gramme.chaos.system.upgrade;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One list of a bucket whose keys are numbered. Each page is requested from another node than the one that issued its
+ * cursor. A failed request is not retried. Not thread-safe.
+ */
+final class ListWalk {
+    static final String BUCKET = "listed";
+
+    private static final String PREFIX = "key-";
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final RealCluster cluster;
+    private final BitSet seen = new BitSet();
+    private final BitSet repeated = new BitSet();
+    private String cursor = "";
+    private String previous = "";
+    private boolean ended;
+    private int pages;
+    private int partialPages;
+    private int listed;
+    private int descents;
+
+    ListWalk(RealCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static String key(int number) {
+        return PREFIX + number;
+    }
+
+    /** Returns an independent list that continues at this one's cursor. */
+    ListWalk fork() {
+        ListWalk fork = new ListWalk(cluster);
+        fork.seen.or(seen);
+        fork.repeated.or(repeated);
+        fork.cursor = cursor;
+        fork.previous = previous;
+        fork.ended = ended;
+        fork.pages = pages;
+        fork.partialPages = partialPages;
+        fork.listed = listed;
+        fork.descents = descents;
+        return fork;
+    }
+
+    /** Reads pages until the list has returned this many keys in total, or has ended. */
+    ListWalk advanceTo(int keys) {
+        while (!ended && listed < keys) {
+            readPage();
+        }
+        return this;
+    }
+
+    private void readPage() {
+        RealNode node = cluster.nodes().get(pages++ % cluster.nodes().size());
+        String target = "/v1/kv/" + BUCKET + "?limit=1000&timeout=15s" + (cursor.isEmpty() ? "" : "&cursor=" + cursor);
+        RawAnswer response = cluster.exchange(node, RawRequest.of("GET", target, Map.of()));
+        if (response.status() != 200) {
+            throw new AssertionError(node.name() + " responded to " + target + " with " + response.status() + ": "
+                    + new String(response.body(), StandardCharsets.UTF_8));
+        }
+        partialPages += "full".equals(response.header("Gramme-Coverage")) ? 0 : 1;
+        JsonNode page = json(response);
+        page.path("keys").forEach(entry -> add(entry.path("key").asText()));
+        cursor = page.path("cursor").asText("");
+        ended = cursor.isEmpty();
+    }
+
+    private void add(String key) {
+        int number = Integer.parseInt(key.substring(PREFIX.length()));
+        (seen.get(number) ? repeated : seen).set(number);
+        descents += key.compareTo(previous) < 0 ? 1 : 0;
+        previous = key;
+        listed++;
+    }
+
+    static JsonNode json(RawAnswer response) {
+        try {
+            return JSON.readTree(response.body());
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    /**
+     * Counts the keys that sort before their predecessor. In hash order that is every second key; in name order it is
+     * at most the first key of each partition.
+     */
+    int descents() {
+        return descents;
+    }
+
+    /**
+     * Describes what is wrong with the list, if anything.
+     *
+     * @param required the keys that existed throughout the list
+     * @param allowed the keys that existed at any time during the list
+     */
+    List<String> faults(BitSet required, BitSet allowed) {
+        List<String> faults = new ArrayList<>();
+        describe("missing", without(required, seen), faults);
+        describe("listed although they do not exist", without(seen, allowed), faults);
+        describe("listed more than once", repeated, faults);
+        if (partialPages > 0) {
+            faults.add(partialPages + " pages lack full coverage");
+        }
+        return faults;
+    }
+
+    private static BitSet without(BitSet keys, BitSet excluded) {
+        BitSet rest = (BitSet) keys.clone();
+        rest.andNot(excluded);
+        return rest;
+    }
+
+    private static void describe(String fault, BitSet keys, List<String> faults) {
+        if (!keys.isEmpty()) {
+            faults.add(keys.cardinality() + " keys are " + fault + ", such as " + key(keys.nextSetBit(0)));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return listed + " keys in " + pages + " pages, " + descents + " of them out of name order";
+    }
+}
