@@ -19,11 +19,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The bounds on the work, size and duration of a range's page. Both nodes are owners, and the first coordinates. */
+/**
+ * The bounds on the work, size and duration of a range's page. Both nodes are owners, and the first coordinates.
+ * They have the smallest admission limit, which a page's own reads must not exceed.
+ */
 class RangeLimitsTest {
     private static final int MIB = 1 << 20;
 
-    private final SimHttp cluster = SimHttp.start(2, Map.of("replication.n", "2", "storage.segment", "64MiB"));
+    private final SimHttp cluster =
+            SimHttp.start(2, Map.of("replication.n", "2", "storage.segment", "64MiB", "limits.inflight", "16"));
     private final SimRoom room = new SimRoom(cluster);
 
     private static List<Integer> sizes(List<JsonNode> pages) {
@@ -83,23 +87,32 @@ class RangeLimitsTest {
     }
 
     @Test
-    void readsAtMost16ItemsAtATimeAndStopsAtHalfTheTimeout() {
+    void readsAtMost15ItemsAtATimeAndStopsAtHalfTheTimeout() {
         List<String> items = numbered("s", 100);
         room.store(items, value(1, "v"), 0);
         cluster.nodes().lag(1, Duration.ofMillis(100));
 
         SimRequest request = cluster.data(0).begin("GET", SimRoom.PATH + "?timeout=1s", Map.of(), new byte[0]);
         cluster.run(Duration.ofMillis(300));
-        assertThat(room.sent(ReplicaRead.class)).hasSize(16);
+        assertThat(room.sent(ReplicaRead.class)).hasSize(15);
         cluster.run(Duration.ofMillis(350));
 
         // The scan ends at 200 ms, and the reads end at 400 ms and 600 ms.
         assertThat(request.isDone()).isTrue();
         JsonNode page = SimRoom.ok(request.response());
-        assertThat(page.findValuesAsText("sort")).isEqualTo(items.subList(0, 17));
+        assertThat(page.findValuesAsText("sort")).isEqualTo(items.subList(0, 16));
         assertThat(room.page(0, "timeout=1m&cursor=" + page.path("next").asText())
                         .findValuesAsText("sort"))
-                .isEqualTo(items.subList(17, 100));
+                .isEqualTo(items.subList(16, 100));
+    }
+
+    @Test
+    void aPageOfItemsThatAllNeedAReadIsNotRejectedAsOverload() {
+        List<String> items = numbered("s", 40);
+        room.store(items, value(1, "v"), 0, 1);
+        room.store(items, SimRoom.record(2, 1, Content.deletion(1)), 0, 1);
+
+        assertThat(room.sortKeys(0, "values=false")).isEqualTo(items);
     }
 
     @Test

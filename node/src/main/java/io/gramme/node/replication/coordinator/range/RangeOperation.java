@@ -40,8 +40,11 @@ import org.jspecify.annotations.Nullable;
  * full, when the range ends, or when half of its time is used. Confined to the event loop of the partition's shard.
  */
 public final class RangeOperation implements RequestTimer.Timed {
-    /** The maximum number of reads whose results have not entered the page yet. */
-    static final int MAX_READS = 16;
+    /**
+     * The maximum number of reads whose results have not entered the page yet. Together with the page's own request,
+     * they fit the smallest {@code limits.inflight}.
+     */
+    static final int MAX_READS = 15;
 
     /** The maximum number of rounds for one page. */
     static final int MAX_ROUNDS = 1_024;
