@@ -620,7 +620,8 @@ paths:
         Deletes up to `limit` keys and items, and returns `deleted` and `complete`. Until `complete` is true, repeat the
         request at any node with `next` as `cursor`. You can retry a failed step, or start again without a cursor.
 
-        A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives.
+        A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives,
+        unless the bucket is last-writer-wins and the delete is later.
         The access token needs both the read and the write permission.
       parameters:
         - $ref: "#/components/parameters/keyPrefix"

@@ -71,7 +71,7 @@ public final class Sweep {
 
     /**
      * Deletes up to the request's limit of keys. The request must ask for values: each key is deleted with the context
-     * of its listed versions, so that a concurrent write survives.
+     * of its listed versions, so that a concurrent write survives if the bucket keeps siblings.
      */
     public static void clear(
             Ports ports, ListRequest request, WriteRequest.Options options, Consumer<SweepResult> onResult) {
