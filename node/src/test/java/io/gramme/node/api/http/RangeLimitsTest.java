@@ -74,6 +74,16 @@ class RangeLimitsTest {
     }
 
     @Test
+    void aRecordThatFitsNoMessageFailsTheRangeAndNotTheNode() {
+        Content large = Content.value(ValueBytes.of("v".repeat(9 * MIB)), "text/plain", 1);
+        room.store(List.of("a"), SimRoom.record(2, 1, large), 1);
+        room.store(List.of("a"), SimRoom.record(3, 1, large), 1);
+
+        assertThat(room.get(0, "").status()).isEqualTo(503);
+        assertThat(room.cluster.data(0).get(SimRoom.PATH + "/a").status()).isEqualTo(503);
+    }
+
+    @Test
     void aRecordThatExceedsAnOwnersPageTravelsAlone() {
         room.store(List.of("a", "b", "c"), value(1, "small"), 0, 1);
         Content large = Content.value(ValueBytes.of("v".repeat(MIB)), "text/plain", 1);

@@ -24,6 +24,9 @@ final class PageScan {
     /** The limit on the names and records in a page. Its first record may exceed it. */
     static final int MAX_BYTES = 1 << 20;
 
+    /** A larger record might not fit in a message with its page, and is left to an ordinary read. */
+    private static final int MAX_RECORD_BYTES = 16 << 20;
+
     private static final int LOOKUP_WORK = 6;
     private static final int JUMP_WORK = 64;
 
@@ -101,7 +104,7 @@ final class PageScan {
         if (expiredMillis >= 0) {
             cursor.expired(expiredMillis);
         } else {
-            byte[] record = records && payload != null ? wire(payload) : null;
+            byte[] record = records && payload != null && payload.length <= MAX_RECORD_BYTES ? wire(payload) : null;
             entries.add(new Entry(name, found.header().versionHash(), found.payloadBytes(), visible, record));
         }
         return Outcome.DONE;

@@ -21,6 +21,7 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -346,6 +347,10 @@ public final class ReplicaService {
         }
         try {
             ValueBytes wire = RecordCodec.wireOf(found.entry().payload());
+            if (read.mode() == ReadMode.FULL && wire.length() > WireLimits.MAX_BODY_BYTES) {
+                // Concurrent large values can merge into a record that fits no message.
+                return new ReadUnreadable(false);
+            }
             if (read.mode() == ReadMode.FULL || wire.length() <= FULL_BYTES) {
                 return new ReadRecord(OWNER, wire.toByteArray());
             }
