@@ -42,7 +42,7 @@ public final class Key {
     private final byte[] nameField;
     private final long hash;
 
-    private Key(byte[] bucket, byte[] name, byte[] sort) {
+    private Key(byte[] bucket, byte[] name) {
         if (bucket.length < 1 || bucket.length > MAX_BUCKET_BYTES) {
             throw new IllegalArgumentException("bucket of " + bucket.length + " bytes, allowed 1.." + MAX_BUCKET_BYTES);
         }
@@ -51,15 +51,22 @@ public final class Key {
         }
         this.bucket = bucket;
         this.name = name;
+        this.sort = EMPTY;
+        this.nameField = name;
+        this.hash = KeyHash.of(bucket, name);
+    }
+
+    private Key(Key collection, byte[] sort) {
+        this.bucket = collection.bucket;
+        this.name = collection.name;
         this.sort = sort;
-        long ofName = KeyHash.of(bucket, name);
-        this.nameField = isItem() ? itemField(bucket, name, sort) : name;
+        this.nameField = itemField(bucket, name, sort);
         // All items of a collection share a partition, but spread over its Merkle tree leaves.
-        this.hash = isItem() ? (ofName & PARTITION_BITS) | (KeyHash.murmur3(nameField) & ~PARTITION_BITS) : ofName;
+        this.hash = (collection.hash & PARTITION_BITS) | (KeyHash.murmur3(nameField) & ~PARTITION_BITS);
     }
 
     public static Key of(byte[] bucket, byte[] name) {
-        return new Key(bucket, name, EMPTY);
+        return new Key(bucket, name);
     }
 
     /** Creates a key from UTF-8 text, for tests and tools. */
@@ -73,7 +80,7 @@ public final class Key {
             throw new IllegalArgumentException(
                     "sort key of " + sortKey.length + " bytes, allowed 1.." + (MAX_KEY_BYTES - name.length));
         }
-        return new Key(bucket, name, sortKey);
+        return new Key(this, sortKey);
     }
 
     /** Like {@link #item(byte[])} for UTF-8 text, for tests and tools. */
@@ -95,13 +102,11 @@ public final class Key {
             throw new IllegalArgumentException("a key has no bucket and is not an item");
         }
         int sortAt = nameAt + (ByteBuffer.wrap(nameField).getShort(nameAt - 2) & 0xffff);
-        if (sortAt >= nameField.length || nameField.length - nameAt > MAX_KEY_BYTES) {
-            throw new IllegalArgumentException("an item has no sort key, or one that is too long");
+        if (sortAt >= nameField.length) {
+            throw new IllegalArgumentException("an item has no sort key");
         }
-        return new Key(
-                Arrays.copyOfRange(nameField, 2, nameAt - 2),
-                Arrays.copyOfRange(nameField, nameAt, sortAt),
-                Arrays.copyOfRange(nameField, sortAt, nameField.length));
+        return of(Arrays.copyOfRange(nameField, 2, nameAt - 2), Arrays.copyOfRange(nameField, nameAt, sortAt))
+                .item(Arrays.copyOfRange(nameField, sortAt, nameField.length));
     }
 
     private static byte[] itemField(byte[] bucket, byte[] name, byte[] sort) {

@@ -25,7 +25,9 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
     private static final int FLAGS_AT = 36;
 
     public IndexEntry {
-        Invariants.check((header.flags() & ~0x7f) == 0, "header flags %s do not fit the index", header.flags());
+        if ((header.flags() & ~0x7f) != 0) {
+            throw new Invariants.BrokenInvariant("header flags " + header.flags() + " do not fit the index");
+        }
     }
 
     /** An entry of a key that exists. */

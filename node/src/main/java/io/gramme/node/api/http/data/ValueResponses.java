@@ -16,7 +16,6 @@ import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 
 /**
  * Renders values, siblings and quorum results as response headers and bodies. Confined to one event loop, because the
@@ -25,6 +24,8 @@ import java.time.temporal.ChronoUnit;
 public final class ValueResponses {
     private final EncodedContexts tokens;
     private final HttpDate dates = new HttpDate();
+    private long lastSecond;
+    private String lastSecondText = Instant.EPOCH.toString();
 
     public ValueResponses(EncodedContexts tokens) {
         this.tokens = tokens;
@@ -94,6 +95,16 @@ public final class ValueResponses {
         exchange.send(200, content.value().toByteArray());
     }
 
+    /** Remembers the last result, because neighbouring items were often written in the same second. */
+    private String wholeSecond(long millis) {
+        long second = Math.floorDiv(millis, 1_000);
+        if (second != lastSecond) {
+            lastSecond = second;
+            lastSecondText = Instant.ofEpochSecond(second).toString();
+        }
+        return lastSecondText;
+    }
+
     private static String instant(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
@@ -131,11 +142,7 @@ public final class ValueResponses {
             if (!content.contentType().isEmpty()) {
                 one.put("contentType", content.contentType());
             }
-            one.put(
-                    "lastModified",
-                    Instant.ofEpochMilli(content.lastModifiedMillis())
-                            .truncatedTo(ChronoUnit.SECONDS)
-                            .toString());
+            one.put("lastModified", wholeSecond(content.lastModifiedMillis()));
             if (content.expiryMillis() > 0) {
                 one.put("expires", instant(content.expiryMillis()));
             }

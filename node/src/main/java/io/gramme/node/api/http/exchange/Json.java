@@ -3,6 +3,7 @@ package io.gramme.node.api.http.exchange;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -18,8 +19,8 @@ import io.gramme.common.text.TextDecoding;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
+import java.nio.CharBuffer;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -91,16 +92,22 @@ public final class Json {
 
     /** Decodes UTF-8; returns {@code null} if the bytes are not valid UTF-8. */
     public static @Nullable String text(byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException notText) {
-            return null;
+        if (isAscii(bytes)) {
+            return new String(bytes, StandardCharsets.US_ASCII);
         }
+        // The simpler decode method throws, which costs more than everything else in a page of binary values.
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        CoderResult result = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes), text, true);
+        return result.isError() ? null : text.flip().toString();
+    }
+
+    private static boolean isAscii(byte[] bytes) {
+        for (byte each : bytes) {
+            if (each < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Adds bytes as {@code name} if they are valid UTF-8, otherwise as {@code nameBase64}. */
@@ -127,8 +134,9 @@ public final class Json {
      * bytes as {@code valueBase64}.
      */
     public static void putValue(ObjectNode json, String contentType, byte[] bytes) {
-        String text = text(bytes);
-        if (text != null && isJson(contentType) && isDocument(text)) {
+        boolean claimsJson = isJson(contentType);
+        String text = claimsJson || isText(contentType) ? text(bytes) : null;
+        if (text != null && claimsJson && isDocument(text)) {
             String line = text.replace('\n', ' ').replace('\r', ' ').strip();
             json.putRawValue("value", new RawValue(line));
             if (!line.equals(text)) {
@@ -143,11 +151,20 @@ public final class Json {
         }
     }
 
+    /** Checks the syntax without building a tree. */
     private static boolean isDocument(String text) {
-        try {
-            JsonNode node = MAPPER.readTree(text);
-            return node != null && !node.isMissingNode();
-        } catch (IOException notJson) {
+        try (JsonParser parser = MAPPER.createParser(text)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_NUMBER_FLOAT) {
+                    // Fails for an exponent that a client could not parse either.
+                    parser.getDecimalValue();
+                }
+                if (parser.getParsingContext().inRoot()) {
+                    return parser.nextToken() == null;
+                }
+            }
+            return false;
+        } catch (IOException | NumberFormatException notJson) {
             return false;
         }
     }

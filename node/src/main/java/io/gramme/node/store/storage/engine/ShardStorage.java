@@ -105,8 +105,10 @@ final class ShardStorage implements Storage, Trees {
     GroupStore group(int partition) {
         Invariants.check(!closed, "the store is closed");
         GroupStore group = groups[Groups.ofPartition(partition)];
-        Invariants.check(group != null, "partition %s belongs to another shard", partition);
-        return Invariants.present(group, "checked");
+        if (group == null) {
+            throw new Invariants.BrokenInvariant("partition " + partition + " belongs to another shard");
+        }
+        return group;
     }
 
     @Override
