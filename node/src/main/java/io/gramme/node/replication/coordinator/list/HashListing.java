@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
@@ -21,6 +22,7 @@ import io.gramme.node.replication.coordinator.list.PartitionListing.Candidate;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Kind;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Merged;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -278,8 +280,11 @@ final class HashListing {
                 continue;
             }
             reading++;
+            // As in a range, hints must not count.
+            Route route = Invariants.present(shard.route(listed.key()), "a ring is never forgotten");
+            int owners = Quorums.names(request.r(), bucket, shard.settings, route);
             ReadRequest read =
-                    new ReadRequest(listed.key(), request.r(), null, (int) left, false, null, request.requestId());
+                    new ReadRequest(listed.key(), request.r(), owners, (int) left, false, null, request.requestId());
             neighbours.coordinator().execute(read, result -> {
                 reading--;
                 onRead(at, result);

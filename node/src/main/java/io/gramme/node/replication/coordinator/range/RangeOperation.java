@@ -66,6 +66,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     private NameRange rest;
     private List<Integer> preferred = List.of();
     private @Nullable NameRound round;
+    private int needed;
     private int rounds;
     private int reads;
     private int unread;
@@ -132,10 +133,11 @@ public final class RangeOperation implements RequestTimer.Timed {
     private void startRound() {
         Route route = Invariants.present(shard.route(query.partition()), "a ring is never forgotten");
         int limit = Math.max(request.limit() - taken.size(), 1 << Math.min(rounds++, MAX_GROWTH));
+        needed = Quorums.names(request.r(), bucket, shard.settings, route);
         NameRound.Plan plan = new NameRound.Plan(
                 route,
                 ownersInOrder(route),
-                Quorums.names(request.r(), bucket, shard.settings, route),
+                needed,
                 rest,
                 limit,
                 request.detail() == Detail.VALUES,
@@ -258,7 +260,8 @@ public final class RangeOperation implements RequestTimer.Timed {
         slot.isRead = true;
         slot.pending = true;
         int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
-        ReadRequest read = new ReadRequest(key, request.r(), null, leftMillis, false, null, request.requestId());
+        // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
+        ReadRequest read = new ReadRequest(key, request.r(), needed, leftMillis, false, null, request.requestId());
         parts.reader().accept(read, result -> {
             slot.pending = false;
             if (result instanceof ReadResult.Found found) {
