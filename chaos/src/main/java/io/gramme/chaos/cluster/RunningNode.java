@@ -3,14 +3,20 @@ package io.gramme.chaos.cluster;
 import io.gramme.node.app.Inspection;
 import io.gramme.node.app.LoopPorts;
 import io.gramme.node.app.Node;
+import io.gramme.node.app.NodePorts;
 import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.SweepResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.list.Sweep;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -98,20 +104,38 @@ public final class RunningNode {
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
-        Call<WriteResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
-        loops.get(0)
-                .execute(() -> node.coordinator(0).execute(request, result -> {
-                    call.end(result, time.nowNanos());
-                    then.accept(result);
-                }));
-        return call;
+        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), then);
     }
 
     /** Sends a read to this node. The result arrives asynchronously, or never. */
     public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> then) {
-        Call<ReadResult> call = new Call<>(machine, time.nowNanos(), request.budgetMillis());
+        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), then);
+    }
+
+    /** Requests a page of a bucket or a collection from this node. The result arrives asynchronously, or never. */
+    public Call<ListResult> list(ListRequest request, Consumer<ListResult> then) {
+        return call(request.budgetMillis(), onResult -> node.coordinator(0).list(request, onResult), then);
+    }
+
+    /**
+     * Runs one step of a clear on this node. The result arrives asynchronously, or never.
+     *
+     * @param coordinator must delegate to the coordinator of the node's first shard
+     */
+    public Call<SweepResult> clear(ListRequest request, Coordinator coordinator, Consumer<SweepResult> then) {
+        NodePorts ports = launched.ports();
+        Sweep.Ports sweep = new Sweep.Ports(
+                coordinator, ports.clock(), ports.shards().get(0).timers());
+        return call(
+                request.budgetMillis(),
+                onResult -> Sweep.clear(sweep, request, WriteRequest.Options.DEFAULT, onResult),
+                then);
+    }
+
+    private <R> Call<R> call(int budgetMillis, Consumer<Consumer<R>> request, Consumer<R> then) {
+        Call<R> call = new Call<>(machine, time.nowNanos(), budgetMillis);
         loops.get(0)
-                .execute(() -> node.coordinator(0).execute(request, result -> {
+                .execute(() -> request.accept(result -> {
                     call.end(result, time.nowNanos());
                     then.accept(result);
                 }));

@@ -87,10 +87,11 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     }
 
     private static StringBuilder target(Key key, int budgetMillis) {
-        return new StringBuilder(KvPath.VALUES)
+        return new StringBuilder(key.isItem() ? KvPath.ITEMS : KvPath.VALUES)
                 .append(PercentEncoding.segment(key.bucket()))
                 .append('/')
                 .append(PercentEncoding.segment(key.name()))
+                .append(key.isItem() ? "/" + PercentEncoding.segment(key.sort()) : "")
                 .append("?timeout=")
                 .append(budgetMillis)
                 .append("ms");

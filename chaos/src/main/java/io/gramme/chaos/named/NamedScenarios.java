@@ -28,6 +28,7 @@ public final class NamedScenarios {
         list.addHandoff();
         list.addDisks();
         list.addTimes();
+        list.addRanges();
         return List.copyOf(list.all);
     }
 
@@ -104,6 +105,14 @@ public final class NamedScenarios {
         add("flipped-bit", THREE, DiskScenarios::aFlippedBit);
         add("write-on-an-unreadable-copy", THREE, DiskScenarios::aWriteOnAnUnreadableCopy);
         add("damage-in-a-sealed-segment", THREE.withStore(4_096, 1 << 20), DiskScenarios::damageInASealedSegment);
+    }
+
+    private void addRanges() {
+        add("range-after-a-missed-delete", THREE, RangeScenarios::aDeletedItemStaysDeleted);
+        add("range-shortest-reach", THREE, RangeScenarios::aRoundEndsAtTheShortestReach);
+        add("range-at-a-restored-owner", THREE, RangeScenarios::aRestoredOwnerDoesNotRespond);
+        add("range-ignores-hints", FIVE, RangeScenarios::aHintIsNoVoteInARange);
+        add("list-ignores-hints", FIVE, RangeScenarios::aHintIsNoVoteInAList);
     }
 
     private void addTimes() {

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The history of one key: all attempted writes and all observed dots. */
@@ -266,6 +267,29 @@ final class KeyHistory {
             }
         }
         return false;
+    }
+
+    /** Like {@link #mayBeOverwritten(SeenDot)}, for a value that need not have been observed. */
+    boolean mayBeOverwritten(LogicalWrite value) {
+        Set<Dot> known = names.getOrDefault(value, Set.of());
+        return writes.stream()
+                .filter(write -> write != value && write.mayHaveApplied())
+                .anyMatch(write ->
+                        (write.isJudged() && isMortal(value)) || known.stream().anyMatch(write::contextCovers));
+    }
+
+    /** Whether a record that reflects the given writes may still hold a version of some kind. */
+    boolean mayRemain(List<LogicalWrite> applied, Predicate<Content> kind) {
+        Predicate<Dot> remains = dot -> applied.stream().noneMatch(write -> write.contextCovers(dot));
+        for (int i = writes.size() - 1; i >= 0; i--) {
+            LogicalWrite write = writes.get(i);
+            if (kind.test(write.content())
+                    && (write.isInDoubt()
+                            || names.getOrDefault(write, Set.of()).stream().anyMatch(remains))) {
+                return true;
+            }
+        }
+        return dots.values().stream().anyMatch(dot -> kind.test(dot.sibling().content()) && remains.test(dot.dot()));
     }
 
     /**

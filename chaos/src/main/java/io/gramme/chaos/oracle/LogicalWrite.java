@@ -137,6 +137,11 @@ public final class LogicalWrite {
         return tries.stream().anyMatch(one -> one.state == State.ACKED);
     }
 
+    /** Whether an attempt may have been applied under a dot that no response has reported. */
+    boolean isInDoubt() {
+        return tries.stream().anyMatch(one -> one.state == State.OPEN || one.state == State.MAYBE);
+    }
+
     /** The time of the first attempt. */
     long beganNanos() {
         return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).beganNanos;

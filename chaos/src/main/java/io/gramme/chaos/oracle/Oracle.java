@@ -46,6 +46,10 @@ public final class Oracle {
         this.promises = promises;
     }
 
+    Promises promises() {
+        return promises;
+    }
+
     /** The violations found so far, one line each. */
     public List<String> problems() {
         return List.copyOf(problems);

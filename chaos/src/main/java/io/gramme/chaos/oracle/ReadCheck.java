@@ -3,11 +3,14 @@ package io.gramme.chaos.oracle;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that a read returns no invented version, hides none, and is as fresh as the quorums require. */
@@ -42,10 +45,16 @@ public final class ReadCheck {
 
     /**
      * @param after the context that the response must cover, or {@code null}
-     * @param wallMillis the responding node's wall clock
      * @param r the requested R, or 0 for the default
+     * @param earliestMillis the earliest wall-clock time at which expiry may have been judged
+     * @param latestMillis the latest such time
      */
-    public record Asked(Key key, long beganNanos, @Nullable CausalContext after, int r, long wallMillis) {}
+    public record Asked(
+            Key key, long beganNanos, @Nullable CausalContext after, int r, long earliestMillis, long latestMillis) {}
+
+    Oracle oracle() {
+        return oracle;
+    }
 
     /** Checks a successful read. */
     public void check(Asked asked, ReadResult result, Object where) {
@@ -62,6 +71,10 @@ public final class ReadCheck {
             shown = List.of();
             context = none.context() == null ? CausalContext.EMPTY : none.context();
         }
+        check(asked, achieved, shown, context, where);
+    }
+
+    private void check(Asked asked, AchievedQuorum achieved, List<Sibling> shown, CausalContext context, Object where) {
         KeyHistory history = oracle.history(asked.key());
         shown.forEach(sibling -> history.see(sibling, where));
         told(asked.key(), context);
@@ -72,6 +85,53 @@ public final class ReadCheck {
         if (after != null && !context.covers(after)) {
             oracle.problem(where + ": a read of " + asked.key() + " after " + after + " returned " + context);
         }
+    }
+
+    /**
+     * Checks a key that a walk returned. Without its versions, it is only known to have some value.
+     *
+     * @param view {@code null} if the walk requested no values
+     */
+    void checkListed(Asked asked, AchievedQuorum achieved, @Nullable LiveView view, Object where) {
+        if (view != null) {
+            check(asked, achieved, view.siblings(), view.context(), where);
+        } else if (!mayRemain(asked, certain(asked, achieved), content -> !content.tombstone())) {
+            oracle.problem(where + " returned " + asked.key() + ", which was deleted before or never written");
+        }
+    }
+
+    /** Checks a key that a complete walk did not return: each value that it must have seen needs a reason to be gone. */
+    void checkOmitted(Asked asked, AchievedQuorum achieved, Object where) {
+        KeyHistory history = oracle.history(asked.key());
+        List<LogicalWrite> certain = certain(asked, achieved);
+        Predicate<Content> invisible = content -> !content.isLiveAt(asked.latestMillis() + 1_000);
+        for (LogicalWrite write : certain) {
+            if (invisible.test(write.content()) || history.mayBeOverwritten(write) || history.mayBePurged(write)) {
+                continue;
+            }
+            // With LWW, a concurrent delete or expired value may hide it.
+            if (!history.isLww() || !mayRemain(asked, certain, invisible)) {
+                oracle.problem(where + " omitted " + asked.key() + ", yet " + write
+                        + " was acknowledged before, and was neither replaced nor expired");
+            }
+            return;
+        }
+    }
+
+    /** The writes that a read must see. */
+    private List<LogicalWrite> certain(Asked asked, AchievedQuorum achieved) {
+        return oracle.history(asked.key()).writes().stream()
+                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(asked, achieved, one)))
+                .toList();
+    }
+
+    private boolean mayRemain(Asked asked, List<LogicalWrite> certain, Predicate<Content> kind) {
+        KeyHistory history = oracle.history(asked.key());
+        if (history.mayRemain(certain, kind)) {
+            return true;
+        }
+        lookAround.accept(asked.key());
+        return history.mayRemain(certain, kind);
     }
 
     /**
@@ -93,12 +153,12 @@ public final class ReadCheck {
             }
             if (sibling.content().tombstone()
                     || sibling.content().emptied()
-                    || (expiry != 0 && expiry + 1_000 <= asked.wallMillis())) {
+                    || (expiry != 0 && expiry + 1_000 <= asked.earliestMillis())) {
                 oracle.problem(
                         where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
             }
         }
-        long expired = asked.wallMillis() + 1_000;
+        long expired = asked.latestMillis() + 1_000;
         if (history.hidden(context, shown, expired) != null) {
             lookAround.accept(asked.key());
         }
@@ -113,24 +173,28 @@ public final class ReadCheck {
     /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
     private void checkFresh(
             Asked asked, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
-        if (overlap == Overlap.NOWHERE) {
-            return;
-        }
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
-                AchievedQuorum reached = one.achieved();
-                if (dot == null || reached == null || one.ackedNanos() >= asked.beganNanos()) {
-                    continue;
-                }
-                boolean overlaps = reached.owners() + achieved.owners() > replicas && follows(achieved, reached);
-                if (overlaps && !context.covers(dot) && !history.mayBePurged(write)) {
+                if (dot != null
+                        && mustSee(asked, achieved, one)
+                        && !context.covers(dot)
+                        && !history.mayBePurged(write)) {
                     oracle.problem(where + ": " + asked.key() + " was read by " + achieved + " as " + context + ", yet "
                             + write + " was acknowledged " + (asked.beganNanos() - one.ackedNanos()) / 1_000
-                            + " us before by " + reached + " as " + dot);
+                            + " us before by " + one.achieved() + " as " + dot);
                 }
             }
         }
+    }
+
+    private boolean mustSee(Asked asked, AchievedQuorum achieved, LogicalWrite.Try one) {
+        AchievedQuorum reached = one.achieved();
+        return overlap != Overlap.NOWHERE
+                && reached != null
+                && one.ackedNanos() < asked.beganNanos()
+                && reached.owners() + achieved.owners() > replicas
+                && follows(achieved, reached);
     }
 
     private boolean follows(AchievedQuorum read, AchievedQuorum written) {

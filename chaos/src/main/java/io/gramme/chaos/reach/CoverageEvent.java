@@ -51,6 +51,14 @@ public enum CoverageEvent {
     UNREADABLE_MET("a lookup encountered unreadable data"),
     DAMAGE_FOUND("a corrupt record was found"),
     DAMAGE_RESCUED("a corrupt record was restored from the other owners"),
+    RANGE_ENDED("a walk reached the end of a collection's range"),
+    LIST_ENDED("a walk reached the end of a bucket"),
+    OWNERS_DIFFERED("a walk returned a key whose owners had different versions"),
+    LIST_FELL_BACK("a list changed from names to hashes in the middle of a partition"),
+    KEY_CLEARED("a clear deleted a key"),
+    STRETCH_JUMPED("a scan of names jumped over a dead stretch"),
+    FILL_UNDER_WAY("a node was between two steps of filling its name index"),
+    FILL_INTERRUPTED("a process died while it filled its name index"),
     STREAM_ANSWERED("a client received a response over a stream"),
     STREAM_CALL_LOST("a client stream broke, or a request on it was cancelled, before the response");
 

@@ -21,6 +21,16 @@ public enum Action {
     WRITE_EXPIRING(false),
     /** A write whose response is ignored and which is retried on another node. */
     WRITE_TWICE(false),
+    /** A walk through a range of a collection. */
+    RANGE(false),
+    /** A walk through a bucket. */
+    LIST(false),
+    /** A slow walk through the keys of a crowded plan. */
+    LIST_CROWD(false),
+    /** A clear of a range or of a part of a bucket. */
+    CLEAR(false),
+    /** Writes many consecutive items, which then expire or are cleared. */
+    CONSUME_QUEUE(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -74,6 +84,11 @@ public enum Action {
 
     Action(boolean fault) {
         this.fault = fault;
+    }
+
+    /** Whether this is a client operation on many keys. */
+    boolean isBulk() {
+        return this == RANGE || this == LIST || this == LIST_CROWD || this == CLEAR || this == CONSUME_QUEUE;
     }
 
     /** Whether this is anything other than a client operation. */

@@ -20,6 +20,9 @@ import java.util.TreeMap;
 
 /** Injects the faults of a plan, and heals them afterwards. */
 final class Faults {
+    /** Two seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
+    private static final long OVERDRAFT_BYTES = 2 * 8 * PlanGenerator.CROWDED_THROTTLE;
+
     private final Cluster cluster;
     private final SimNetwork network;
     private final Duration longestDelay;
@@ -28,12 +31,13 @@ final class Faults {
     private final BitSet stopAsked = new BitSet();
     private final BitSet paused = new BitSet();
     private final Map<Integer, String> refusedStarts = new TreeMap<>();
+    private boolean delaysFills;
 
-    /** @param longestDelay the maximum message delay on the worst link */
-    Faults(Cluster cluster, Duration longestDelay) {
+    Faults(Cluster cluster, SwarmPlan plan) {
         this.cluster = cluster;
         this.network = cluster.simulation().network();
-        this.longestDelay = longestDelay;
+        this.longestDelay = plan.longestDelay();
+        this.delaysFills = plan.data() == SwarmPlan.Data.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this);
         this.disturbedNanos = new long[cluster.machines().size()];
     }
@@ -141,9 +145,22 @@ final class Faults {
             cluster.start(number);
             disks.runs(number, cluster.node(number).id());
             refusedStarts.remove(number);
+            delayFill(cluster.node(number));
         } catch (IOException fault) {
             refusedStarts.put(number, String.valueOf(fault.getMessage()));
         }
+    }
+
+    /** In a crowded plan, overdraws a node's background budget, so that the second step of a fill has to wait. */
+    private void delayFill(RunningNode node) {
+        if (delaysFills) {
+            node.inspection().budget().compacted(OVERDRAFT_BYTES);
+        }
+    }
+
+    /** Delays some of the nodes, so that they finish their fills at different times if the feature level rises now. */
+    void delaySomeFills(Randomness random) {
+        cluster.running().stream().filter(node -> random.nextInt(2) == 0).forEach(this::delayFill);
     }
 
     /** Restarts a machine with an empty disk, regardless of its state. */
@@ -266,6 +283,7 @@ final class Faults {
 
     /** Ends all faults and upgrades every machine to the newest release. The {@code crippled} one stays dead. */
     void heal(int crippled) {
+        delaysFills = false;
         network.heal();
         disks.endCopies();
         for (int i = 0; i < cluster.machines().size(); i++) {

@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,6 +27,12 @@ final class PlanGenerator {
     private static final int CALM_AFTER = 45;
     /** The number of attempts to raise the feature level during or after an upgrade. */
     private static final int RAISES = 6;
+
+    /** The background rate of a crowded plan, which is the highest at which the fill takes its smallest steps. */
+    static final long CROWDED_THROTTLE = 4L << 20;
+
+    /** The number of restarts that a crowded plan adds, each of which may begin a fill. */
+    private static final int REFILLS = 3;
 
     private final long seed;
     private final int operations;
@@ -94,9 +101,11 @@ final class PlanGenerator {
         }
         drawSteps(tempo == null ? slower(drawn) : tempo);
         shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
+        SwarmPlan.Data data = tempo == null ? addCollections(shape) : SwarmPlan.Data.PLAIN;
+        shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
         steps.sort(null);
         boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, false, losesNodes);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, false, losesNodes);
     }
 
     /** One seed in eight starts on an older release and performs a rolling upgrade under load. */
@@ -112,6 +121,54 @@ final class PlanGenerator {
             add((long) (releases.nextDouble() * now), Action.RAISE_LEVEL, 0);
         }
         return shape.speaking(1);
+    }
+
+    /** Half of the seeds use collections. One in ten is also crowded, and so is every other rolling upgrade. */
+    private SwarmPlan.Data addCollections(ClusterShape shape) {
+        Randomness draws = random.fork("collections");
+        int draw = draws.nextInt(20);
+        if (draw >= 10) {
+            return SwarmPlan.Data.PLAIN;
+        }
+        for (Step step : List.copyOf(steps)) {
+            int bulk = step.action().isFault() ? -1 : draws.nextInt(200);
+            if (bulk >= 0 && bulk < 24) {
+                add(step.atNanos(), bulk < 20 ? Action.RANGE : bulk < 22 ? Action.LIST : Action.CLEAR, step.machine());
+            }
+        }
+        if (draws.nextInt(2) == 0) {
+            add((long) (draws.nextDouble() * 0.4 * now), Action.CONSUME_QUEUE, draws.nextInt(machines));
+        }
+        if (undisturbed || (draw >= 2 && shape.speaks() == FeatureLevel.NEWEST)) {
+            return SwarmPlan.Data.COLLECTIONS;
+        }
+        for (int i = 0; i < REFILLS; i++) {
+            addRefill(draws);
+        }
+        for (Step step : List.copyOf(steps)) {
+            if (step.action() == Action.RAISE_LEVEL) {
+                add(step.atNanos(), Action.LIST_CROWD, step.machine());
+            }
+        }
+        return SwarmPlan.Data.CROWDED;
+    }
+
+    /** Restarts a machine during a list, and sometimes again during the fill that follows. */
+    private void addRefill(Randomness draws) {
+        int machine = draws.nextInt(machines);
+        long at = (long) (draws.nextDouble() * now);
+        add(at, Action.LIST_CROWD, machine);
+        for (int crashes = 1 + draws.nextInt(2); crashes > 0; crashes--) {
+            at += (300 + draws.nextInt(1_200)) * MILLI;
+            add(at, draws.nextInt(2) == 0 ? Action.POWER_CUT : Action.PROCESS_DEATH, machine);
+            add(at + MILLI, Action.START, machine);
+        }
+    }
+
+    /** In a third of the crowded plans, the fill's names are flushed at once, so that a restart resumes it. */
+    private ClusterShape crowded(ClusterShape shape) {
+        ClusterShape throttled = shape.with("repair.throttle", (CROWDED_THROTTLE >> 10) + "KiB/s");
+        return random.fork("flushes").nextInt(3) == 0 ? throttled.withStore(shape.segmentBytes(), 4 << 10) : throttled;
     }
 
     private ClusterShape shape() {
@@ -183,7 +240,7 @@ final class PlanGenerator {
 
     private void chooseClients() {
         for (Action action : Action.values()) {
-            if (!action.isFault() && random.nextInt(3) > 0) {
+            if (!action.isFault() && !action.isBulk() && random.nextInt(3) > 0) {
                 clientWeights.putIfAbsent(action, 1 + random.nextInt(8));
             }
         }

@@ -12,6 +12,7 @@ import java.util.List;
  * @param crippled a machine that stays dead when the others heal, or -1
  * @param spares the number of machines with empty disks in addition to the initial members
  * @param keys the number of keys per bucket
+ * @param data the kinds of key that the clients use
  * @param streams whether half of the clients use client streams
  * @param losesNodes whether the run ends with the permanent loss of nodes and a recovery
  */
@@ -23,6 +24,7 @@ public record SwarmPlan(
         int spares,
         int keys,
         int valueBytes,
+        Data data,
         List<Step> steps,
         boolean streams,
         boolean losesNodes) {
@@ -32,6 +34,16 @@ public record SwarmPlan(
     static final Duration LONG_MEMORY = Duration.ofHours(1);
     /** A purge ledger retention that exceeds a short delay, a pause and a slow link combined. */
     static final Duration SHORT_MEMORY = Duration.ofSeconds(15);
+
+    /** The kinds of key in a run. */
+    public enum Data {
+        /** A few plain keys. */
+        PLAIN,
+        /** Also collections, which the clients walk and clear. */
+        COLLECTIONS,
+        /** Also so many plain keys, and so small a background budget, that filling the name index takes seconds. */
+        CROWDED
+    }
 
     public SwarmPlan {
         steps = List.copyOf(steps);
@@ -52,22 +64,23 @@ public record SwarmPlan(
 
     /** Returns a copy with other steps. */
     public SwarmPlan with(List<Step> fewer) {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, fewer, streams, losesNodes);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, fewer, streams, losesNodes);
     }
 
     /** Returns a copy in which half of the clients use client streams. */
     public SwarmPlan overStreams() {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, true, losesNodes);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, true, losesNodes);
     }
 
     /** Returns a copy that ends with the permanent loss of nodes. */
     public SwarmPlan losingNodes() {
-        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, steps, streams, true);
+        return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, streams, true);
     }
 
     /** Describes the plan, excluding its steps. */
     String summary() {
-        return shape + ", " + spares + " spare, disk faults on " + name(victim) + ", stays dead: " + name(crippled);
+        return shape + ", " + data + ", " + spares + " spare, disk faults on " + name(victim) + ", stays dead: "
+                + name(crippled);
     }
 
     private static String name(int machine) {
@@ -109,8 +122,10 @@ public record SwarmPlan(
         return ages != null && ages.ledgerKeep().compareTo(LONG_MEMORY) < 0 ? SHORT_DELAY : LONGEST_DELAY;
     }
 
-    /** The number of client operations. */
+    /** The number of client operations on single keys. */
     public long operations() {
-        return steps.stream().filter(step -> !step.action().isFault()).count();
+        return steps.stream()
+                .filter(step -> !step.action().isFault() && !step.action().isBulk())
+                .count();
     }
 }

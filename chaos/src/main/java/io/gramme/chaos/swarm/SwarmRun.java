@@ -53,6 +53,7 @@ final class SwarmRun {
     private final Operators operators;
     private final RingWatch rings;
     private final Workload workload;
+    private final CollectionChecks collections;
     private final CoverageCollector watch;
     private int dead;
     private int addedSteps;
@@ -71,15 +72,19 @@ final class SwarmRun {
         for (int i = 0; i < plan.spares(); i++) {
             cluster.addMachine(metrics);
         }
-        this.faults = new Faults(cluster, plan.longestDelay());
+        this.faults = new Faults(cluster, plan);
         this.rings = new RingWatch(cluster, watch);
         this.operators = new Operators(cluster, faults, watch, plan.shape().nodes(), plan.crippled());
         this.workload = new Workload(cluster, plan, oracle, REPLICAS, watch);
+        this.collections = new CollectionChecks(cluster, oracle, workload, plan.rots());
     }
 
     /** Returns the violations, one line each. */
     List<String> run() {
         begin();
+        if (oracle.isContent() && plan.data() == SwarmPlan.Data.CROWDED) {
+            workload.writeCrowd(simulation.fork("crowd"));
+        }
         safety();
         boolean purgesWithoutAMember = dead >= 0 && plan.purges();
         if (oracle.isContent() && purgesWithoutAMember) {
@@ -106,6 +111,9 @@ final class SwarmRun {
         checkDisks();
         if (oracle.isContent() && plan.losesNodes()) {
             recover();
+        }
+        if (oracle.isContent()) {
+            collections.auditAll();
         }
         return oracle.problems();
     }
@@ -193,9 +201,11 @@ final class SwarmRun {
             if (step.action() == Action.RING_CHANGE) {
                 operators.change(step.randomness());
             } else if (step.action() == Action.RAISE_LEVEL) {
+                faults.delaySomeFills(step.randomness());
                 operators.raise(step.randomness());
             } else if (step.action().isFault()) {
                 rings.beforeFault(step.machine());
+                collections.beforeFault(step);
                 faults.apply(step);
                 rings.afterFault(step.machine());
             } else {
@@ -203,6 +213,7 @@ final class SwarmRun {
             }
             if (++done % CHECK_EVERY == 0) {
                 rings.look();
+                collections.look();
                 checkReleases();
                 checkOpen();
             }
@@ -255,6 +266,7 @@ final class SwarmRun {
 
     private void heal() {
         phase = "healing";
+        workload.stopWalks();
         faults.heal(plan.crippled());
         if (!awaitCore()) {
             return;
@@ -396,6 +408,7 @@ final class SwarmRun {
     private void converge() {
         phase = "converging";
         Convergence convergence = new Convergence(cluster, oracle, faults, dead);
+        collections.awaitFills(faults);
         boolean reached = convergence.reach();
         if (reached && plan.purges()) {
             cluster.run(PURGES);
@@ -407,6 +420,8 @@ final class SwarmRun {
             boolean someLost = plan.victim() >= 0 || dead >= 0;
             FinalCheck check = new FinalCheck(oracle, someLost ? 2 : 1);
             oracle.keys().forEach(key -> check.check(key, convergence.agreed(key), "after convergence"));
+            collections.auditAll();
+            collections.compareWithStore(convergence, dead < 0);
         }
     }
 }

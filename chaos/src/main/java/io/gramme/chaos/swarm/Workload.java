@@ -9,10 +9,13 @@ import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -24,6 +27,7 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +41,8 @@ final class Workload {
     /** One in this many values may need several frames. */
     private static final int LARGE_EVERY = 100;
 
-    private static final List<String> BUCKETS = List.of("kv", "kv", "kv", Cluster.LWW_BUCKET);
+    /** The time after which the queue's items have expired or been cleared, unless a fault intervenes. */
+    private static final long QUEUE_NANOS = 400_000_000;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
@@ -49,6 +54,10 @@ final class Workload {
     private final Counts counts = new Counts();
     private final ClientTransport direct;
     private final ClientTransport streams;
+    private final KeySpace keys;
+    private final CoverageCollector watch;
+    private final List<Walk> walks = new ArrayList<>();
+    private boolean walksStopped;
 
     /** Request counts by result. */
     static final class Counts {
@@ -64,6 +73,8 @@ final class Workload {
         this.cluster = cluster;
         this.plan = plan;
         this.oracle = oracle;
+        this.keys = new KeySpace(plan);
+        this.watch = watch;
         this.direct = ClientTransport.direct(cluster);
         this.streams = plan.streams()
                 ? new StreamClientTransport(
@@ -90,6 +101,18 @@ final class Workload {
         return counts;
     }
 
+    Cluster cluster() {
+        return cluster;
+    }
+
+    ReadCheck reads() {
+        return reads;
+    }
+
+    void count(CoverageEvent event) {
+        watch.count(event);
+    }
+
     /** Calls without a response, and the machine that each was sent to. */
     Map<Call<?>, Integer> open() {
         return open;
@@ -106,7 +129,7 @@ final class Workload {
         Randomness random = step.randomness();
         int who = random.nextInt(CLIENTS);
         ClientMemory client = clients.get(who);
-        Turn turn = new Turn(step, client, who % 2 == 0 ? direct : streams, key(random), random);
+        Turn turn = new Turn(step, client, who % 2 == 0 ? direct : streams, keys.key(random), random);
         if (!cluster.machine(turn.machine()).isRunning()) {
             counts.skipped++;
             return;
@@ -123,8 +146,98 @@ final class Workload {
             case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wall(turn)));
             case WRITE_EXPIRING -> write(turn, client.ofRead(turn.key), expiringValue(turn));
             case WRITE_TWICE -> writeTwice(turn);
+            case RANGE -> walk(turn, keys.range(random), quorum(random), random.nextInt(4) == 0 ? 200 : 2);
+            case LIST -> walk(turn, keys.list(random), quorum(random), 20);
+            case LIST_CROWD -> walk(turn, KeySpace.crowd(), 1 + random.nextInt(2), 100);
+            case CLEAR -> clear(random.nextInt(4) == 0 ? keys.list(random) : keys.range(random), 4, random);
+            case CONSUME_QUEUE -> consumeQueue(turn);
             default -> throw new IllegalArgumentException("not a client operation: " + step);
         }
+    }
+
+    private void walk(Turn turn, WalkQuery query, int r, int pauseMillis) {
+        ListRequest.Detail detail = turn.random.nextInt(2) == 0 ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
+        Walk.Style style = new Walk.Style(detail, r, 1 + turn.random.nextInt(6), pauseMillis, turn.client);
+        Walk walk = new Walk(this, query, style, turn.random);
+        walks.add(walk);
+        walk.start();
+    }
+
+    private void clear(WalkQuery query, int maxLimit, Randomness random) {
+        if (!walksStopped) {
+            walks.add(new Clear(this, query, 1 + random.nextInt(3), maxLimit, random).start());
+        }
+    }
+
+    /** Ends the walks and clears that the steps began. Their requests in flight may still complete. */
+    void stopWalks() {
+        walksStopped = true;
+        walks.forEach(Walk::stop);
+    }
+
+    private void consumeQueue(Turn turn) {
+        boolean expires = turn.random.nextInt(2) == 0;
+        for (Key item : keys.queueItems()) {
+            Content value = value(turn);
+            put(turn.machine(), item, expires ? value.expiringAt(wall(turn) + 100) : value);
+        }
+        SimLoop loop = cluster.simulation().loop();
+        WalkQuery all = new WalkQuery.OfCollection(keys.queue(), false);
+        // A clear also scans expired items, after which the owners jump over them.
+        loop.schedule(QUEUE_NANOS / 2, "client", () -> clear(all, 64, turn.random));
+        loop.schedule(QUEUE_NANOS, "client", keys::shareQueue);
+    }
+
+    /** Writes the plain keys of a crowded plan. All initial members must be running. */
+    void writeCrowd(Randomness random) {
+        for (int i = 0; i < KeySpace.CROWD_KEYS; i++) {
+            int machine = random.nextInt(plan.shape().nodes());
+            ValueBytes value = ValueBytes.of("w" + oracle.nextNumber());
+            put(
+                    machine,
+                    KeySpace.crowdKey(i),
+                    Content.value(value, "text/plain", cluster.node(machine).wallMillis()));
+        }
+        cluster.run(Duration.ofMillis(500));
+    }
+
+    private void put(int machine, Key key, Content content) {
+        WriteRequest request = new WriteRequest(
+                key,
+                Mutation.of(content, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                Cluster.BUDGET_MILLIS,
+                "write");
+        open.put(direct.write(machine, request, observe(request, null)), machine);
+    }
+
+    /**
+     * Registers a write that is about to be sent once, and returns the observer of its result.
+     *
+     * @param context the context that the write is allowed to replace
+     */
+    Consumer<WriteResult> observe(WriteRequest request, @Nullable CausalContext context) {
+        Content content = request.mutation().content();
+        return observe(oracle.begin(new LogicalWrite.WriteSpec(request.key(), content, context, null, false)), request);
+    }
+
+    private Consumer<WriteResult> observe(LogicalWrite write, WriteRequest request) {
+        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis());
+        AckCheck.Before before = acks.before();
+        return result -> {
+            oracle.answered(write, one, result, now());
+            if (result instanceof WriteResult.Written written) {
+                counts.acked++;
+                if (written.view() != null) {
+                    reads.told(write.key(), written.context());
+                }
+                acks.check(write, written, request.options(), before);
+            } else {
+                counts.failed++;
+            }
+        };
     }
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
@@ -152,12 +265,6 @@ final class Workload {
         return turn.random.nextInt(4) == 0 ? turn.client.ofWrite(turn.key) : turn.client.ofRead(turn.key);
     }
 
-    /** Half of the draws go to the first few keys. */
-    private Key key(Randomness random) {
-        int most = random.nextInt(2) == 0 ? Math.min(plan.keys(), 2) : plan.keys();
-        return Key.of(BUCKETS.get(random.nextInt(BUCKETS.size())), "k" + random.nextInt(most));
-    }
-
     private long wall(Turn turn) {
         return cluster.node(turn.machine()).wallMillis();
     }
@@ -179,10 +286,10 @@ final class Workload {
         int r = quorum(turn.random);
         int pr = turn.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
-                turn.key, r == 0 ? null : r, pr == 0 ? null : pr, budget(turn), consistent, after, "read");
+                turn.key, r == 0 ? null : r, pr == 0 ? null : pr, budget(turn.random), consistent, after, "read");
         long began = now();
         Call<ReadResult> call = turn.way.read(turn.machine(), request, (result, wallMillis) -> {
-            onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis), turn, result);
+            onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis, wallMillis), turn, result);
             then.accept(result);
         });
         open.put(call, turn.machine());
@@ -271,21 +378,13 @@ final class Workload {
                 write.context(),
                 write.id(),
                 options,
-                budget(turn),
+                budget(turn.random),
                 "write");
-        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis());
-        AckCheck.Before before = acks.before();
+        Consumer<WriteResult> observer = observe(write, request);
         Call<WriteResult> call = turn.way.write(machine, request, result -> {
-            oracle.answered(write, one, result, now());
+            observer.accept(result);
             if (result instanceof WriteResult.Written written) {
-                counts.acked++;
-                if (written.view() != null) {
-                    reads.told(write.key(), written.context());
-                }
                 turn.client.onWritten(write.key(), written.context());
-                acks.check(write, written, options, before);
-            } else {
-                counts.failed++;
             }
             then.accept(result);
         });
@@ -314,8 +413,8 @@ final class Workload {
         return random.nextInt(2) == 0 ? 0 : 1 + random.nextInt(3);
     }
 
-    private static int budget(Turn turn) {
-        return turn.random.nextInt(6) == 0 ? 50 + turn.random.nextInt(300) : Cluster.BUDGET_MILLIS;
+    static int budget(Randomness random) {
+        return random.nextInt(6) == 0 ? 50 + random.nextInt(300) : Cluster.BUDGET_MILLIS;
     }
 
     private long now() {

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
@@ -30,6 +31,11 @@ public final class Inspection {
     /** Whether the node withholds a partition from its peers until all other owners have reported their state of it. */
     public boolean holdsBack(int partition) {
         return node.shards.get(division.of(partition)).trust().holdsBack(partition);
+    }
+
+    /** The budget of the node's background work. */
+    public BackgroundBudget budget() {
+        return node.shards.repair().budget();
     }
 
     /** Returns the root of a partition's Merkle tree, or {@code null} if there is no tree or no store yet. */

@@ -1,0 +1,133 @@
+package io.gramme.chaos.oracle;
+
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameCursor;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares a node's name index with its live keys. Exactly the keys without the tombstone flag must have names; plain
+ * keys may lack them until the fill is complete. A scan may jump over the name of a key only if all of its values have
+ * expired. Keys with an uncommitted write and partitions with an unreadable index are inconclusive.
+ */
+public final class NameAudit {
+    private static final NameRange ALL_NAMES = new NameRange(new byte[0], new byte[] {(byte) 0xff}, false);
+
+    private final Oracle oracle;
+    private final boolean rots;
+    private final Runnable onJump;
+
+    /**
+     * @param rots whether bits may flip; a group that cannot read the fill's progress stops updating its plain names
+     * @param onJump called when a scan jumps over a dead stretch
+     */
+    public NameAudit(Oracle oracle, boolean rots, Runnable onJump) {
+        this.oracle = oracle;
+        this.rots = rots;
+        this.onJump = onJump;
+    }
+
+    /** Whether the node has opened its store, and some of its plain keys may still lack names. */
+    public static boolean isUnfilled(RunningNode node) {
+        return partitions(node).anyMatch(partition -> {
+            RecordStore records = records(node, partition);
+            return records != null && !records.storage().names().hasPlainKeys(partition);
+        });
+    }
+
+    /** Audits all partitions of a node, whether or not it owns them. */
+    public void check(RunningNode node, boolean reverse) {
+        partitions(node).forEach(partition -> {
+            RecordStore records = records(node, partition);
+            if (records != null) {
+                check(node, records, partition, reverse ? ALL_NAMES.reversed() : ALL_NAMES);
+            }
+        });
+    }
+
+    private static IntStream partitions(RunningNode node) {
+        Ring ring = node.ring();
+        return IntStream.range(0, ring == null ? 0 : ring.shape().partitions().count());
+    }
+
+    private static @Nullable RecordStore records(RunningNode node, int partition) {
+        return node.records(new Shards(node.loops().size()).of(partition));
+    }
+
+    private void check(RunningNode node, RecordStore records, int partition, NameRange range) {
+        Storage storage = records.storage();
+        long nowMillis = node.wallMillis();
+        Scanned names = scan(storage.names().scan(partition, range, nowMillis));
+        Set<Key> live = names == null ? null : liveKeys(storage, partition);
+        if (names == null || live == null) {
+            return;
+        }
+        boolean filled = storage.names().hasPlainKeys(partition);
+        for (Key key : names.keys) {
+            if (!live.contains(key) && (key.isItem() || filled || !rots) && isCommitted(storage, key)) {
+                oracle.problem(node.machine() + " has a name for " + key + ", which is deleted or absent there");
+            }
+        }
+        for (Key key : live) {
+            boolean missing = !names.keys.contains(key) && (key.isItem() || filled) && isCommitted(storage, key);
+            if (missing && (!names.jumped || isVisible(records, key, nowMillis))) {
+                oracle.problem(node.machine() + " holds " + key + ", but a scan of its names "
+                        + (names.jumped ? "with a jump over a dead stretch " : "") + "does not return it");
+            }
+        }
+    }
+
+    private record Scanned(Set<Key> keys, boolean jumped) {}
+
+    /** Returns {@code null} if the store is closed or the index is unreadable. */
+    private @Nullable Scanned scan(@Nullable NameCursor opened) {
+        Set<Key> keys = new LinkedHashSet<>();
+        boolean jumped = false;
+        try (NameCursor cursor = opened) {
+            while (cursor != null) {
+                NameCursor.Step step = cursor.next();
+                if (step == NameCursor.Step.NAME) {
+                    keys.add(KeyNames.key(cursor.name()));
+                } else if (step == NameCursor.Step.JUMPED) {
+                    jumped = true;
+                    onJump.run();
+                } else if (step != NameCursor.Step.SKIPPED) {
+                    return step == NameCursor.Step.END ? new Scanned(keys, jumped) : null;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Set<Key> liveKeys(Storage storage, int partition) {
+        Set<Key> keys = new LinkedHashSet<>();
+        try (Storage.Cursor cursor = storage.scan(Space.LIVE, partition, null)) {
+            while (cursor.next()) {
+                if ((cursor.header().flags() & Header.TOMBSTONE) == 0) {
+                    keys.add(cursor.key());
+                }
+            }
+            return cursor.interruption() == null ? keys : null;
+        }
+    }
+
+    private static boolean isCommitted(Storage storage, Key key) {
+        return storage.settled(Space.LIVE, key, durability -> {}) != null;
+    }
+
+    private static boolean isVisible(RecordStore records, Key key, long nowMillis) {
+        return records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
+                && !held.stored().record().liveAt(nowMillis).isNotFound();
+    }
+}
