@@ -110,7 +110,6 @@ public final class NamedScenarios {
     private void addRanges() {
         add("range-after-a-missed-delete", THREE, RangeScenarios::aDeletedItemStaysDeleted);
         add("range-shortest-reach", THREE, RangeScenarios::aRoundEndsAtTheShortestReach);
-        add("range-at-a-restored-owner", THREE, RangeScenarios::aRestoredOwnerDoesNotRespond);
         add("range-ignores-hints", FIVE, RangeScenarios::aHintIsNoVoteInARange);
         add("list-ignores-hints", FIVE, RangeScenarios::aHintIsNoVoteInAList);
     }

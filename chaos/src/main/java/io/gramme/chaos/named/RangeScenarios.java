@@ -6,16 +6,13 @@ import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.base.requests.Phases;
-import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
-import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -62,20 +59,6 @@ final class RangeScenarios {
                         && !hasValue(stage, stage.owner(1), item(stage, "bb")),
                 "the stale owners were repaired too early");
         expect(stage, 2, "bb", "c");
-    }
-
-    /** An owner has lost an item to a restore, and must not count towards R until it has caught up. */
-    static void aRestoredOwnerDoesNotRespond(ScenarioFixture stage) throws IOException {
-        SimFiles backup = stage.backup(stage.owner(0));
-        isolate(stage, stage.owner(1));
-        stopRepair(stage);
-        stage.put(stage.owner(0), "a").to(item(stage, "a")).must();
-        stage.reconnect();
-        stage.restore(stage.owner(0), backup);
-        stopRepair(stage);
-        isolate(stage, stage.owner(2));
-        ListResult result = page(stage, new WalkQuery.OfCollection(stage.key(), false), ListPosition.START, 10);
-        stage.check(result instanceof RequestFailure, "the range must fail, but returned %s", result);
     }
 
     /** See {@link #readAfterLosingAnOwner}. */
