@@ -17,7 +17,7 @@ record MutationResult(
     private static final int FIELDS = 9;
 
     MutationResult {
-        said = said.replaceAll("\\s+", " ").trim();
+        said = said.replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
     }
 
     /** The verdict. */

@@ -40,7 +40,9 @@ public final class ReadCheck {
         /** Within one epoch. */
         ONE_EPOCH,
         /** Also across moves: no node was unavailable, so new owners synchronized with all previous owners first. */
-        MOVES
+        MOVES,
+        /** Whatever the epochs, because the replica sets never change. */
+        ALWAYS
     }
 
     /**
@@ -54,6 +56,10 @@ public final class ReadCheck {
 
     Oracle oracle() {
         return oracle;
+    }
+
+    Overlap overlap() {
+        return overlap;
     }
 
     /** Checks a successful read. */
@@ -190,17 +196,19 @@ public final class ReadCheck {
 
     private boolean mustSee(Asked asked, AchievedQuorum achieved, LogicalWrite.Try one) {
         AchievedQuorum reached = one.achieved();
-        return overlap != Overlap.NOWHERE
-                && reached != null
+        return reached != null
                 && one.ackedNanos() < asked.beganNanos()
                 && reached.owners() + achieved.owners() > replicas
                 && follows(achieved, reached);
     }
 
     private boolean follows(AchievedQuorum read, AchievedQuorum written) {
-        return overlap == Overlap.MOVES
-                ? !written.epoch().isAfter(read.epoch())
-                : written.epoch().equals(read.epoch());
+        return switch (overlap) {
+            case NOWHERE -> false;
+            case ONE_EPOCH -> written.epoch().equals(read.epoch());
+            case MOVES -> !written.epoch().isAfter(read.epoch());
+            case ALWAYS -> true;
+        };
     }
 
     private void checkCounts(Asked asked, AchievedQuorum achieved, Object where) {

@@ -98,9 +98,10 @@ public final class WalkCheck {
         }
     }
 
-    /** Quorums need not overlap across epochs, so a walk that spans several counts no owners. */
+    /** Quorums need not overlap while partitions move, so a walk that spans a move counts no owners. */
     private AchievedQuorum quorum(ListResult.Page page) {
-        return new AchievedQuorum(r, r, ringChanged ? 0 : r, 0, 0, page.epoch());
+        boolean mayHaveMoved = ringChanged && reads.overlap() != ReadCheck.Overlap.ALWAYS;
+        return new AchievedQuorum(r, r, mayHaveMoved ? 0 : r, 0, 0, page.epoch());
     }
 
     private void checkPlace(Key key) {

@@ -98,6 +98,11 @@ public record SwarmPlan(
         return steps.stream().anyMatch(step -> step.action() == Action.BIT_FLIP);
     }
 
+    /** Whether an operator changes the replica sets. */
+    boolean changesRing() {
+        return steps.stream().anyMatch(step -> step.action() == Action.RING_CHANGE);
+    }
+
     /** Whether the plan has no clock steps. */
     boolean hasOneTime() {
         return steps.stream().noneMatch(step -> step.action() == Action.CLOCK_STEP);

@@ -94,6 +94,9 @@ final class Workload {
         if (plan.victim() >= 0 || plan.isLazy()) {
             return ReadCheck.Overlap.NOWHERE;
         }
+        if (!plan.changesRing()) {
+            return ReadCheck.Overlap.ALWAYS;
+        }
         return plan.isUndisturbed() ? ReadCheck.Overlap.MOVES : ReadCheck.Overlap.ONE_EPOCH;
     }
 
