@@ -48,7 +48,7 @@ public interface Names {
     /**
      * The result of one step of the fill.
      *
-     * @param examined the index entries read; 0 if the step has to wait for a flush
+     * @param examined the index entries read; 0 if the step has to wait for a flush or for disk space
      * @param finished whether no further step can make progress in this process
      */
     record Fill(int examined, boolean finished) {}

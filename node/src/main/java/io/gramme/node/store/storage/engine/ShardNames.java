@@ -45,8 +45,10 @@ final class ShardNames implements Names {
     @Override
     public Fill fill(int mostEntries) {
         int examined = 0;
+        // Lists work without names, so the fill must not take the space that clients' writes need.
+        boolean hasRoom = !shard.log().room().isNearlyFull();
         for (GroupStore group : shard.ownGroups()) {
-            if (needsFill(group) && examined < mostEntries && !isBehindWithFlushes(group)) {
+            if (hasRoom && needsFill(group) && examined < mostEntries && !isBehindWithFlushes(group)) {
                 examined += group.names().fill(mostEntries - examined);
                 reportDamage(group);
             }

@@ -49,6 +49,11 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
         return level != Level.AMPLE;
     }
 
+    /** Whether less than a hundredth of the disk is left for ordinary writes. */
+    public boolean isNearlyFull() {
+        return isFull() || space.freeBytes() - wantedBytes < space.totalBytes() / 100;
+    }
+
     /** Describes the free and the required space, for messages. */
     public String text() {
         if (space.outOfInodes()) {

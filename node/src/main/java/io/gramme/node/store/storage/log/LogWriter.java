@@ -284,7 +284,7 @@ public final class LogWriter {
             metrics.full(room.isFull());
             onRoom.accept(room);
         }
-        if (room.isFull() || before.isFull()) {
+        if (room.isNearlyFull() || before.isNearlyFull()) {
             listener.onRoom(room);
         }
         if (!lookTimed) {

@@ -187,6 +187,20 @@ class NameIndexTest {
     }
 
     @Test
+    void theFillWaitsWhileTheDiskIsNearlyFull() {
+        putPlainKeys(100);
+        disk.files.capacity(1L << 30);
+        disk.files.takenByOthers((1L << 30) - (8 << 20));
+        disk.loops.pass(2_000);
+        disk.put("k0", "clients can still write");
+        assertThat(names().fill(1_000)).isEqualTo(new Names.Fill(0, false));
+
+        disk.files.takenByOthers(0);
+        disk.loops.pass(2_000);
+        assertThat(names().fill(1_000).finished()).isTrue();
+    }
+
+    @Test
     void aClosedStoreHasNoNames() {
         disk.fillNames();
         disk.close();
