@@ -160,4 +160,22 @@ class RangeLimitsTest {
         assertThat(cache.blockingMisses()).isEqualTo(blocking);
         assertThat(cache.prefetchedMisses()).isBetween(items - 2, items + 16);
     }
+
+    @Test
+    void prefetchesExpiredRecordsEvenForAPageOfNames() {
+        room.store(numbered("live", 2), value(1, "v".repeat(8_192)), 0);
+        for (String sort : numbered("expired", 40)) {
+            room.put(0, SimRoom.PATH + "/" + sort + "?ttl=1s", "v".repeat(8_192));
+        }
+        cluster.run(Duration.ofSeconds(2));
+        cluster.nodes().slowDownReads(0, Duration.ofMillis(1));
+        SimPageCache cache = cluster.nodes().disk(0).pageCache();
+        numbered("live", 2).forEach(sort -> cluster.data(0).get(SimRoom.PATH + "/" + sort + "?r=1"));
+        int blocking = cache.blockingMisses();
+
+        assertThat(room.page(0, "r=1&limit=1&values=false").findValuesAsText("sort"))
+                .containsExactly("live100000");
+        assertThat(cache.blockingMisses()).isEqualTo(blocking);
+        assertThat(cache.prefetchedMisses()).isGreaterThanOrEqualTo(39);
+    }
 }

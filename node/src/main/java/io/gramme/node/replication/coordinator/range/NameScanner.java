@@ -10,7 +10,6 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
-import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -69,61 +68,7 @@ public final class NameScanner {
     }
 
     private void whenCached(ScanNames scan, Runnable task) {
-        if (scan.records()) {
-            new Prefetch(scan, task).start();
-        } else {
-            task.run();
-        }
-    }
-
-    /**
-     * Caches the records of a page in batches, and then runs its scan. The sizes of the records are known only once
-     * their index entries are cached, so each batch decides whether the page has room for another.
-     */
-    private final class Prefetch {
-        private static final int BATCH_KEYS = 16;
-
-        private final ScanNames scan;
-        private final Runnable task;
-        private List<Key> keys = List.of();
-        private int cached;
-        private long bytes;
-
-        Prefetch(ScanNames scan, Runnable task) {
-            this.scan = scan;
-            this.task = task;
-        }
-
-        void start() {
-            shard.prefetcher().whenAllCached(this::firstBatch, this::onCached);
-        }
-
-        private List<Key> firstBatch() {
-            keys = keysAhead(scan);
-            return batch();
-        }
-
-        private List<Key> batch() {
-            return keys.subList(cached, Math.min(keys.size(), cached + BATCH_KEYS));
-        }
-
-        private void onCached() {
-            Storage storage = cached + BATCH_KEYS < keys.size() ? trustedStorage(scan.partition()) : null;
-            if (storage != null && leavesRoom(storage)) {
-                cached += BATCH_KEYS;
-                shard.prefetcher().whenAllCached(this::batch, this::onCached);
-            } else {
-                task.run();
-            }
-        }
-
-        private boolean leavesRoom(Storage storage) {
-            for (Key key : batch()) {
-                bytes +=
-                        storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found ? found.payloadBytes() : 0;
-            }
-            return bytes < PageScan.MAX_BYTES;
-        }
+        shard.prefetcher().whenAllCached(() -> keysAhead(scan), task);
     }
 
     private List<Key> keysAhead(ScanNames scan) {

@@ -136,15 +136,27 @@ final class PageScan {
         }
     }
 
-    /** The keys that {@link #run} is likely to read, for the prefetcher. */
+    /**
+     * The keys whose records {@link #run} may read, for the prefetcher. Keys that may have expired do not count towards
+     * the limit, because they will probably not enter the page.
+     */
     List<Key> keysAhead(NameCursor cursor) {
         List<Key> keys = new ArrayList<>();
-        for (int steps = 0; steps < MAX_WORK && keys.size() < limit; steps++) {
+        int visible = 0;
+        while (work < MAX_WORK && bytes < MAX_BYTES && visible < limit) {
             NameCursor.Step step = cursor.next();
-            if (step == NameCursor.Step.NAME) {
-                keys.add(KeyNames.key(cursor.name()));
-            } else if (step != NameCursor.Step.SKIPPED && step != NameCursor.Step.JUMPED) {
+            if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                 break;
+            }
+            work += step == NameCursor.Step.NAME ? LOOKUP_WORK : step == NameCursor.Step.JUMPED ? JUMP_WORK : 1;
+            Key key = step == NameCursor.Step.NAME ? KeyNames.key(cursor.name()) : null;
+            if (key != null && storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found) {
+                boolean certain = found.header().isVisibleAt(nowMillis);
+                visible += certain ? 1 : 0;
+                if (records || !certain) {
+                    keys.add(key);
+                    bytes += found.payloadBytes();
+                }
             }
         }
         return keys;
