@@ -55,6 +55,10 @@ public final class RecentRequests {
      */
     public void asked(Key key, boolean write, long bytes, long nowNanos) {
         keys.count(key, write, bytes, nowNanos);
+        if (key.isItem()) {
+            // A collection can saturate its owners although each of its items is written only once.
+            keys.countAlso(Key.of(key.bucket(), key.name()), write, bytes);
+        }
         Bucket bucket = latest;
         if (!Arrays.equals(bucket.name, key.bucket())) {
             bucket = new Bucket(key.bucket());

@@ -25,6 +25,11 @@ final class TopList<T> {
         newer.count(item, write, bytes);
     }
 
+    /** Counts the last request for a second item, such as the group of the first. */
+    void countAlso(T item, boolean write, long bytes) {
+        newer.countAlso(item, write, bytes);
+    }
+
     private void turn(long nowNanos) {
         if (newerSince == Long.MIN_VALUE) {
             newerSince = nowNanos;

@@ -147,6 +147,16 @@ class CollectionSurfaceTest {
                 .containsExactlyInAnyOrder("0 room7 /w==", "1 room7 ");
     }
 
+    @Test
+    void aCollectionIsHotEvenIfEachItemIsWrittenOnce() {
+        SimRoom.numbered("s", 20).forEach(sort -> room.put(0, PATH + "/" + sort, "v"));
+
+        JsonNode top = ok(cluster.admin(0).get("/v1/admin/top/keys"));
+
+        assertThat(describe(top.path("keys").path(0), "writes")).isEqualTo("20 room7 ");
+        assertThat(top.path("requests").asInt()).isEqualTo(20);
+    }
+
     private static String describe(JsonNode row, String first) {
         return row.path(first).asText() + " " + row.path("key").asText() + " "
                 + row.path("sortBase64").asText();
