@@ -7,6 +7,8 @@ import io.gramme.node.cluster.transport.TransferMessage.Owned;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.replication.rebalance.ShardReport.TransferActivity;
 import io.gramme.node.replication.rebalance.Transfers.Progress;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -249,9 +251,17 @@ public final class ShardRebalancer {
     Map<Integer, Long> sizes() {
         Map<Integer, Long> sizes = new TreeMap<>();
         TransferStore open = store();
+        Ring ring = ports.views().current().ring();
         roles.forEach((partition, role) -> {
-            if (open != null && role.state() == State.OWNER) {
-                sizes.put(partition, PartitionSizes.bytesOf(open, partition));
+            if (open != null && ring != null && role.state() == State.OWNER) {
+                PartitionTree tree = open.trees().tree(partition);
+                Storage storage = open.records().storage();
+                sizes.put(
+                        partition,
+                        tree == null
+                                ? 0
+                                : PartitionSizes.bytesOf(
+                                        storage, tree, ring.shape().partitions(), partition));
             }
         });
         return sizes;
