@@ -125,7 +125,7 @@ final class CollectionChecks {
                     query,
                     new Walk(workload, query, new Walk.Style(detail, 0, MAX_LIMIT, 0, new ClientMemory()), random));
         }
-        walks.values().forEach(Walk::start);
+        walks.values().forEach(Walk::startCarefully);
         cluster.runUntil(
                 WALK, () -> !oracle.isContent() || walks.values().stream().allMatch(Walk::isOver));
         walks.forEach((query, walk) -> {
@@ -134,7 +134,7 @@ final class CollectionChecks {
                         .filter(query::selects)
                         .forEach(key -> compare(walk.check(), key, before.get(key), convergence.agreed(key)));
             } else if (mustComplete && oracle.isContent()) {
-                walk.check().problem("is incomplete in a settled cluster; the last failure was " + walk.failure());
+                walk.check().problem("has gaps or did not end in a settled cluster; last failure: " + walk.failure());
             }
         });
     }

@@ -14,8 +14,8 @@ import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
-import io.gramme.ring.Ring;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +43,7 @@ final class Walk {
     private int pages;
     private boolean complete;
     private boolean stopped;
+    private boolean careful;
 
     /**
      * @param r the smallest R of a page, or 0 for the default
@@ -64,6 +65,12 @@ final class Walk {
     /** Requests the first page, and all others as time passes. */
     void start() {
         continueWith(this::requestPage, 0);
+    }
+
+    /** Like {@link #start}, but uses only ring members and the full timeout, so that a healthy cluster must serve it. */
+    void startCarefully() {
+        careful = true;
+        start();
     }
 
     /** One request of the walk. */
@@ -89,14 +96,20 @@ final class Walk {
         });
     }
 
-    /** After a failure only ring members qualify, because a removed node cannot reach the owners. */
+    /** A removed node cannot reach every owner, so only members qualify after a failure. */
     private boolean isReady(int machine) {
-        RunningNode node = cluster.machine(machine).isRunning() ? cluster.node(machine) : null;
-        Ring ring = node == null ? null : node.ring();
-        return node != null
-                && ring != null
-                && node.node().isReady()
-                && (failures == 0 || ring.members().byId(node.id()).isPresent());
+        return cluster.machine(machine).isRunning()
+                && cluster.node(machine).node().isReady()
+                && ((failures == 0 && !careful) || isMember(cluster.node(machine)));
+    }
+
+    private boolean isMember(RunningNode node) {
+        return cluster.running().stream()
+                .map(RunningNode::ring)
+                .filter(Objects::nonNull)
+                .reduce((one, other) -> other.epoch().isAfter(one.epoch()) ? other : one)
+                .flatMap(newest -> newest.members().byId(node.id()))
+                .isPresent();
     }
 
     private ListRequest nextRequest() {
@@ -106,7 +119,7 @@ final class Walk {
                 1 + random.nextInt(style.maxLimit),
                 style.detail,
                 nextR(),
-                Workload.budget(random),
+                careful ? Cluster.BUDGET_MILLIS : Workload.budget(random),
                 "walk",
                 new Phases());
     }
