@@ -353,47 +353,46 @@ public final class AsyncBucket<K, V> {
         });
     }
 
-    /** Calls {@link #clear(KeyQuery, Consumer)} without progress reports. */
-    public CompletableFuture<Cleared> clear(KeyQuery query) {
-        return clear(query, progress -> {});
+    /** Calls {@link #clear(KeySelection, Consumer)} without progress reports. */
+    public CompletableFuture<Cleared> clear(KeySelection keys) {
+        return clear(keys, progress -> {});
     }
 
     /**
-     * Deletes the plain keys and the items of all collections whose key matches the query's prefix. The bucket's settings
+     * Deletes the selected plain keys, and the items of all collections whose key is selected. The bucket's settings
      * stay. Needs read and write permission.
      *
      * <p>Clearing is not atomic. It proceeds in steps, each with its own request timeout, and deletes only the versions
      * that a step has read, so a concurrent write may survive. A step that fails with a retryable error is tried three
      * times. After a failure, whatever its {@link Outcome}, the earlier steps remain in effect: call this method again,
-     * either with the same query or {@linkplain KeyQuery#from from} the last reported cursor. Cancelling the future stops
+     * with the same selection and, optionally, {@linkplain KeySelection#withCursor with} the last reported cursor. Cancelling the future stops
      * the clear after the current step.
      *
      * @param onProgress called on the callback executor after each step; if it throws, the clear stops and fails
-     * @throws IllegalArgumentException if the query has a limit other than the default
      */
-    public CompletableFuture<Cleared> clear(KeyQuery query, Consumer<? super Cleared> onProgress) {
-        return steps(query).clear(query.hasLimit(), onProgress);
+    public CompletableFuture<Cleared> clear(KeySelection keys, Consumer<? super Cleared> onProgress) {
+        return steps(keys).clear(onProgress);
     }
 
-    /** Calls {@link #count(KeyQuery, Consumer)} without progress reports. */
-    public CompletableFuture<Count> count(KeyQuery query) {
-        return count(query, progress -> {});
+    /** Calls {@link #count(KeySelection, Consumer)} without progress reports. */
+    public CompletableFuture<Count> count(KeySelection keys) {
+        return count(keys, progress -> {});
     }
 
     /**
-     * Counts the plain keys and the items of all collections whose key matches the query's prefix, ignoring its limit.
-     * The count is read at quorum, in steps like a {@linkplain #clear(KeyQuery, Consumer) clear}. It is not a snapshot, and
+     * Counts the selected plain keys, and the items of all collections whose key is selected.
+     * The count is read at quorum, in steps like a {@linkplain #clear(KeySelection, Consumer) clear}. It is not a snapshot, and
      * takes time in proportion to the result.
      *
      * @param onProgress called on the callback executor after each step, with the totals so far
      */
-    public CompletableFuture<Count> count(KeyQuery query, Consumer<? super Count> onProgress) {
-        return steps(query).count(onProgress);
+    public CompletableFuture<Count> count(KeySelection keys, Consumer<? super Count> onProgress) {
+        return steps(keys).count(onProgress);
     }
 
-    private Steps steps(KeyQuery query) {
-        return new Steps(
-                calls, scope.bucket, null, requireNonNull(query, NO_QUERY).selection(), query.cursor());
+    private Steps steps(KeySelection keys) {
+        requireNonNull(keys, "the selection is null: use KeySelection.all() to select every key");
+        return new Steps(calls, scope.bucket, null, keys.query(), keys.cursor());
     }
 
     /**

@@ -177,13 +177,13 @@ public final class AsyncItems<S, V> {
     }
 
     /**
-     * Deletes the items in a range, in steps like {@link AsyncBucket#clear(KeyQuery, Consumer)}. To resume, pass the last
+     * Deletes the items in a range, in steps like {@link AsyncBucket#clear(KeySelection, Consumer)}. To resume, pass the last
      * reported cursor to {@link Range#withCursor}. The range's direction is ignored.
      *
-     * @throws IllegalArgumentException if the range has a limit
+     * @throws IllegalArgumentException if the range has a limit, or an empty prefix or bound
      */
     public CompletableFuture<Cleared> clear(Range range, Consumer<? super Cleared> onProgress) {
-        return steps(range).clear(range.hasLimit(), onProgress);
+        return steps(checked(range).checkedForClear()).clear(onProgress);
     }
 
     /** Calls {@link #count(Range, Consumer)} without progress reports. */
@@ -192,7 +192,7 @@ public final class AsyncItems<S, V> {
     }
 
     /**
-     * Counts the items in a range, in steps like {@link AsyncBucket#count(KeyQuery, Consumer)}. The range's direction and
+     * Counts the items in a range, in steps like {@link AsyncBucket#count(KeySelection, Consumer)}. The range's direction and
      * limit are ignored.
      */
     public CompletableFuture<Count> count(Range range, Consumer<? super Count> onProgress) {

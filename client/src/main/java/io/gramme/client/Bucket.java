@@ -158,26 +158,32 @@ public final class Bucket<K, V> {
                 .flatMap(page -> page.get().keys().stream());
     }
 
-    /** Calls {@link #clear(KeyQuery, Consumer)} without progress reports. */
-    public Cleared clear(KeyQuery query) {
-        return clear(query, progress -> {});
+    /** Calls {@link #clear(KeySelection, Consumer)} without progress reports. */
+    public Cleared clear(KeySelection keys) {
+        return clear(keys, progress -> {});
     }
 
-    /** Deletes the plain keys and items that match the query; see {@link AsyncBucket#clear(KeyQuery, Consumer)}. */
-    public Cleared clear(KeyQuery query, Consumer<? super Cleared> onProgress) {
+    /**
+     * Deletes the selected plain keys and items; see {@link AsyncBucket#clear(KeySelection, Consumer)}.
+     * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
+     */
+    public Cleared clear(KeySelection keys, Consumer<? super Cleared> onProgress) {
         CallerThread caller = async.caller();
-        return caller.await(async.on(caller).clear(query, onProgress));
+        return caller.await(async.on(caller).clear(keys, caller.interruptible(onProgress, Cleared::next)));
     }
 
-    /** Calls {@link #count(KeyQuery, Consumer)} without progress reports. */
-    public Count count(KeyQuery query) {
-        return count(query, progress -> {});
+    /** Calls {@link #count(KeySelection, Consumer)} without progress reports. */
+    public Count count(KeySelection keys) {
+        return count(keys, progress -> {});
     }
 
-    /** Counts the plain keys and items that match the query; see {@link AsyncBucket#count(KeyQuery, Consumer)}. */
-    public Count count(KeyQuery query, Consumer<? super Count> onProgress) {
+    /**
+     * Counts the selected plain keys and items; see {@link AsyncBucket#count(KeySelection, Consumer)}.
+     * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
+     */
+    public Count count(KeySelection keys, Consumer<? super Count> onProgress) {
         CallerThread caller = async.caller();
-        return caller.await(async.on(caller).count(query, onProgress));
+        return caller.await(async.on(caller).count(keys, caller.interruptible(onProgress, Count::next)));
     }
 
     /** Calls a listener with a key's current siblings and after each change; see {@link AsyncBucket#watch}. */

@@ -1,16 +1,23 @@
 package io.gramme.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.gramme.client.transport.Wire;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs the callbacks of one synchronous call on the calling thread, so that the I/O thread wakes only the caller. The
  * wait is bounded by the request's deadline. An interrupt does not end it, but the interrupt status is preserved.
+ * A call of many steps has no such bound, and uses {@link #interruptible}.
  */
 final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
     private final Thread caller = Thread.currentThread();
@@ -44,6 +51,21 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
             caller.interrupt();
         }
         return Bucket.await(future);
+    }
+
+    /**
+     * Extends the progress listener of a clear or count, so that it stops the call if the caller has been interrupted.
+     *
+     * @param next returns the cursor of the following step, if there is one
+     */
+    <T> Consumer<T> interruptible(Consumer<? super T> onProgress, Function<T, Optional<String>> next) {
+        requireNonNull(onProgress, "onProgress is null");
+        return progress -> {
+            onProgress.accept(progress);
+            if ((interrupted || caller.isInterrupted()) && next.apply(progress).isPresent()) {
+                throw new CancellationException("the thread was interrupted before the last step, at " + progress);
+            }
+        };
     }
 
     private void rest() {

@@ -153,10 +153,13 @@ public final class Items<S, V> {
         return clear(range, progress -> {});
     }
 
-    /** Deletes the items in a range; see {@link AsyncItems#clear(Range, Consumer)}. */
+    /**
+     * Deletes the items in a range; see {@link AsyncItems#clear(Range, Consumer)}.
+     * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
+     */
     public Cleared clear(Range range, Consumer<? super Cleared> onProgress) {
         CallerThread caller = async.caller();
-        return caller.await(async.on(caller).clear(range, onProgress));
+        return caller.await(async.on(caller).clear(range, caller.interruptible(onProgress, Cleared::next)));
     }
 
     /** Calls {@link #count(Range, Consumer)} without progress reports. */
@@ -164,9 +167,12 @@ public final class Items<S, V> {
         return count(range, progress -> {});
     }
 
-    /** Counts the items in a range; see {@link AsyncItems#count(Range, Consumer)}. */
+    /**
+     * Counts the items in a range; see {@link AsyncItems#count(Range, Consumer)}.
+     * An interrupt stops it after the current step, with a {@link java.util.concurrent.CancellationException}.
+     */
     public Count count(Range range, Consumer<? super Count> onProgress) {
         CallerThread caller = async.caller();
-        return caller.await(async.on(caller).count(range, onProgress));
+        return caller.await(async.on(caller).count(range, caller.interruptible(onProgress, Count::next)));
     }
 }

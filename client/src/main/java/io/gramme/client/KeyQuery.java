@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the keys of a bucket to list, count or clear.
+ * Selects the keys of a bucket to list.
  *
  * @param prefix the bytes that keys must start with; empty for all keys
  * @param limit the maximum number of keys per page, from 1 to 1000
@@ -34,18 +34,9 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
         return new KeyQuery(prefix, most, cursor);
     }
 
-    /** Returns a copy that continues at a cursor from {@link KeyPage#next()}, or from the progress of a clear or count. */
+    /** Returns a copy that continues at a cursor from {@link KeyPage#next()}. */
     public KeyQuery from(String next) {
         return new KeyQuery(prefix, limit, next);
-    }
-
-    boolean hasLimit() {
-        return limit != MOST;
-    }
-
-    /** Returns the query string that selects the keys, without the limit and cursor. */
-    String selection() {
-        return prefix.length == 0 ? "" : "prefix=" + Paths.segment(prefix);
     }
 
     String text() {

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A prefix and bounds may be combined, and select the same items in both directions. Text is encoded as UTF-8. An
- * empty prefix or bound is the same as none.
+ * empty prefix or bound is the same as none, except that {@code clear} rejects it.
  */
 public final class Range {
     private static final int MAX_LIMIT = 1000;
     private static final byte[] NONE = {};
-    private static final Range ALL = new Range(new Bounds(NONE, NONE, NONE), false, null, null, null);
+    private static final Range ALL = new Range(new Bounds(null, null, NONE, null), false, null, null, null);
 
     private final Bounds bounds;
     private final boolean reverse;
@@ -30,9 +30,14 @@ public final class Range {
     private final @Nullable String cursor;
     private final @Nullable Integer r;
 
-    private record Bounds(byte[] prefix, byte[] from, byte[] to) {
+    /**
+     * The prefix and bounds as the caller gave them; {@code null} if absent.
+     *
+     * @param start the lowest sort key that the lower bound admits, which is above {@code from} if that is exclusive
+     */
+    private record Bounds(byte @Nullable [] prefix, byte @Nullable [] from, byte[] start, byte @Nullable [] to) {
         Bounds {
-            if (to.length > 0 && Arrays.compareUnsigned(from, justAfter(to)) > 0) {
+            if (from != null && to != null && to.length > 0 && Arrays.compareUnsigned(from, to) > 0) {
                 throw new IllegalArgumentException("the lower bound '" + Paths.segment(from)
                         + "' is above the upper bound '" + Paths.segment(to)
                         + "'; swap them, and use reversed() for descending order");
@@ -41,7 +46,7 @@ public final class Range {
 
         /** The lower bound to send. {@code after(x).to(x)} is an empty range, but a node would reject it. */
         byte[] lower() {
-            return to.length > 0 && Arrays.compareUnsigned(from, to) > 0 ? to : from;
+            return to != null && to.length > 0 && Arrays.compareUnsigned(start, to) > 0 ? to : start;
         }
     }
 
@@ -66,7 +71,7 @@ public final class Range {
 
     /** Returns the range of the items whose sort key starts with the given bytes. */
     public static Range prefix(byte[] prefix) {
-        return ALL.with(new Bounds(prefix.clone(), NONE, NONE));
+        return ALL.with(new Bounds(prefix.clone(), null, NONE, null));
     }
 
     /** Returns the range of the items whose sort key starts with an encoded value; see {@link SortKeys#leading}. */
@@ -85,7 +90,7 @@ public final class Range {
      * @throws IllegalArgumentException if it is above the upper bound
      */
     public Range from(byte[] lowest) {
-        return with(new Bounds(bounds.prefix, lowest.clone(), bounds.to));
+        return with(new Bounds(bounds.prefix, lowest.clone(), lowest.clone(), bounds.to));
     }
 
     /** Returns a copy with an inclusive lower bound. */
@@ -94,11 +99,12 @@ public final class Range {
     }
 
     /**
-     * Returns a copy with an exclusive lower bound, such as the last sort key that a reader has processed. Pass a whole
-     * sort key: longer sort keys that start with the bound are above it.
+     * Returns a copy with an exclusive lower bound, such as the last sort key that a reader has processed. If the bound is
+     * the {@linkplain SortKeys#leading first part} of a pair, all pairs with that first part are excluded.
      */
     public <S> Range after(S sort, Codec<S> codec) {
-        return from(justAfter(encoded(sort, codec)));
+        byte[] bound = encoded(sort, codec).clone();
+        return with(new Bounds(bounds.prefix, bound, SortKeys.above(bound, codec), bounds.to));
     }
 
     /** Returns a copy with an exclusive upper bound. */
@@ -112,7 +118,7 @@ public final class Range {
      * @throws IllegalArgumentException if it is below the lower bound
      */
     public Range to(byte[] end) {
-        return with(new Bounds(bounds.prefix, bounds.from, end.clone()));
+        return with(new Bounds(bounds.prefix, bounds.from, bounds.start, end.clone()));
     }
 
     /** Returns a copy with an exclusive upper bound. */
@@ -155,10 +161,6 @@ public final class Range {
         return new Range(other, reverse, limit, cursor, r);
     }
 
-    private static byte[] justAfter(byte[] sort) {
-        return Arrays.copyOf(sort, sort.length + 1);
-    }
-
     private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -167,8 +169,24 @@ public final class Range {
         return AsyncBucket.encodedKey(requireNonNull(value, "the prefix or bound is null: omit it instead"), codec);
     }
 
-    boolean hasLimit() {
-        return limit != null;
+    /** Returns this range, unless a clear would delete more of it than the caller is likely to expect. */
+    Range checkedForClear() {
+        if (limit != null) {
+            throw new IllegalArgumentException("clear takes no limit, because it deletes everything that the prefix "
+                    + "and bounds select; remove withLimit, or read the keys and delete them in a batch");
+        }
+        rejectEmpty("prefix", bounds.prefix);
+        rejectEmpty("lower bound", bounds.from);
+        rejectEmpty("upper bound", bounds.to);
+        return this;
+    }
+
+    private static void rejectEmpty(String name, byte @Nullable [] bytes) {
+        if (bytes != null && bytes.length == 0) {
+            throw new IllegalArgumentException(
+                    "the " + name + " is empty, so it would not restrict what clear deletes; "
+                            + "if that is intended, omit it, as in Range.all()");
+        }
     }
 
     @Nullable
@@ -193,11 +211,15 @@ public final class Range {
 
     private StringJoiner selecting() {
         StringJoiner query = new StringJoiner("&");
-        add(query, "prefix", bounds.prefix.length == 0 ? null : Paths.segment(bounds.prefix));
-        add(query, "from", bounds.from.length == 0 ? null : Paths.segment(bounds.lower()));
-        add(query, "to", bounds.to.length == 0 ? null : Paths.segment(bounds.to));
+        add(query, "prefix", escaped(bounds.prefix));
+        add(query, "from", escaped(bounds.lower()));
+        add(query, "to", escaped(bounds.to));
         add(query, "r", r);
         return query;
+    }
+
+    private static @Nullable String escaped(byte @Nullable [] bytes) {
+        return bytes == null || bytes.length == 0 ? null : Paths.segment(bytes);
     }
 
     private static void add(StringJoiner query, String name, @Nullable Object value) {

@@ -88,6 +88,20 @@ public final class SortKeys {
         return new Leading<>(first);
     }
 
+    /** Returns a bound just above an encoded value and above all pairs that have it as their first part. */
+    static byte[] above(byte[] encoded, Codec<?> codec) {
+        if (codec instanceof PairCodec<?, ?> pair) {
+            return above(encoded, pair.second());
+        }
+        byte[] bound = Arrays.copyOf(encoded, encoded.length + (codec instanceof Leading ? 0 : 1));
+        if (codec instanceof Leading) {
+            bound[bound.length - 1]++;
+        } else if (codec instanceof FixedWidth) {
+            bound[bound.length - 1] = '_' + 1;
+        }
+        return bound;
+    }
+
     private static String ofLong(long value) {
         String digits = Long.toString(value < 0 ? value - Long.MIN_VALUE : value);
         return (value < 0 ? "-" : "") + "0".repeat(LONG_DIGITS - digits.length()) + digits;

@@ -27,13 +27,8 @@ record Steps(
     /** The number of requests for one step. Each of them has its own timeout and retries. */
     static final int TRIES = 3;
 
-    /** @param hasLimit whether the caller's query has a limit, which must not be mistaken for the number to delete */
-    CompletableFuture<Cleared> clear(boolean hasLimit, Consumer<? super Cleared> onProgress) {
+    CompletableFuture<Cleared> clear(Consumer<? super Cleared> onProgress) {
         requireNonNull(onProgress, "onProgress is null");
-        if (hasLimit) {
-            throw new IllegalArgumentException("clear takes no limit, because it deletes everything that the prefix "
-                    + "and bounds select; remove withLimit, or read the keys and delete them in a batch");
-        }
         return new Run<Cleared>(this, "clear", "POST", Paths.CLEAR, (total, step) -> {
                     Cleared sum =
                             new Cleared(total.deleted() + step.at("deleted").longNumber(0), next(step));

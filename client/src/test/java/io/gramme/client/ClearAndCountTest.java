@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ClearAndCountTest {
@@ -28,7 +30,7 @@ class ClearAndCountTest {
     void clearsInStepsAndReportsProgress() {
         ScriptedCluster cluster = blocking(step(1000, "c/1"), step(0, "c2"), LAST);
         List<Cleared> progress = new ArrayList<>();
-        Cleared result = cluster.bucket.clear(KeyQuery.all().withPrefix("a b"), progress::add);
+        Cleared result = cluster.bucket.clear(KeySelection.prefix("a b"), progress::add);
         assertThat(result).isEqualTo(new Cleared(1001, Optional.empty()));
         assertThat(progress)
                 .containsExactly(new Cleared(1000, Optional.of("c/1")), new Cleared(1000, Optional.of("c2")), result);
@@ -69,14 +71,14 @@ class ClearAndCountTest {
     @Test
     void doesNotRetryARejectedStep() {
         ScriptedCluster cluster = blocking(problem(403, "forbidden"), LAST);
-        assertThatThrownBy(() -> cluster.bucket.clear(KeyQuery.all())).isInstanceOf(AuthException.class);
+        assertThatThrownBy(() -> cluster.bucket.clear(KeySelection.all())).isInstanceOf(AuthException.class);
         assertThat(cluster.requests()).hasSize(1);
     }
 
     @Test
     void anIncompleteStepWithoutACursorIsAnError() {
         ScriptedCluster cluster = blocking(ok("{}"), ok("{}"), ok("{}"));
-        assertThatThrownBy(() -> cluster.bucket.count(KeyQuery.all())).isInstanceOf(TransportException.class);
+        assertThatThrownBy(() -> cluster.bucket.count(KeySelection.all())).isInstanceOf(TransportException.class);
     }
 
     /** A caller who means "delete the newest ten" must not lose the whole collection. */
@@ -87,7 +89,7 @@ class ClearAndCountTest {
                 .isThrownBy(() -> cluster.room.clear(Range.all().reversed().withLimit(10)))
                 .withMessageContaining("clear takes no limit");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> cluster.bucket.clear(KeyQuery.all().withLimit(10)));
+                .isThrownBy(() -> cluster.room.clear(Range.all().withLimit(1000)));
         assertThat(cluster.requests()).isEmpty();
     }
 
@@ -95,14 +97,14 @@ class ClearAndCountTest {
     void stopsIfTheListenerThrowsOrTheFutureIsCancelled() {
         ScriptedCluster throwing = blocking(step(1, "c"), LAST);
         RuntimeException stop = new IllegalStateException("stop");
-        assertThatThrownBy(() -> throwing.bucket.clear(KeyQuery.all(), progress -> {
+        assertThatThrownBy(() -> throwing.bucket.clear(KeySelection.all(), progress -> {
                     throw stop;
                 }))
                 .isSameAs(stop);
         assertThat(throwing.requests()).hasSize(1);
 
         ScriptedCluster cancelled = new ScriptedCluster(step(1, "c"), LAST);
-        cancelled.bucket.async().clear(KeyQuery.all()).cancel(false);
+        cancelled.bucket.async().clear(KeySelection.all()).cancel(false);
         cancelled.wire.run(new CompletableFuture<>());
         assertThat(cancelled.requests()).hasSize(1);
     }
@@ -117,7 +119,7 @@ class ClearAndCountTest {
         cluster.wire.sent.clear();
         cluster.responses.addAll(List.of(Fate.answer(5_000, 200, Map.of(), "{\"keys\":3,\"complete\":true}"), LAST));
         assertThat(cluster.wire
-                        .run(cluster.bucket.async().count(KeyQuery.all()))
+                        .run(cluster.bucket.async().count(KeySelection.all()))
                         .join()
                         .keys())
                 .isEqualTo(3);
@@ -128,10 +130,61 @@ class ClearAndCountTest {
     void aStepMovesToAnotherNodeIfOneIsSilent() {
         ScriptedCluster cluster = new ScriptedCluster(Fate.silence(), LAST);
         assertThat(cluster.wire
-                        .run(cluster.bucket.async().clear(KeyQuery.all()))
+                        .run(cluster.bucket.async().clear(KeySelection.all()))
                         .join()
                         .deleted())
                 .isOne();
         assertThat(cluster.wire.data()).map(VirtualWire.Sent::node).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void refusesToClearWithAnEmptyPrefixOrBound() {
+        ScriptedCluster cluster = blocking(LAST);
+        for (Range range : List.of(
+                Range.prefix(""),
+                Range.all().to(""),
+                Range.all().from("").to("b"),
+                Range.all().after("", Codec.utf8()),
+                Range.prefix("a").to(new byte[0]).reversed().withCursor("c"))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> cluster.room.clear(range))
+                    .withMessageContaining("is empty");
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.bucket.clear(KeySelection.prefix("")))
+                .withMessageContaining("KeySelection.all()");
+        assertThat(cluster.requests()).isEmpty();
+    }
+
+    @Test
+    void resumesTheClearOfABucket() {
+        ScriptedCluster cluster = blocking(LAST);
+        cluster.bucket.clear(KeySelection.prefix("a").withCursor("c1"));
+        assertThat(cluster.requests()).containsExactly("POST /v1/clear/chat?prefix=a&cursor=c1");
+    }
+
+    @Test
+    void anInterruptStopsABlockingCallAfterTheCurrentStep() {
+        Consumer<Object> interrupt = progress -> Thread.currentThread().interrupt();
+        List<Consumer<ScriptedCluster>> calls = List.of(
+                cluster -> cluster.bucket.clear(KeySelection.all(), interrupt),
+                cluster -> cluster.bucket.count(KeySelection.all(), interrupt),
+                cluster -> cluster.room.clear(Range.all(), interrupt),
+                cluster -> cluster.room.count(Range.all(), interrupt));
+        try {
+            for (Consumer<ScriptedCluster> call : calls) {
+                ScriptedCluster cluster = blocking(step(1, "c"), LAST);
+                assertThatThrownBy(() -> call.accept(cluster)).isInstanceOf(CancellationException.class);
+                assertThat(Thread.interrupted()).isTrue();
+                assertThat(cluster.requests()).hasSize(1);
+
+                call.accept(cluster);
+                assertThat(Thread.interrupted())
+                        .as("after a last step, which returns its result")
+                        .isTrue();
+            }
+        } finally {
+            Thread.interrupted();
+        }
     }
 }

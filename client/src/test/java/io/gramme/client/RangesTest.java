@@ -53,7 +53,7 @@ class RangesTest {
                 .containsExactly(
                         "GET /v1/items/chat/room",
                         "GET /v1/items/chat/room?prefix=a%20b&from=a%26&to=%FF&r=3&reverse=true&limit=5&cursor=c%2B%2F",
-                        "GET /v1/items/chat/room?from=0000000000000000007%00&values=false");
+                        "GET /v1/items/chat/room?from=0000000000000000007%60&values=false");
         assertThat(cluster.reported).containsOnly("range ok");
     }
 

@@ -1,10 +1,12 @@
 package io.gramme.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.gramme.client.SortKeys.Pair;
+import java.net.URLDecoder;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -137,5 +139,30 @@ class SortKeysTest {
                     .isThrownBy(() -> codec.decode("42".getBytes(UTF_8), ""))
                     .withMessageContaining("the sort key '42' was not written by SortKeys.");
         }
+    }
+
+    @Test
+    void afterExcludesExactlyThePairsUpToItsFirstPart() {
+        SplittableRandom random = new SplittableRandom(2);
+        for (int i = 0; i < 2_000; i++) {
+            String bound = aText(random);
+            Pair<String, String> pair = new Pair<>(random.nextBoolean() ? bound : aText(random), aText(random));
+            byte[] whole = SortKeys.pair(Codec.utf8(), Codec.utf8()).encode(pair);
+            assertThat(admits(Range.all().after(bound, SortKeys.leading(Codec.utf8())), whole))
+                    .isEqualTo(pair.first().compareTo(bound) > 0);
+        }
+        for (Codec<Long> codec : List.of(SortKeys.longs(), SortKeys.leading(SortKeys.longs()))) {
+            for (long first = 6; first <= 8; first++) {
+                byte[] whole = SortKeys.pair(SortKeys.longs(), Codec.utf8()).encode(new Pair<>(first, "~"));
+                assertThat(admits(Range.all().after(7L, codec), whole)).isEqualTo(first > 7);
+            }
+            assertThat(Range.all().after(7L, codec).to(7L, codec))
+                    .isEqualTo(Range.all().from(7L, codec).to(7L, codec));
+        }
+    }
+
+    private static boolean admits(Range range, byte[] sort) {
+        String from = URLDecoder.decode(range.selection().substring("from=".length()), ISO_8859_1);
+        return Arrays.compareUnsigned(sort, from.getBytes(ISO_8859_1)) >= 0;
     }
 }

@@ -8,7 +8,7 @@ import io.gramme.client.Count;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Item;
 import io.gramme.client.Items;
-import io.gramme.client.KeyQuery;
+import io.gramme.client.KeySelection;
 import io.gramme.client.Range;
 import io.gramme.client.SortKeys;
 import java.time.Instant;
@@ -55,8 +55,8 @@ public final class CollectionsTour {
 
     /** Deletes the readings of all sensors and returns how many there were. */
     public long countAndClear(Consumer<Cleared> show) {
-        Count count = readings.count(KeyQuery.all().withPrefix("sensor-"));
-        readings.clear(KeyQuery.all().withPrefix("sensor-"), progress -> show.accept(progress));
+        Count count = readings.count(KeySelection.prefix("sensor-"));
+        readings.clear(KeySelection.prefix("sensor-"), progress -> show.accept(progress));
         return count.items();
     }
 }

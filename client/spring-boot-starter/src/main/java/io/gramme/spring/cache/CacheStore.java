@@ -8,6 +8,7 @@ import io.gramme.client.Context;
 import io.gramme.client.InvalidRequestException;
 import io.gramme.client.KeyPage;
 import io.gramme.client.KeyQuery;
+import io.gramme.client.KeySelection;
 import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.Siblings;
 import io.gramme.client.WriteOptions;
@@ -162,7 +163,7 @@ interface CacheStore {
                     throw new ClearStoppedException();
                 }
             };
-            return bucket.async().clear(KeyQuery.all(), onProgress).handle((cleared, failure) -> {
+            return bucket.async().clear(KeySelection.all(), onProgress).handle((cleared, failure) -> {
                 if (failure == null) {
                     return true;
                 }
