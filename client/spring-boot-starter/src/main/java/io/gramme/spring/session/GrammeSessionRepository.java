@@ -144,6 +144,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                     + "'; the only index is FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME");
         }
         SessionId current = CurrentRequest.sessionId().orElse(null);
+        String collection = PrincipalIndex.collection(principal);
         Map<String, GrammeSession> sessions = new LinkedHashMap<>();
         for (String key : index.keys(principal)) {
             String id = current != null && current.key().equals(key) ? current.toString() : handles.issue(key);
@@ -152,8 +153,8 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                 continue;
             }
             if (session.stored().over()) {
-                index.remove(PrincipalIndex.collection(principal), key);
-            } else if (isValid(session) && principal.equals(PrincipalIndex.principal(session))) {
+                index.remove(collection, key);
+            } else if (isValid(session) && collection.equals(PrincipalIndex.collectionOf(session))) {
                 sessions.put(id, session);
             }
         }

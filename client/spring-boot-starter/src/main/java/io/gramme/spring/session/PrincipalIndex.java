@@ -22,6 +22,7 @@ import org.springframework.session.PrincipalNameIndexResolver;
 final class PrincipalIndex {
     private static final Logger LOG = LoggerFactory.getLogger(PrincipalIndex.class);
     private static final PrincipalNameIndexResolver<GrammeSession> NAMES = new PrincipalNameIndexResolver<>();
+    private static final String SECURITY_CONTEXT = "SPRING_SECURITY_CONTEXT";
     /** Stands in for the lifetime of a session without a TTL. With its reserve, it stays below the longest TTL. */
     private static final Duration FOREVER = Duration.ofDays(13 * 365);
     /** How long unchanged sessions are not written for the index's sake after the cluster has rejected collections. */
@@ -45,8 +46,25 @@ final class PrincipalIndex {
     }
 
     /** Returns the session's principal name, or {@code null} if it has none. */
-    static @Nullable String principal(GrammeSession session) {
+    private static @Nullable String principal(GrammeSession session) {
         return NAMES.resolveIndexValueFor(session);
+    }
+
+    /**
+     * Returns the collection in which a session belongs, or {@code null} if it has no principal. If this application
+     * cannot decode the security context, the receipt names the collection that an application which can has chosen.
+     */
+    static @Nullable String collectionOf(GrammeSession session) {
+        String principal = principal(session);
+        if (principal != null) {
+            return collection(principal);
+        }
+        IndexReceipt receipt = session.stored().receipt();
+        return receipt != null
+                        && session.getAttributeNames().contains(SECURITY_CONTEXT)
+                        && session.getAttribute(SECURITY_CONTEXT) == null
+                ? receipt.collection()
+                : null;
     }
 
     /** Whether the session has a principal but was stored without an entry, by an older release or in an older cluster. */
@@ -65,11 +83,10 @@ final class PrincipalIndex {
      */
     StoredSession cover(String key, StoredSession session, @Nullable Duration life) {
         // Decodes the bytes that will be stored, because the request may have modified its objects since it set them.
-        String principal = principal(GrammeSession.of(surroundings, key, session, Context.none(), 0));
-        if (principal == null) {
+        String collection = collectionOf(GrammeSession.of(surroundings, key, session, Context.none(), 0));
+        if (collection == null) {
             return session;
         }
-        String collection = collection(principal);
         long now = surroundings.clock().millis();
         long needed = (life == null || life.compareTo(FOREVER) > 0 ? FOREVER : life).toMillis();
         IndexReceipt receipt = session.receipt();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
+import io.gramme.client.Codec;
 import io.gramme.client.Context;
 import io.gramme.spring.JavaCodec;
+import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,11 +28,15 @@ class PrincipalIndexTest {
     private final GrammeSessionRepository sessions = process(1);
 
     private GrammeSessionRepository process(int seed) {
+        return process(seed, CODEC);
+    }
+
+    private GrammeSessionRepository process(int seed, Codec<Object> codec) {
         return new GrammeSessionRepository(
                 store,
                 index,
                 new GrammeSession.SessionDependencies(
-                        CODEC, InterleavedRequestsTest.clock(() -> now), new Random(seed)));
+                        codec, InterleavedRequestsTest.clock(() -> now), new Random(seed)));
     }
 
     private String logIn(String name) {
@@ -304,5 +310,55 @@ class PrincipalIndexTest {
             default -> {}
         }
         return session;
+    }
+
+    /** Has the properties that Spring Session reads from a security context. */
+    public record Login(String name) implements Serializable {
+        public Login getAuthentication() {
+            return this;
+        }
+    }
+
+    private String logInWithSecurityContext(String name) {
+        GrammeSession session = sessions.createSession();
+        session.setAttribute("SPRING_SECURITY_CONTEXT", new Login(name));
+        sessions.save(session);
+        return session.getId();
+    }
+
+    private GrammeSessionRepository processWithoutTheLoginClass() {
+        return process(2, new JavaCodec(ClassLoader.getPlatformClassLoader()));
+    }
+
+    @Test
+    void findsASessionWhoseSecurityContextCannotBeDecoded() {
+        String id = logInWithSecurityContext("alice");
+        GrammeSessionRepository admin = processWithoutTheLoginClass();
+        assertThat(admin.findById(id).<Object>getAttribute("SPRING_SECURITY_CONTEXT"))
+                .isNull();
+        assertThat(admin.findByPrincipalName("alice")).hasSize(1);
+
+        GrammeSession session = request(id);
+        session.setAttribute("SPRING_SECURITY_CONTEXT", new Login("bob"));
+        sessions.save(session);
+        assertThat(admin.findByPrincipalName("alice")).isEmpty();
+        assertThat(admin.findByPrincipalName("bob")).hasSize(1);
+
+        session.removeAttribute("SPRING_SECURITY_CONTEXT");
+        sessions.save(session);
+        assertThat(admin.findByPrincipalName("bob")).isEmpty();
+    }
+
+    @Test
+    void renewsTheEntryOfASessionWhoseSecurityContextCannotBeDecoded() {
+        String id = logInWithSecurityContext("alice");
+        GrammeSessionRepository other = processWithoutTheLoginClass();
+        for (int i = 0; i < 12; i++) {
+            pass(Duration.ofMinutes(20));
+            GrammeSession session = other.findById(id);
+            session.setLastAccessedTime(Instant.ofEpochMilli(now));
+            other.save(session);
+        }
+        assertThat(found("alice")).hasSize(1);
     }
 }
