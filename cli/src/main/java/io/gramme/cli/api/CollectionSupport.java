@@ -1,6 +1,5 @@
 package io.gramme.cli.api;
 
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 
@@ -34,11 +33,9 @@ public final class CollectionSupport {
                 "upgrade all nodes, then run gramme cluster upgrade");
     }
 
-    /** Whether a bucket may have items. False only if a node reports that the cluster cannot store any. */
-    public static boolean mayHaveItems(CliContext tool, String bucket) {
-        // Any collection will do, whether or not it exists.
-        CliRequest probe = CliRequest.get("/v1/items/" + KeyName.escaped(bucket) + "/-?limit=1&values=false");
-        String problem = tool.http().send(tool.bases(), probe).problem();
-        return !problem.equals(OLDER_NODE) && !problem.equals(LOWER_LEVEL);
+    /** Whether the response to a request on one of these routes shows that the cluster does not serve it. */
+    public static boolean isLacking(CliResponse response) {
+        String problem = response.problem();
+        return problem.equals(OLDER_NODE) || problem.equals(LOWER_LEVEL);
     }
 }

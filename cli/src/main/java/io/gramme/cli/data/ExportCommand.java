@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.CollectionSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ArgumentBytes;
@@ -100,7 +99,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private Listing listing() {
-        withItems = !noItems && CollectionSupport.mayHaveItems(tool, bucket);
+        withItems = !noItems && ItemsProbe.mayHaveItems(tool, bucket);
         return new Listing(tool, bucket, prefix, true, withItems);
     }
 
@@ -209,7 +208,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (!done.full()) {
             tool.console().warn("some partitions did not respond; keys may be missing");
         }
-        boolean upgraded = !noItems && !withItems && CollectionSupport.mayHaveItems(tool, bucket);
+        boolean upgraded = !noItems && !withItems && ItemsProbe.mayHaveItems(tool, bucket);
         if (upgraded) {
             tool.console()
                     .warn(

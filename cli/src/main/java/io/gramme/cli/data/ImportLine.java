@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of an import, exported or handwritten: a key or an item, with its siblings or with a single value. Invalid lines are
  * rejected, because an empty or altered value would look like a correct one once stored.
+ *
+ * @param implicitItem whether the line has a sort key but no type, and thus may not be meant as an item
  */
-record ImportLine(KeyName name, List<ImportValue> values) {
+record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) {
     /**
      * An exported item has {@code "type":"item"}. Release 0.3.0 rejects this field, whereas it would ignore the sort key
      * and import a collection as siblings of one plain key.
@@ -72,7 +74,8 @@ record ImportLine(KeyName name, List<ImportValue> values) {
         if (!document.isObject()) {
             throw new IllegalArgumentException("not a JSON object; expected {\"bucket\":…,\"key\":…,\"text\":…}");
         }
-        if (JsonNames.has(document, "sort") && document.path(TYPE).asText().equals(ITEM)) {
+        boolean typed = document.path(TYPE).asText().equals(ITEM);
+        if (JsonNames.has(document, "sort") && typed) {
             ((ObjectNode) document).remove(TYPE);
         }
         List<ImportValue> values = new ArrayList<>();
@@ -94,7 +97,7 @@ record ImportLine(KeyName name, List<ImportValue> values) {
         }
         String into = bucket == null ? namePart(document, "bucket") : bucket;
         String sort = JsonNames.has(document, "sort") ? namePart(document, "sort") : null;
-        return new ImportLine(new KeyName(into, namePart(document, "key"), sort), values);
+        return new ImportLine(new KeyName(into, namePart(document, "key"), sort), values, sort != null && !typed);
     }
 
     private static JsonNode document(String line) {

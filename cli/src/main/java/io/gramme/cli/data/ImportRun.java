@@ -53,6 +53,7 @@ final class ImportRun {
     private final Semaphore room;
     private final Set<String> unknown = new ConcurrentSkipListSet<>();
     private final AtomicReference<@Nullable CommandFailure> failed = new AtomicReference<>();
+    private volatile boolean storedImplicitItems;
 
     ImportRun(ImportWrites writes, Settings settings, Console console) {
         this.writes = writes;
@@ -96,6 +97,10 @@ final class ImportRun {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
         } finally {
+            if (storedImplicitItems) {
+                console.note("lines with a sort field were stored as items of collections; to store plain keys, remove"
+                        + " that field");
+            }
             keeper.keep(acknowledged.offset(), acknowledged.number());
         }
         CommandFailure first = failed.get();
@@ -118,7 +123,11 @@ final class ImportRun {
     private void send(String text, long number, CompletedPrefix acknowledged) {
         CompletableFuture<Void> all;
         try {
-            all = writes.write(ImportLine.read(text, settings.bucket(), this::leftOut), text);
+            ImportLine line = ImportLine.read(text, settings.bucket(), this::leftOut);
+            all = writes.write(line, text);
+            if (line.implicitItem()) {
+                all = all.thenRun(() -> storedImplicitItems = true);
+            }
         } catch (IllegalArgumentException fault) {
             all = CompletableFuture.failedFuture(new CommandFailure(
                     ExitCodes.ERROR, String.valueOf(fault.getMessage()), "correct it and run the same command again"));

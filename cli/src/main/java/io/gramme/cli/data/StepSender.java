@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StepSender {
     static final int MAX_ATTEMPTS = 6;
+    static final int RATE_LIMITED = 429;
 
     private static final CliRequest RING = CliRequest.get("/v1/ring");
     private static final int MAX_OTHER_NODES = 8;
-    private static final int RATE_LIMITED = 429;
     private static final long FIRST_PAUSE_MILLIS = 125;
 
     private final CliContext tool;
@@ -88,7 +88,8 @@ final class StepSender {
         return failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
     }
 
-    private static Duration pause(int attempt, @Nullable CliResponse response) {
+    /** The time to wait after a failed attempt, counted from 1. */
+    static Duration pause(int attempt, @Nullable CliResponse response) {
         String seconds = response == null ? null : response.header("Retry-After");
         return seconds != null && seconds.matches("[0-9]{1,3}")
                 ? Duration.ofSeconds(Long.parseLong(seconds))

@@ -186,7 +186,9 @@ class ItemsIT {
 
         List<String> puts = List.of("PUT /v1/kv/b/k", "PUT /v1/items/b/k/a%2Fb", "PUT /v1/items/b/k/%00%FF");
         puts.forEach(put -> node.on(put, 204, Map.of(), ""));
-        assertThat(run("import", file).code()).isZero();
+        Ran imported = run("import", file);
+        assertThat(imported.code()).isZero();
+        assertThat(imported.err()).doesNotContain("stored as items");
         assertThat(node.requests.stream()
                         .filter(request -> request.line().startsWith("PUT"))
                         .collect(Collectors.toMap(FakeNode.Request::line, FakeNode.Request::body)))
@@ -201,7 +203,9 @@ class ItemsIT {
                 json("{'key':'k','text':'v','port':80}\n{'key':'k','sort':'s','text':'v'}\n"));
         Ran ran = run("import", file.toString(), "--bucket", "b", "--outstanding", "1");
         assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
-        assertThat(ran.err()).contains("ignoring the unknown field port", "line 2: ", "does not support collections");
+        assertThat(ran.err())
+                .contains("ignoring the unknown field port", "line 2: ", "does not support collections")
+                .doesNotContain("stored as items");
     }
 
     @Test
@@ -244,5 +248,33 @@ class ItemsIT {
                 .contains("resuming after 0 keys and 1 items", "0 keys and 2 items of b written");
         assertThat(requests(LIST)).last().asString().contains("cursor=ITEMS");
         assertThat(Files.readAllLines(file)).hasSize(2).allMatch(line -> line.contains("\"sort\""));
+    }
+
+    @Test
+    void importNotesOnceThatLinesWithoutATypeBecameItems() throws IOException {
+        node.on("PUT /v1/items/b/k/1", 204, Map.of(), "").on("PUT /v1/items/b/k/2", 204, Map.of(), "");
+        Path file = Files.writeString(
+                folder.resolve("b.ndjson"), json("{'key':'k','sort':1,'text':'v'}\n{'key':'k','sort':2,'text':'v'}\n"));
+        Ran ran = run("import", file.toString(), "--bucket", "b");
+        assertThat(ran.code()).isZero();
+        assertThat(ran.err()).containsOnlyOnce("stored as items");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void exportRepeatsAProbeThatWasRateLimitedOrFailed(int status) {
+        Map<String, String> atOnce = Map.of("Retry-After", "0");
+        node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
+        node.on(PROBE, status, atOnce, "{}")
+                .afterwards(PROBE, 409, Map.of(), LOWER_LEVEL)
+                .afterwards(PROBE, status, atOnce, "{}")
+                .afterwards(PROBE, 409, Map.of(), LOWER_LEVEL);
+        assertThat(run("export", "b").code()).isZero();
+        assertThat(requests(LIST)).singleElement().asString().doesNotContain("items=true");
+
+        node.requests.clear();
+        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).afterwards(PROBE, status, atOnce, "{}");
+        assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(requests(PROBE)).hasSize(1 + StepSender.MAX_ATTEMPTS);
     }
 }
