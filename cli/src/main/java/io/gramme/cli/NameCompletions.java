@@ -24,10 +24,17 @@ final class NameCompletions {
     private static final int MOST = 50;
 
     private final Supplier<TargetCluster> target;
+    private final Duration patience;
 
     /** @param target supplies the cluster's addresses when they are first needed */
     NameCompletions(Supplier<TargetCluster> target) {
+        this(target, PATIENCE);
+    }
+
+    /** @param patience how long to wait for a response */
+    NameCompletions(Supplier<TargetCluster> target, Duration patience) {
         this.target = target;
+        this.patience = patience;
     }
 
     /** Completes {@code bucket/key}. Before the slash, completes bucket names. */
@@ -57,11 +64,11 @@ final class NameCompletions {
         return plain(names);
     }
 
-    private static QueryStringBuilder firstPage(String prefix) {
+    private QueryStringBuilder firstPage(String prefix) {
         return new QueryStringBuilder()
                 .add("prefix", prefix)
                 .add("limit", MOST)
-                .add("timeout", PATIENCE.toMillis() + "ms");
+                .add("timeout", patience.toMillis() + "ms");
     }
 
     /** The buckets that have settings. Other buckets cannot be enumerated. */
@@ -76,7 +83,7 @@ final class NameCompletions {
     private JsonNode asked(String path) {
         try {
             TargetCluster where = target.get();
-            CliResponse answer = new NodeHttp(PATIENCE, where.credentials()).send(where.bases(), CliRequest.get(path));
+            CliResponse answer = new NodeHttp(patience, where.credentials()).send(where.bases(), CliRequest.get(path));
             return answer.isGood() ? answer.json() : Json.object();
         } catch (CommandFailure silent) {
             return Json.object();

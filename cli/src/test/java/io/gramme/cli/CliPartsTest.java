@@ -22,6 +22,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -169,7 +170,8 @@ class CliPartsTest {
     static Shell.TreeCompleter completer(Supplier<TargetCluster> target) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         return new Shell.TreeCompleter(
-                Commands.all(new CliContext(nowhere, nowhere)).getCommandSpec(), new NameCompletions(target));
+                Commands.all(new CliContext(nowhere, nowhere)).getCommandSpec(),
+                new NameCompletions(target, Duration.ofSeconds(30)));
     }
 
     @Test

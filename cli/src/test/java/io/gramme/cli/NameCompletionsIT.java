@@ -25,7 +25,7 @@ class NameCompletionsIT {
                     () -> new TargetCluster(List.of(TargetCluster.base(node.address())), null, Credentials.NONE));
             assertThat(completer.candidates(List.of("get"), "ca")).containsExactly("cart/");
             assertThat(completer.candidates(List.of("get"), "cart/")).containsExactly("cart/alice", "cart/bob");
-            assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=400ms");
+            assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/cart?prefix=&limit=50&timeout=30000ms");
             assertThat(completer.candidates(List.of("list"), "")).containsExactly("cart");
             assertThat(completer.candidates(List.of("bucket", "show"), "c")).containsExactly("cart");
             assertThat(completer.candidates(List.of("put", "cart/alice"), "c"))

@@ -27,7 +27,15 @@ class SdkTourIT {
 
     @Test
     void everySnippetRuns(RealCluster cluster) {
-        SdkTour tour = new SdkTour(cluster.client());
+        try (GrammeClient client = patientClient(cluster)) {
+            runSnippets(client);
+        }
+        String address = cluster.running().get(0).data().getAuthority();
+        Await.until("the whole program", PATIENCE, () -> greeting(address));
+    }
+
+    private static void runSnippets(GrammeClient client) {
+        SdkTour tour = new SdkTour(client);
         List<String> seen = new CopyOnWriteArrayList<>();
         try (Watch watch = tour.watch(
                 now -> now.all().stream().map(Sibling::value).forEach(seen::add), Throwable::printStackTrace)) {
@@ -44,17 +52,12 @@ class SdkTourIT {
         assertThat(keys).contains("alice");
         tour.order("17", "tea");
         tour.order("17", "tea");
-        assertThat(notes(cluster).getAll("17").all()).hasSize(1);
-        String address = cluster.running().get(0).data().getAuthority();
-        Await.until("the whole program", PATIENCE, () -> greeting(address));
+        assertThat(notes(client).getAll("17").all()).hasSize(1);
     }
 
     @Test
     void collectionSnippetsRun(RealCluster cluster) {
-        try (GrammeClient client = cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
-                .build()) {
+        try (GrammeClient client = patientClient(cluster)) {
             runSnippets(new CollectionsTour(client));
         }
     }
@@ -83,7 +86,14 @@ class SdkTourIT {
         }
     }
 
-    private static Bucket<String, String> notes(RealCluster cluster) {
-        return cluster.client().bucket("notes", Codec.utf8(), Codec.utf8());
+    private static Bucket<String, String> notes(GrammeClient client) {
+        return client.bucket("notes", Codec.utf8(), Codec.utf8());
+    }
+
+    private static GrammeClient patientClient(RealCluster cluster) {
+        return cluster.clientBuilder()
+                .requestTimeout(PATIENCE)
+                .attemptTimeout(PATIENCE)
+                .build();
     }
 }
