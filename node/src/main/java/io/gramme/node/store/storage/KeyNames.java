@@ -3,6 +3,7 @@ package io.gramme.node.store.storage;
 import io.gramme.ring.Key;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes keys as <em>names</em>: byte strings whose unsigned order puts a bucket's plain keys in key order, followed by
@@ -86,6 +87,24 @@ public final class KeyNames {
         }
         return Key.of(bucket, Arrays.copyOf(key.array(), key.position()))
                 .item(Arrays.copyOfRange(name, at, name.length));
+    }
+
+    /** Decodes a sequence of names, and does less work for consecutive items of one collection. Not thread-safe. */
+    public static final class Decoder {
+        private byte[] lastName = {};
+        private @Nullable Key lastItem;
+
+        /** See {@link KeyNames#key}. */
+        public Key key(byte[] name) {
+            int sortAt = lastItem == null ? 0 : lastName.length - lastItem.sort().length;
+            if (lastItem != null && name.length > sortAt && Arrays.equals(name, 0, sortAt, lastName, 0, sortAt)) {
+                return lastItem.item(Arrays.copyOfRange(name, sortAt, name.length));
+            }
+            Key key = KeyNames.key(name);
+            lastName = name;
+            lastItem = key.isItem() ? key : null;
+            return key;
+        }
     }
 
     private static void require(boolean valid) {

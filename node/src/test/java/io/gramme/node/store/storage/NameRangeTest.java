@@ -57,7 +57,7 @@ class NameRangeTest {
         assertThat(keys.stream()
                         .map(KeyNames::of)
                         .sorted(unsigned)
-                        .map(KeyNames::key)
+                        .map(new KeyNames.Decoder()::key)
                         .toList())
                 .isEqualTo(keys.stream().sorted(expected).toList());
     }

@@ -1,6 +1,6 @@
 package io.gramme.node.api.http.data;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.Headers;
@@ -19,6 +19,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
@@ -90,17 +91,22 @@ final class RangeRoutes {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", collection.bucket());
         Json.putKey(json, collection);
-        ArrayNode items = json.putArray("items");
+        json.set("items", Json.streamed(out -> writeItems(out, page)));
+        return json;
+    }
+
+    private void writeItems(JsonGenerator out, Page page) throws IOException {
+        out.writeStartArray();
         for (Listed listed : page.keys()) {
-            ObjectNode item = items.addObject();
-            Json.putBytes(item, "sort", listed.key().sort());
+            out.writeStartObject();
+            Json.writeBytes(out, "sort", listed.key().sort());
             LiveView view = listed.view();
             if (view != null) {
-                services.shown().putVersions(item, listed.key(), view);
-                item.put("etag", view.etag());
+                services.shown().writeVersions(out, listed.key(), view);
             }
+            out.writeEndObject();
         }
-        return json;
+        out.writeEndArray();
     }
 
     /** The query of the next page, up to the value of its cursor. */

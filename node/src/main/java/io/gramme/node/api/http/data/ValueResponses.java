@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.data;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpDate;
@@ -15,6 +16,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
+import java.io.IOException;
 import java.time.Instant;
 
 /**
@@ -24,8 +26,7 @@ import java.time.Instant;
 public final class ValueResponses {
     private final EncodedContexts tokens;
     private final HttpDate dates = new HttpDate();
-    private long lastSecond;
-    private String lastSecondText = Instant.EPOCH.toString();
+    private final SiblingsJson siblings = new SiblingsJson(true);
 
     public ValueResponses(EncodedContexts tokens) {
         this.tokens = tokens;
@@ -95,16 +96,6 @@ public final class ValueResponses {
         exchange.send(200, content.value().toByteArray());
     }
 
-    /** Remembers the last result, because neighbouring items were often written in the same second. */
-    private String wholeSecond(long millis) {
-        long second = Math.floorDiv(millis, 1_000);
-        if (second != lastSecond) {
-            lastSecond = second;
-            lastSecondText = Instant.ofEpochSecond(second).toString();
-        }
-        return lastSecondText;
-    }
-
     private static String instant(long millis) {
         return Instant.ofEpochMilli(millis).toString();
     }
@@ -127,32 +118,17 @@ public final class ValueResponses {
         ObjectNode json = Json.object();
         Json.putBytes(json, "bucket", key.bucket());
         Json.putKey(json, key);
-        putVersions(json, key, view);
+        json.put("context", tokens.encode(key, view.context()));
+        json.set("siblings", Json.streamed(out -> siblings.write(out, view)));
         return json;
     }
 
-    /** Adds the context and the siblings of a key. */
-    void putVersions(ObjectNode json, Key key, LiveView view) {
-        json.put("context", tokens.encode(key, view.context()));
-        var siblings = json.putArray("siblings");
-        for (Sibling sibling : view.siblings()) {
-            Content content = sibling.content();
-            ObjectNode one = siblings.addObject();
-            one.put("tag", SiblingTag.encode(sibling.dot()));
-            if (!content.contentType().isEmpty()) {
-                one.put("contentType", content.contentType());
-            }
-            one.put("lastModified", wholeSecond(content.lastModifiedMillis()));
-            if (content.expiryMillis() > 0) {
-                one.put("expires", instant(content.expiryMillis()));
-            }
-            one.put("size", content.value().length());
-            if (!content.metadata().isEmpty()) {
-                ObjectNode metadata = one.putObject("metadata");
-                content.metadata().forEach(metadata::put);
-            }
-            Json.putValue(one, content.contentType(), content.value().toByteArray());
-        }
+    /** Writes the members of an item in the page of a range, apart from its sort key. */
+    void writeVersions(JsonGenerator out, Key key, LiveView view) throws IOException {
+        out.writeStringField("context", tokens.encode(key, view.context()));
+        out.writeFieldName("siblings");
+        siblings.write(out, view);
+        out.writeStringField("etag", view.etag());
     }
 
     /** The representation that the client accepts. */

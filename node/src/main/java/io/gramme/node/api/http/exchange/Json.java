@@ -1,19 +1,23 @@
 package io.gramme.node.api.http.exchange;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
+import com.fasterxml.jackson.databind.node.POJONode;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
 import io.gramme.ring.Key;
@@ -128,26 +132,63 @@ public final class Json {
         }
     }
 
+    /** Writes a part of a document directly, which is much cheaper than building its tree. */
+    @FunctionalInterface
+    public interface Writer {
+        void write(JsonGenerator out) throws IOException;
+    }
+
+    /** Returns a node that runs the writer when its document is serialized. It cannot be inspected. */
+    public static JsonNode streamed(Writer writer) {
+        return new POJONode(new JsonSerializable.Base() {
+            @Override
+            public void serialize(JsonGenerator out, SerializerProvider provider) throws IOException {
+                writer.write(out);
+            }
+
+            @Override
+            public void serializeWithType(JsonGenerator out, SerializerProvider provider, TypeSerializer types)
+                    throws IOException {
+                writer.write(out);
+            }
+        });
+    }
+
+    /** Like {@link #putBytes}. */
+    public static void writeBytes(JsonGenerator out, String name, byte[] bytes) throws IOException {
+        String text = text(bytes);
+        if (text != null) {
+            out.writeStringField(name, text);
+        } else {
+            writeBase64(out, name + "Base64", bytes);
+        }
+    }
+
+    private static void writeBase64(JsonGenerator out, String name, byte[] bytes) throws IOException {
+        byte[] encoded = Base64.getEncoder().encode(bytes);
+        out.writeFieldName(name);
+        out.writeRawUTF8String(encoded, 0, encoded.length);
+    }
+
     /**
-     * Adds a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON is
+     * Writes a stored value: JSON inline, UTF-8 text as {@code text}, and anything else as {@code base64}. Inline JSON is
      * copied verbatim, except for line breaks and surrounding whitespace. A value that has those also gets its exact
      * bytes as {@code valueBase64}.
      */
-    public static void putValue(ObjectNode json, String contentType, byte[] bytes) {
+    public static void writeValue(JsonGenerator out, String contentType, byte[] bytes) throws IOException {
         boolean claimsJson = isJson(contentType);
         String text = claimsJson || isText(contentType) ? text(bytes) : null;
         if (text != null && claimsJson && isDocument(text)) {
             String line = text.replace('\n', ' ').replace('\r', ' ').strip();
-            json.putRawValue("value", new RawValue(line));
+            out.writeFieldName("value");
+            out.writeRawValue(line);
             if (!line.equals(text)) {
-                json.put("valueBase64", Base64.getEncoder().encodeToString(bytes));
+                writeBase64(out, "valueBase64", bytes);
             }
-            return;
-        }
-        if (text != null && isText(contentType)) {
-            json.put("text", text);
+        } else if (text != null && isText(contentType)) {
+            out.writeStringField("text", text);
         } else {
-            json.put("base64", Base64.getEncoder().encodeToString(bytes));
+            writeBase64(out, "base64", bytes);
         }
     }
 

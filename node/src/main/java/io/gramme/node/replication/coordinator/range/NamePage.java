@@ -78,11 +78,12 @@ record NamePage(List<Entry> entries, byte[] position) {
         require(range.compare(range.start(), position) < 0 || range.isEmpty(), "makes no progress");
         require(range.compare(position, range.end()) <= 0, "ends beyond its range");
         List<Entry> entries = new ArrayList<>();
+        KeyNames.Decoder decoder = new KeyNames.Decoder();
         byte[] last = null;
         for (int left = source.count(SMALLEST_ENTRY); left > 0; left--) {
             byte[] name = name(source, range);
             require(range.contains(name) && (last == null || range.compare(last, name) < 0), "is out of order");
-            require(isName(name), "has an invalid name");
+            require(isName(decoder, name), "has an invalid name");
             long versionHash = source.fixed64();
             int bytes = source.upTo(Integer.MAX_VALUE);
             int flags = source.raw();
@@ -98,9 +99,9 @@ record NamePage(List<Entry> entries, byte[] position) {
         return range.expand(source.array(source.upTo(KeyNames.MAX_BYTES)));
     }
 
-    private static boolean isName(byte[] name) {
+    private static boolean isName(KeyNames.Decoder decoder, byte[] name) {
         try {
-            KeyNames.key(name);
+            decoder.key(name);
             return true;
         } catch (IllegalArgumentException invalid) {
             return false;

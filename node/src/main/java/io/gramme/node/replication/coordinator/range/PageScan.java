@@ -36,6 +36,7 @@ final class PageScan {
     private final boolean records;
     private final long nowMillis;
     private final List<Entry> entries = new ArrayList<>();
+    private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private int work;
     private long bytes;
 
@@ -81,7 +82,7 @@ final class PageScan {
 
     private Outcome take(byte[] name, NameCursor cursor) {
         work += LOOKUP_WORK;
-        Key key = KeyNames.key(name);
+        Key key = decoder.key(name);
         Storage.HeaderOutcome stored = storage.header(Space.LIVE, key);
         if (stored instanceof Storage.Unreadable) {
             return Outcome.UNREADABLE;
@@ -149,7 +150,7 @@ final class PageScan {
                 break;
             }
             work += step == NameCursor.Step.NAME ? LOOKUP_WORK : step == NameCursor.Step.JUMPED ? JUMP_WORK : 1;
-            Key key = step == NameCursor.Step.NAME ? KeyNames.key(cursor.name()) : null;
+            Key key = step == NameCursor.Step.NAME ? decoder.key(cursor.name()) : null;
             if (key != null && storage.header(Space.LIVE, key) instanceof Storage.HeaderFound found) {
                 boolean certain = found.header().isVisibleAt(nowMillis);
                 visible += certain ? 1 : 0;

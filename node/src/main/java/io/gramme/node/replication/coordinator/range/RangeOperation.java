@@ -62,6 +62,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final long deadlineNanos;
     private final List<Listed> taken = new ArrayList<>();
     private final Deque<Slot> slots = new ArrayDeque<>();
+    private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private Iterator<Candidate> candidates = List.<Candidate>of().iterator();
     private NameRange rest;
     private List<Integer> preferred = List.of();
@@ -235,7 +236,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     private void examine(Candidate candidate) {
         Slot slot = new Slot(candidate.name());
         slots.addLast(slot);
-        Key key = KeyNames.key(candidate.name());
+        Key key = decoder.key(candidate.name());
         NamePage.Entry agreed = candidate.agreed();
         LiveView view = agreed == null ? null : viewOf(agreed.record());
         if (agreed != null && view != null) {

@@ -3,23 +3,25 @@ package io.gramme.node.api.http.exchange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How stored bytes appear in JSON responses. */
 class JsonValueTest {
-    private static ObjectNode shown(String value) {
-        ObjectNode json = Json.object();
-        Json.putValue(json, "application/json", value.getBytes(UTF_8));
-        return json;
+    private static String shown(String value) {
+        byte[] document = Json.bytes(Json.streamed(out -> {
+            out.writeStartObject();
+            Json.writeValue(out, "application/json", value.getBytes(UTF_8));
+            out.writeEndObject();
+        }));
+        return new String(document, UTF_8);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "-1.5e3", "null", "\"é\\n\"", "[]", "{\"a\":[1,{\"b\":\"c\"}]}"})
     void aJsonDocumentIsInlined(String value) {
-        assertThat(new String(Json.bytes(shown(value)), UTF_8)).isEqualTo("{\"value\":" + value + "}");
+        assertThat(shown(value)).isEqualTo("{\"value\":" + value + "}");
     }
 
     @ParameterizedTest
@@ -39,7 +41,7 @@ class JsonValueTest {
                 "1e99999999999"
             })
     void anythingElseCannotBreakTheResponse(String value) {
-        assertThat(shown(value).fieldNames()).toIterable().containsExactly("base64");
+        assertThat(shown(value)).matches("\\{\"base64\":\"[A-Za-z0-9+/=]*\"}");
     }
 
     @ParameterizedTest

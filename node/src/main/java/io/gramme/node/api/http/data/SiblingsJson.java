@@ -1,0 +1,77 @@
+package io.gramme.node.api.http.data;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.SerializedString;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.SiblingTag;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+
+/** Writes the array {@code siblings} of documents, batch results, pages and exports. Confined to one thread. */
+final class SiblingsJson {
+    private static final SerializableString TAG = new SerializedString("tag");
+    private static final SerializableString CONTENT_TYPE = new SerializedString("contentType");
+    private static final SerializableString LAST_MODIFIED = new SerializedString("lastModified");
+    private static final SerializableString SIZE = new SerializedString("size");
+
+    private final boolean tags;
+    private long lastSecond;
+    private SerializableString lastSecondText = new SerializedString(Instant.EPOCH.toString());
+
+    /** @param tags whether to include the siblings' tags, which are meaningful only in this cluster */
+    SiblingsJson(boolean tags) {
+        this.tags = tags;
+    }
+
+    void write(JsonGenerator out, LiveView view) throws IOException {
+        out.writeStartArray();
+        for (Sibling sibling : view.siblings()) {
+            out.writeStartObject();
+            if (tags) {
+                out.writeFieldName(TAG);
+                out.writeString(SiblingTag.encode(sibling.dot()));
+            }
+            write(out, sibling.content());
+            out.writeEndObject();
+        }
+        out.writeEndArray();
+    }
+
+    private void write(JsonGenerator out, Content content) throws IOException {
+        if (!content.contentType().isEmpty()) {
+            out.writeFieldName(CONTENT_TYPE);
+            out.writeString(content.contentType());
+        }
+        out.writeFieldName(LAST_MODIFIED);
+        out.writeString(wholeSecond(content.lastModifiedMillis()));
+        if (content.expiryMillis() > 0) {
+            out.writeStringField(
+                    "expires", Instant.ofEpochMilli(content.expiryMillis()).toString());
+        }
+        out.writeFieldName(SIZE);
+        out.writeNumber(content.value().length());
+        if (!content.metadata().isEmpty()) {
+            out.writeObjectFieldStart("metadata");
+            for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+                out.writeStringField(entry.getKey(), entry.getValue());
+            }
+            out.writeEndObject();
+        }
+        Json.writeValue(out, content.contentType(), content.value().toByteArray());
+    }
+
+    /** Remembers the last result, because neighbouring items were often written in the same second. */
+    private SerializableString wholeSecond(long millis) {
+        long second = Math.floorDiv(millis, 1_000);
+        if (second != lastSecond) {
+            lastSecond = second;
+            lastSecondText = new SerializedString(Instant.ofEpochSecond(second).toString());
+        }
+        return lastSecondText;
+    }
+}
