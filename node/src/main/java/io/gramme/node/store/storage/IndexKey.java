@@ -116,6 +116,28 @@ public final class IndexKey {
         return indexKey[0] == NAMES;
     }
 
+    /**
+     * The length of a name's <em>section</em>: the prefix that it shares with the other plain keys, or the other items,
+     * of its bucket and partition. For a shorter key, its whole length.
+     */
+    public static int sectionBytes(byte[] nameKey) {
+        return nameKey.length <= NAME_AT ? nameKey.length : Math.min(nameKey.length, sectionEnd(nameKey));
+    }
+
+    private static int sectionEnd(byte[] nameKey) {
+        return NAME_AT + 2 + (nameKey[NAME_AT] & 0xff);
+    }
+
+    /** Whether all keys from {@code from} (inclusive) to {@code to} (exclusive) are names of one section. */
+    public static boolean isWithinSection(byte[] from, byte[] to) {
+        if (from.length <= NAME_AT || !isName(from) || from.length < sectionEnd(from)) {
+            return false;
+        }
+        int kindAt = sectionEnd(from) - 1;
+        int differs = Arrays.mismatch(from, to);
+        return differs > kindAt || (differs == kindAt && to.length == kindAt + 1 && to[kindAt] == from[kindAt] + 1);
+    }
+
     /** Whether the index key of a record is that of an item. */
     static boolean isItem(byte[] indexKey) {
         return indexKey[PREFIX_BYTES] == 0;

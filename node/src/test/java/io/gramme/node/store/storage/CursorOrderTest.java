@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
+import io.gramme.ring.Key;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,14 +50,7 @@ class CursorOrderTest {
     @CsvSource({"1,8", "31,8", "32,8", "33,8", "64,8", "3000,8", "96,1291", "130,1291"})
     void sortedRunsMatchAtEveryBound(int entries, int nameBytes) throws IOException {
         fill(entries, nameBytes);
-        MapDbRuns store = runs();
-        try (RunStore.Writer writer = store.create("1", entries)) {
-            for (Map.Entry<byte[], IndexEntry> each : model.entrySet()) {
-                writer.add(each.getKey(), each.getValue());
-            }
-            writer.finish();
-        }
-        try (IndexRun run = store.open("1")) {
+        try (IndexRun run = write(runs()).open("1")) {
             compareAtEveryBound(run::scan, run::scanDescending);
         }
     }
@@ -95,6 +89,48 @@ class CursorOrderTest {
                     (from, to) -> group.scanWithRemovals(from, to, false),
                     (from, to) -> group.scanWithRemovals(from, to, true));
         }
+    }
+
+    /** The filter lets a scan skip a run, which must not hide a removal or a neighbouring bucket. */
+    @Test
+    void aRunIsReadOnlyForTheBucketsThatItHolds() throws IOException {
+        byte[] none = {};
+        for (Key key : List.of(Key.of("b", "k"), Key.of("c", "k").item("s"), Key.of("e", "k"))) {
+            model.put(IndexKey.ofName(1, KeyNames.of(key)), IndexKeys.removal(random));
+        }
+        SimFiles files = SimFiles.empty();
+        files.createDirectories("index");
+        MapDbRuns store = write(new MapDbRuns(files, "index"));
+        try (IndexRun run = store.open("1")) {
+            compareAtEveryBound(run::scan, run::scanDescending);
+            for (byte bucket = 'a'; bucket <= 'f'; bucket++) {
+                for (NameRange range : List.of(
+                        NameRange.ofKeys(new byte[] {bucket}, none), NameRange.ofItems(new byte[] {bucket}, none))) {
+                    byte[] from = IndexKey.ofName(1, range.from());
+                    byte[] to = IndexKey.ofName(1, range.to());
+                    compare(run.scan(from, to), model.subMap(from, to), "bucket " + bucket);
+                }
+            }
+        }
+        files.flipBit("index/1.run", 100, 0);
+        try (IndexRun damaged = store.open("1")) {
+            for (byte bucket : new byte[] {'b', 'd'}) {
+                NameRange range = NameRange.ofKeys(new byte[] {bucket}, none);
+                assertThat(damaged.scan(IndexKey.ofName(1, range.from()), IndexKey.ofName(1, range.to()))
+                                .next())
+                        .isEqualTo(bucket == 'b' ? IndexCursor.Step.DAMAGED : IndexCursor.Step.END);
+            }
+        }
+    }
+
+    private MapDbRuns write(MapDbRuns store) throws IOException {
+        try (RunStore.Writer writer = store.create("1", model.size())) {
+            for (Map.Entry<byte[], IndexEntry> each : model.entrySet()) {
+                writer.add(each.getKey(), each.getValue());
+            }
+            writer.finish();
+        }
+        return store;
     }
 
     private void compareAtEveryBound(

@@ -18,6 +18,10 @@ final class IndexEntryCache {
     private static final byte[] NONE = {};
 
     private final byte[][] keys = new byte[SLOTS][];
+
+    /** The keys' hashes, which decide most misses without loading the key from memory. */
+    private final long[] hashes = new long[SLOTS];
+
     private final @Nullable IndexLookup[] found = new IndexLookup[SLOTS];
 
     IndexEntryCache() {
@@ -28,7 +32,7 @@ final class IndexEntryCache {
     @Nullable
     IndexLookup get(byte[] indexKey) {
         int at = slot(indexKey);
-        return Arrays.equals(keys[at], indexKey) ? found[at] : null;
+        return hashes[at] == IndexKey.hash(indexKey) && Arrays.equals(keys[at], indexKey) ? found[at] : null;
     }
 
     /** Caches the result of an index lookup if it is a hit. */
@@ -36,6 +40,7 @@ final class IndexEntryCache {
         if (answer instanceof IndexLookup.Hit) {
             int at = slot(indexKey);
             keys[at] = indexKey;
+            hashes[at] = IndexKey.hash(indexKey);
             found[at] = answer;
         }
     }
@@ -45,6 +50,7 @@ final class IndexEntryCache {
         int at = slot(indexKey);
         if (!entry.removed()) {
             keys[at] = indexKey;
+            hashes[at] = IndexKey.hash(indexKey);
             found[at] = new IndexLookup.Hit(entry);
         } else if (Arrays.equals(keys[at], indexKey)) {
             keys[at] = NONE;

@@ -1,12 +1,15 @@
 package io.gramme.node.store.storage.mapdb;
 
 import io.gramme.node.store.storage.IndexKey;
+import io.gramme.ring.KeyHash;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * A blocked Bloom filter over index keys, with 512-bit blocks and 10 bits per key. Each key sets 7 bits in one block,
  * so a query touches one cache line. The false positive rate is about 1 in 70. The filter reuses the ring hash in the
- * index key. Names have no hash and are scanned rather than looked up, so the filter leaves them out.
+ * index key. A name has no hash and is represented by its section, so that a list can skip the runs that hold nothing of
+ * its bucket.
  */
 final class KeyFilter {
     private static final int BLOCK_BYTES = 64;
@@ -44,9 +47,6 @@ final class KeyFilter {
     }
 
     void add(byte[] indexKey) {
-        if (IndexKey.isName(indexKey)) {
-            return;
-        }
         long mixed = mix(indexKey);
         int block = block(mixed);
         long places = mixed * GOLDEN;
@@ -59,9 +59,6 @@ final class KeyFilter {
 
     /** Returns {@code false} only if the key is definitely absent. */
     boolean mayContain(byte[] indexKey) {
-        if (IndexKey.isName(indexKey)) {
-            return true;
-        }
         long mixed = mix(indexKey);
         int block = block(mixed);
         long places = mixed * GOLDEN;
@@ -80,7 +77,9 @@ final class KeyFilter {
 
     /** Remixes the hash, because its top bits are the partition and vary little within a group. */
     private static long mix(byte[] indexKey) {
-        long h = IndexKey.hash(indexKey) + IndexKey.spaceCode(indexKey) * GOLDEN;
+        long h = IndexKey.isName(indexKey)
+                ? KeyHash.murmur3(Arrays.copyOf(indexKey, IndexKey.sectionBytes(indexKey)))
+                : IndexKey.hash(indexKey) + IndexKey.spaceCode(indexKey) * GOLDEN;
         h = (h ^ (h >>> 32)) * 0xd6e8feb86659fd93L;
         h = (h ^ (h >>> 32)) * 0xd6e8feb86659fd93L;
         return h ^ (h >>> 32);

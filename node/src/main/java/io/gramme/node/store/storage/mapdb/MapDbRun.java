@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexEntry;
+import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.IndexRun;
 import io.gramme.node.store.storage.RunRemovals;
@@ -102,6 +103,10 @@ final class MapDbRun implements IndexRun {
         return FileRange.ifUncached(pagesFile, page << RunFormat.PAGE_SHIFT, RunFormat.PAGE_BYTES);
     }
 
+    private boolean isFilteredOut(byte[] from, byte[] to) {
+        return IndexKey.isWithinSection(from, to) && isFilteredOut(from);
+    }
+
     /** Whether the filter rules the key out. A filter that the disk cannot read rules nothing out. */
     private boolean isFilteredOut(byte[] key) {
         if (filterLost) {
@@ -122,12 +127,18 @@ final class MapDbRun implements IndexRun {
     @Override
     public IndexCursor scan(byte[] from, byte @Nullable [] to) {
         Invariants.check(!closed, "run %s is closed", name);
+        if (to != null && isFilteredOut(from, to)) {
+            return new Cursor(Collections::emptyIterator);
+        }
         return new Cursor(() -> table.entryIterator(new RunKey(from), true, to == null ? null : new RunKey(to), false));
     }
 
     @Override
     public IndexCursor scanDescending(byte[] from, byte[] to) {
         Invariants.check(!closed, "run %s is closed", name);
+        if (isFilteredOut(from, to)) {
+            return new Cursor(Collections::emptyIterator);
+        }
         return new Cursor(() -> new DescendingEntries(volume, side.firstKeys(), new RunKey(from), new RunKey(to)));
     }
 
