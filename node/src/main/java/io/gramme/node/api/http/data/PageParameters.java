@@ -12,6 +12,8 @@ import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Key;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ record PageParameters(
     /** The parameters that select sort keys, in the order in which links give them. */
     static final List<String> BOUNDS = List.of("prefix", "from", "to");
 
-    private static final Set<String> BINARY = Set.copyOf(BOUNDS);
+    private static final Set<String> BINARY = Collections.unmodifiableSet(new HashSet<>(BOUNDS));
 
     /** Parses a query whose bounds may hold any bytes. */
     static Query query(HttpExchange exchange, Set<String> known) {
