@@ -40,7 +40,7 @@ class FrozenCodesTest {
             error, warn, info, debug, trace
             flapping, unconnected, no-datagrams, lossy, unheard, deaf
             free 0, incoming 1, owner 2, leaving 3, unpushed 4, pushed 5, dropping 6, returning 7
-            get, put, delete
+            get, put, delete, range
             group, interval
             hints, repair, transfer, compaction, purge
             inflight, queue_delay, deadline, draining
@@ -52,7 +52,7 @@ class FrozenCodesTest {
             not ready 0, overloaded 1, draining 2, unsupported 3, expired 4, malformed 5, unfounded 6, busy 7
             not-enough-replicas, quorum-failed, quorum-timeout, primaries-unavailable, overloaded, starting, \
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
-            invalid-context, invalid-parameter, value-too-large
+            invalid-context, invalid-parameter, value-too-large, older-members
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             owner, target, fallback

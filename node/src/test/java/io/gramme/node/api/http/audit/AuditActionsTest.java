@@ -58,7 +58,8 @@ class AuditActionsTest {
             String pattern = path.toString().replaceFirst("\\{.*", "");
             for (Object method : ((Map<?, ?>) methods).keySet()) {
                 String name = method.toString().toUpperCase(java.util.Locale.ROOT);
-                boolean values = pattern.startsWith("/v1/kv/") || pattern.equals("/v1/batch");
+                boolean values = List.of("/v1/kv/", "/v1/items/", "/v1/clear/", "/v1/batch")
+                        .contains(pattern);
                 if (List.of("PUT", "POST", "PATCH", "DELETE").contains(name)
                         && !values
                         && !AuditActions.knows(name, pattern)) {
