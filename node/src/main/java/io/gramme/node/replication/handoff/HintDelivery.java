@@ -52,6 +52,10 @@ public final class HintDelivery {
     static final long TICK_MILLIS = 200;
     private static final int MAX_TURNS = 2;
     private static final int MAX_LOOKED_AT = 256;
+
+    /** Hints are read on the event loop, so delivery pauses when one task has waited this long for the disk. */
+    private static final long MAX_TASK_NANOS = 20_000_000;
+
     private static final int BUDGET_MILLIS = 5_000;
     private static final long WELL_NANOS = 1_000_000_000L;
     private static final long REST_NANOS = 1_000_000_000L;
@@ -67,6 +71,8 @@ public final class HintDelivery {
     private final DeliveryWindow window;
     private boolean stopped;
     private int lastTurn = -1;
+    private long taskBeganNanos;
+    private boolean paused;
     private Timers.@Nullable Timer timer;
 
     /**
@@ -165,9 +171,10 @@ public final class HintDelivery {
         if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
+        taskBeganNanos = now();
         for (DeliveryTarget target : List.copyOf(targets.values())) {
             int looked = 0;
-            while (target.active && looked < MAX_LOOKED_AT && window.hasRoom(1)) {
+            while (!paused && target.active && looked < MAX_LOOKED_AT && window.hasRoom(1)) {
                 looked += 1 + deliverNext(ring, target);
             }
         }
@@ -195,13 +202,26 @@ public final class HintDelivery {
             target.nextPartition();
         }
         for (Key key : keys) {
-            if (!target.active || !window.hasRoom(sizeOf(key))) {
+            if (paused || !target.active || !window.hasRoom(sizeOf(key))) {
                 return keys.size();
             }
             target.after = key;
             handle(ring, target, key);
+            pauseIfSlow();
         }
         return keys.size();
+    }
+
+    /** Leaves the event loop to others for as long as this task has taken. */
+    private void pauseIfSlow() {
+        long tookNanos = now() - taskBeganNanos;
+        if (tookNanos > MAX_TASK_NANOS && !paused) {
+            paused = true;
+            ports.timers().schedule(tookNanos / 1_000_000, () -> {
+                paused = false;
+                deliverMore();
+            });
+        }
     }
 
     private long sizeOf(Key key) {

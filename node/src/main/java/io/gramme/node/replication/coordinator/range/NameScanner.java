@@ -113,11 +113,6 @@ public final class NameScanner {
     }
 
     private PageScan pageScan(Storage storage, ScanNames scan) {
-        return new PageScan(
-                storage,
-                rangeOf(scan),
-                scan.limit(),
-                scan.records(),
-                shard.ports.clock().wallMillis());
+        return new PageScan(storage, rangeOf(scan), scan.limit(), scan.records(), shard.ports.clock());
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
+import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.replication.coordinator.range.NamePage.Entry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -27,6 +28,9 @@ final class PageScan {
     /** A larger record might not fit in a message with its page, and is left to an ordinary read. */
     private static final int MAX_RECORD_BYTES = 16 << 20;
 
+    /** Ends a scan whose records turn out not to be cached. The prefetcher notices that, and loads the next page. */
+    private static final long MAX_NANOS = 20_000_000;
+
     private static final int LOOKUP_WORK = 6;
     private static final int JUMP_WORK = 64;
 
@@ -34,18 +38,22 @@ final class PageScan {
     private final NameRange range;
     private final int limit;
     private final boolean records;
+    private final Clock clock;
     private final long nowMillis;
+    private final long stopNanos;
     private final List<Entry> entries = new ArrayList<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private int work;
     private long bytes;
 
-    PageScan(Storage storage, NameRange range, int limit, boolean records, long nowMillis) {
+    PageScan(Storage storage, NameRange range, int limit, boolean records, Clock clock) {
         this.storage = storage;
         this.range = range;
         this.limit = limit;
         this.records = records;
-        this.nowMillis = nowMillis;
+        this.clock = clock;
+        this.nowMillis = clock.wallMillis();
+        this.stopNanos = clock.monotonicNanos() + MAX_NANOS;
     }
 
     /** Returns {@code null} if the index is unreadable, because the missing keys would appear to be deleted. */
@@ -94,7 +102,7 @@ final class PageScan {
         boolean visible = found.header().isVisibleAt(nowMillis);
         boolean reads = records || !visible;
         long more = name.length + (reads ? found.payloadBytes() : 0L);
-        if (bytes > 0 && bytes + more > MAX_BYTES) {
+        if (bytes > 0 && (bytes + more > MAX_BYTES || (reads && clock.monotonicNanos() - stopNanos > 0))) {
             return Outcome.FULL;
         }
         bytes += more;

@@ -31,6 +31,7 @@ import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
 import io.gramme.node.replication.coordinator.shard.ReadTrust;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.Prefetcher.Part;
@@ -151,25 +152,51 @@ public final class ShardCoordinator {
         if (finish == null) {
             onResult.accept(request.failed(admission.rejected()));
         } else if (shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
-            startWhenCached(request, finish);
+            new DiskWait<>(request, finish).begin();
         } else {
             start(request, finish);
         }
     }
 
-    /** The wait for the disk counts towards the client's timeout. */
-    private <R> void startWhenCached(KeyRequest<R> request, Consumer<R> finish) {
-        long queuedNanos = shard.nowNanos();
-        shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, () -> {
-            long leftMillis = request.budgetMillis() - (shard.nowNanos() - queuedNanos) / 1_000_000;
-            if (leftMillis > 0) {
-                start(request.withBudget((int) leftMillis), finish);
-            } else {
+    /** A request that waits for the local disk. The wait counts towards its timeout, and ends with it. */
+    private final class DiskWait<R> implements RequestTimer.Timed {
+        private final KeyRequest<R> request;
+        private final Consumer<R> finish;
+        private final long queuedNanos = shard.nowNanos();
+        private boolean over;
+
+        DiskWait(KeyRequest<R> request, Consumer<R> finish) {
+            this.request = request;
+            this.finish = finish;
+        }
+
+        void begin() {
+            shard.timer.add(this);
+            shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, this::onCached);
+        }
+
+        private int leftMillis(long nowNanos) {
+            return (int) (request.budgetMillis() - (nowNanos - queuedNanos) / 1_000_000);
+        }
+
+        private void onCached() {
+            long now = shard.nowNanos();
+            if (onTick(now)) {
+                over = true;
+                start(request.withBudget(leftMillis(now)), finish);
+            }
+        }
+
+        @Override
+        public boolean onTick(long nowNanos) {
+            if (!over && leftMillis(nowNanos) <= 0) {
+                over = true;
                 String detail = "the timeout of " + request.budgetMillis()
                         + " ms expired while the coordinator read the key from its disk; retry, and check that disk";
                 finish.accept(request.failed(RequestFailure.of(Reason.QUORUM_TIMEOUT, Outcome.NONE, detail)));
             }
-        });
+            return !over;
+        }
     }
 
     private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
