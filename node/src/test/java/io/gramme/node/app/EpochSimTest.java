@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.runtime.sim.Crash;
-import io.gramme.node.base.runtime.sim.DiskLatency;
+import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.base.runtime.sim.SimFiles;
-import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.ProposalResult;
 import io.gramme.ring.Addresses;
@@ -94,35 +93,11 @@ class EpochSimTest {
         SimCluster cluster = new SimCluster(45);
         List<Process> nodes = three(cluster);
         nodes.get(1).kill();
-        nodes.get(2).spec.files.slowDown(new SlowFsyncs(cluster.loop, Duration.ofMillis(600)));
+        nodes.get(2).spec.files.slowDown(new SlowAccess(cluster.loop, Access.FORCE, Duration.ofMillis(600)));
         Ring next = readdressed(nodes.get(0), 1, 9999);
         List<ProposalResult> result = propose(nodes.get(0), next);
         cluster.runUntil("told", () -> !result.isEmpty());
         assertThat(result.get(0)).isEqualTo(new ProposalResult.Decided(next));
-    }
-
-    record SlowFsyncs(SimLoop loop, Duration each) implements DiskLatency {
-        @Override
-        public void onAccess(Access access, String path, long bytes) {
-            if (access == Access.FORCE) {
-                loop.spend(each.toNanos());
-            }
-        }
-
-        @Override
-        public long nowNanos() {
-            return loop.eventNanos();
-        }
-
-        @Override
-        public long doneNanos() {
-            return loop.nowNanos();
-        }
-
-        @Override
-        public long turn() {
-            return loop.turn();
-        }
     }
 
     @Test

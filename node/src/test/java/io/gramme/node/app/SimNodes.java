@@ -4,7 +4,6 @@ import com.codahale.metrics.MetricRegistry;
 import io.gramme.node.api.http.HttpAssembly;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.OperatorRoutes;
-import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
@@ -15,7 +14,6 @@ import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
-import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.MessageCodec.MalformedMessage;
@@ -236,41 +234,12 @@ public final class SimNodes {
 
     /** Makes every fsync on a node's disk take this long. */
     public void slowDownFsyncs(int node, Duration duration) {
-        disk(node).slowDown(new EpochSimTest.SlowFsyncs(cluster.loop, duration));
+        disk(node).slowDown(new SlowAccess(cluster.loop, DiskLatency.Access.FORCE, duration));
     }
 
     /** Gives a node's disk an empty page cache, and makes every read that misses it take this long. */
     public void slowDownReads(int node, Duration duration) {
-        disk(node).slowDown(new SlowReads(cluster.loop, duration));
-    }
-
-    private record SlowReads(SimLoop loop, Duration each) implements DiskLatency {
-        @Override
-        public void onAccess(Access access, String path, long bytes) {
-            if (access == Access.UNCACHED_READ) {
-                loop.spend(each.toNanos());
-            }
-        }
-
-        @Override
-        public int cachedPages() {
-            return Integer.MAX_VALUE;
-        }
-
-        @Override
-        public long nowNanos() {
-            return loop.eventNanos();
-        }
-
-        @Override
-        public long doneNanos() {
-            return loop.nowNanos();
-        }
-
-        @Override
-        public long turn() {
-            return loop.turn();
-        }
+        disk(node).slowDown(new SlowAccess(cluster.loop, DiskLatency.Access.UNCACHED_READ, duration));
     }
 
     /** Advances virtual time, and fails if a node has reported a fatal fault. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.replication.rebalance.Transfers;
 import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
@@ -37,7 +38,7 @@ class TransferRateSimTest {
         }
         Process fourth = start(4);
         cluster.run(Duration.ofSeconds(15));
-        fourth.spec.files.slowDown(new EpochSimTest.SlowFsyncs(cluster.loop, Duration.ofMillis(10)));
+        fourth.spec.files.slowDown(new SlowAccess(cluster.loop, Access.FORCE, Duration.ofMillis(10)));
         return fourth;
     }
 
