@@ -9,11 +9,9 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A read-only operation that fits is taken without alternatives.
  *   <li>Operations with a rank are tried only in the order of their ranks.
- *   <li>Of pending operations with interchangeable actions, only the first is tried.
+ *   <li>If two pending operations lead to the same state and one can replace the other, that one is kept for later.
  *   <li>A configuration is dropped if another reached the same state with the same completed operations and a subset of
  *       its pending ones, because a pending operation never has to take effect.
  * </ul>
@@ -86,6 +84,9 @@ final class KeySearch<S, A> {
             BitSet used,
             @Nullable Operation<A> last,
             @Nullable Configuration<S, A> before) {}
+
+    /** A pending operation that may come next, with its simplified action. */
+    private record Step<S, A>(int index, A action, S after) {}
 
     /** The work of extending a configuration, either by completed operations or by everything else. */
     private record Task<S, A>(Configuration<S, A> from, boolean byCompleted, long priority, long number) {}
@@ -164,19 +165,30 @@ final class KeySearch<S, A> {
         if (changed != null) {
             offer(new Configuration<>(from.progress(), changed, from.used(), null, from));
         }
-        Set<A> tried = new HashSet<>();
+        List<Step<S, A>> steps = new ArrayList<>();
         for (int i = 0; i < pending.size() && pending.get(i).start() <= now; i++) {
             if (from.used().get(i)) {
                 continue;
             }
             A action = simplifier.simplify(pending.get(i).action(), now);
             S after = model.after(from.state(), action);
-            if (after != null && !after.equals(from.state()) && tried.add(action)) {
-                BitSet used = (BitSet) from.used().clone();
-                used.set(i);
-                offer(new Configuration<>(from.progress(), after, used, pending.get(i), from));
+            if (after != null && !after.equals(from.state())) {
+                Step<S, A> step = new Step<>(i, action, after);
+                if (steps.stream().noneMatch(other -> canWaitFor(step, other))) {
+                    steps.removeIf(other -> canWaitFor(other, step));
+                    steps.add(step);
+                }
             }
         }
+        for (Step<S, A> step : steps) {
+            BitSet used = (BitSet) from.used().clone();
+            used.set(step.index());
+            offer(new Configuration<>(from.progress(), step.after(), used, pending.get(step.index()), from));
+        }
+    }
+
+    private boolean canWaitFor(Step<S, A> step, Step<S, A> other) {
+        return step.after().equals(other.after()) && model.canReplace(step.action(), other.action());
     }
 
     /** Removes an open operation, and opens those that were called before the next response. */

@@ -38,6 +38,14 @@ public interface Model<S, A> {
         return 0;
     }
 
+    /**
+     * Whether a pending action can take the place of another in every valid order. The relation must be transitive. It
+     * only makes the search faster.
+     */
+    default boolean canReplace(A action, A other) {
+        return action.equals(other);
+    }
+
     /** Returns the simplifier for the pending operations of one key's history. It only makes the search faster. */
     default Simplifier<A> simplifier(List<Operation<A>> history) {
         return (action, now) -> action;

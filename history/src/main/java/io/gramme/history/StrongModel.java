@@ -184,6 +184,14 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
         return reply.version();
     }
 
+    /** A value that may expire earlier can also stay as long as the other. */
+    @Override
+    public boolean canReplace(StrongAction action, StrongAction other) {
+        long later = other.call().expiresFrom();
+        return action.call().expiresFrom() <= later
+                && action.call().expiringFrom(later).equals(other.call());
+    }
+
     @Override
     public Simplifier<StrongAction> simplifier(List<Operation<StrongAction>> history) {
         Set<String> revealing = new HashSet<>();

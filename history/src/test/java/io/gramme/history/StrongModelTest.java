@@ -205,6 +205,28 @@ class StrongModelTest {
         accepts(release(10), applied(20));
     }
 
+    @Test
+    void unknownAddsThatDifferOnlyInTheirTtlNeedNoLargeSearch() {
+        accepts(StrongCall.add(1), StrongReply.value("1", 10));
+        for (int i = 0; i < 40; i++) {
+            unknown(StrongCall.add(1).expiringFrom(1_000 + i));
+        }
+        accepts(StrongCall.get(), StrongReply.value("41", 20));
+        rejects(StrongCall.get(), StrongReply.value("42", 30));
+    }
+
+    @Test
+    void theUnknownAddThatExpiresFirstIsKeptForCreatingTheKey() {
+        accepts(StrongCall.add(1), StrongReply.value("1", 10));
+        unknown(StrongCall.add(1).expiringFrom(1_000));
+        unknown(StrongCall.add(1));
+        accepts(StrongCall.get(), StrongReply.value("2", 20));
+        accepts(StrongCall.delete(), StrongReply.applied(30));
+        accepts(StrongCall.get(), StrongReply.value("1", 40));
+        now = 1_000;
+        accepts(StrongCall.get(), StrongReply.absent());
+    }
+
     @ParameterizedTest
     @EnumSource(Workload.class)
     void agreesWithTryingEveryOrder(Workload workload) {
