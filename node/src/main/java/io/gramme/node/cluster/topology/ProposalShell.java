@@ -70,7 +70,13 @@ final class ProposalShell {
             timer.cancel();
         }
         timer = timers.schedule(Math.max(0, atMillis - clock.monotonicMillis()), () -> {
-            if (!over) {
+            if (over) {
+                return;
+            }
+            // The proposal ignores an early call, and would then never end.
+            if (clock.monotonicMillis() < atMillis) {
+                wakeAt(atMillis);
+            } else {
                 carryOut(proposal.onTimer(clock.monotonicMillis()));
             }
         });
