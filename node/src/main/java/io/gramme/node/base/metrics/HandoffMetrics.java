@@ -21,7 +21,8 @@ public interface HandoffMetrics {
     enum Drop implements Label {
         AGE("age"),
         ROOM("room"),
-        COVERED("covered");
+        COVERED("covered"),
+        CORRUPT("corrupt");
 
         private final String text;
 

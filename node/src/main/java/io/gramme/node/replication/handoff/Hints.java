@@ -21,6 +21,7 @@ import io.gramme.node.store.storage.Storage.ReserveOutcome;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,14 +89,20 @@ public final class Hints implements HintStore {
         counted.set(partition);
         long pendingBefore = counts.pending();
         long bytesBefore = counts.bytes();
+        List<Key> corrupt = new ArrayList<>();
         try (Cursor cursor = storage().scan(Space.HINT, partition, null)) {
             while (cursor.next()) {
-                count(partition, cursor.read());
+                ReadOutcome outcome = cursor.read();
+                count(partition, outcome);
+                if (outcome instanceof Unreadable unreadable && unreadable.corrupt()) {
+                    corrupt.add(cursor.key());
+                }
             }
             if (cursor.interruption() != null) {
                 ports.due().markDue(partition);
             }
         }
+        corrupt.forEach(this::dropCorrupt);
         if (counts.pending() > pendingBefore) {
             ports.metrics().stored(counts.pending() - pendingBefore, counts.bytes() - bytesBefore);
             onWork.run();
@@ -110,9 +117,18 @@ public final class Hints implements HintStore {
                 return;
             }
         } catch (MalformedRecordException malformed) {
-            // Treated like a corrupt frame: the hint stays, and the partition is marked for repair.
+            // Treated like a failed read: the hint stays, and the partition is marked for repair.
         }
         ports.due().markDue(partition);
+    }
+
+    /** Removes an uncounted hint that can never be delivered, because it would block the partition's purges forever. */
+    private void dropCorrupt(Key key) {
+        if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
+            storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
+            ports.metrics().stored(1, 0);
+            ports.metrics().dropped(Drop.CORRUPT, 1, 0);
+        }
     }
 
     /** A hint as currently stored. */

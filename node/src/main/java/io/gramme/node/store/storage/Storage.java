@@ -160,8 +160,16 @@ public interface Storage {
         public static final Absent ABSENT = new Absent();
     }
 
-    /** The record may exist but is unreadable. Must never be treated as not-found. */
-    record Unreadable(String reason) implements ReadOutcome, HeaderOutcome {}
+    /**
+     * The record may exist but is unreadable. Must never be treated as not-found.
+     *
+     * @param corrupt whether its bytes were read and have a wrong checksum, so that no later read can succeed
+     */
+    record Unreadable(String reason, boolean corrupt) implements ReadOutcome, HeaderOutcome {
+        public Unreadable(String reason) {
+            this(reason, false);
+        }
+    }
 
     /** A reservation, or the reason why it was rejected. */
     sealed interface ReserveOutcome {}

@@ -6,6 +6,8 @@ import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,25 @@ class HintsTest {
         assertThat(node.pending).isEqualTo(20);
         assertThat(node.pendingBytes).isEqualTo(bytes);
         assertThat(node.hints.lookup(node.foreignKey(20))).isEqualTo(HintStore.Missing.MISSING);
+    }
+
+    @Test
+    void aRestartDropsACorruptHintButKeepsOneWhoseReadFailed() {
+        HandoffNode node = new HandoffNode();
+        var corrupt = node.foreignKey(0);
+        var unread = node.foreignKey(1);
+        node.keep(corrupt, ONE, 4);
+        node.keep(unread, ONE, 4);
+        node.runFor(10);
+        node.restart();
+        node.storage.failReads(Space.HINT, corrupt, new Storage.Unreadable("the checksum is wrong", true));
+        node.storage.failReads(Space.HINT, unread, new Storage.Unreadable("input/output error"));
+        node.runFor(10);
+        assertThat(node.hints.lookup(corrupt)).isEqualTo(HintStore.Missing.MISSING);
+        assertThat(node.hints.lookup(unread)).isInstanceOf(HintStore.Broken.class);
+        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.pending).isZero();
+        assertThat(node.due).contains(node.ring.partition(corrupt));
     }
 
     @Test

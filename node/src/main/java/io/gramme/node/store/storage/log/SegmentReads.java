@@ -86,7 +86,7 @@ public final class SegmentReads {
             return unreadable(entry, String.valueOf(fault.getMessage()));
         }
         if (!Frame.valid(buffer, 0, crc)) {
-            return unreadable(entry, "the checksum is wrong");
+            return new Unreadable(describe(entry, "the checksum is wrong"), true);
         }
         FrameType type = FrameType.of(buffer.get(8));
         int frameBytes = FrameFormat.HEADER_BYTES + buffer.getInt(0);
@@ -129,7 +129,10 @@ public final class SegmentReads {
     }
 
     private static Unreadable unreadable(IndexEntry entry, String reason) {
-        return new Unreadable(
-                "record at " + LogPosition.text(LogPosition.of(entry.segment(), entry.offset())) + ": " + reason);
+        return new Unreadable(describe(entry, reason));
+    }
+
+    private static String describe(IndexEntry entry, String reason) {
+        return "record at " + LogPosition.text(LogPosition.of(entry.segment(), entry.offset())) + ": " + reason;
     }
 }

@@ -3,26 +3,27 @@ package io.gramme.node.store.storage.memory;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.IndexKey;
-import io.gramme.node.store.storage.Storage.Absent;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Entry;
-import io.gramme.node.store.storage.Storage.Found;
 import io.gramme.node.store.storage.Storage.ReadOutcome;
 import io.gramme.ring.Key;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor that looks up the next key at each step, so that it lives with any change in between. */
 final class MapCursor implements Cursor {
     private final NavigableMap<byte[], Entry> records;
+    private final Function<byte[], ReadOutcome> reads;
     private final byte[] end;
     private byte[] from;
     private Map.@Nullable Entry<byte[], Entry> current;
 
     /** From a position (inclusive) to an end (exclusive). */
-    MapCursor(NavigableMap<byte[], Entry> records, byte[] from, byte[] end) {
+    MapCursor(NavigableMap<byte[], Entry> records, Function<byte[], ReadOutcome> reads, byte[] from, byte[] end) {
         this.records = records;
+        this.reads = reads;
         this.from = from;
         this.end = end;
     }
@@ -56,8 +57,7 @@ final class MapCursor implements Cursor {
 
     @Override
     public ReadOutcome read() {
-        Entry entry = records.get(at().getKey());
-        return entry == null ? Absent.ABSENT : new Found(entry);
+        return reads.apply(at().getKey());
     }
 
     @Override

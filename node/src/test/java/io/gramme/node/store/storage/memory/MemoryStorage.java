@@ -31,6 +31,7 @@ public final class MemoryStorage implements Storage {
     private final Loops loops;
     private final Limits limits;
     private final NavigableMap<byte[], Entry> records;
+    private final NavigableMap<byte[], Unreadable> failures = new TreeMap<>(IndexKey::compare);
     private final SortedMap<byte[], Entry> durable;
     private final Commits commits;
     private Batch gathering = new Batch();
@@ -97,10 +98,22 @@ public final class MemoryStorage implements Storage {
         stopped = true;
     }
 
+    /** Makes every read of a stored record fail, while its header stays readable. */
+    public void failReads(Space space, Key key, Unreadable failure) {
+        failures.put(indexKey(space, key), failure);
+    }
+
     @Override
     public ReadOutcome read(Space space, Key key) {
-        Entry entry = records.get(indexKey(space, key));
-        return entry == null ? Absent.ABSENT : new Found(entry);
+        return read(indexKey(space, key));
+    }
+
+    private ReadOutcome read(byte[] indexKey) {
+        Entry entry = records.get(indexKey);
+        if (entry == null) {
+            return Absent.ABSENT;
+        }
+        return failures.containsKey(indexKey) ? failures.get(indexKey) : new Found(entry);
     }
 
     @Override
@@ -150,19 +163,20 @@ public final class MemoryStorage implements Storage {
     public Cursor scan(Space space, int partition, @Nullable Key after) {
         byte[] from =
                 after == null ? IndexKey.partitionBound(space, partition) : IndexKey.after(indexKey(space, after));
-        return new MapCursor(records, from, IndexKey.partitionBound(space, partition + 1));
+        return new MapCursor(records, this::read, from, IndexKey.partitionBound(space, partition + 1));
     }
 
     @Override
     public Cursor scanFrom(Space space, int partition, long fromHash) {
         byte[] from = IndexKey.hashBound(partitions, space, fromHash);
-        return new MapCursor(records, from, IndexKey.partitionBound(space, partition + 1));
+        return new MapCursor(records, this::read, from, IndexKey.partitionBound(space, partition + 1));
     }
 
     @Override
     public Cursor scanLeaf(int partition, int leaf) {
         return new MapCursor(
                 records,
+                this::read,
                 IndexKey.leafBound(Space.LIVE, partition, leaf),
                 IndexKey.leafBound(Space.LIVE, partition, leaf + 1));
     }
