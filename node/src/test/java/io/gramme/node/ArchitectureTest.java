@@ -45,6 +45,7 @@ class ArchitectureTest {
             admission: runtime metrics
             background: runtime metrics
             causality: ring
+            document: causality
             tree:
             storage: causality tree ring runtime metrics
             register:
@@ -55,16 +56,16 @@ class ArchitectureTest {
             buckets: metadata ring transport membership runtime
             access: config metadata transport runtime
             topology: ring register transport membership runtime metrics
-            coordinator: causality ring storage transport membership buckets admission requests runtime metrics traces
+            coordinator: causality document ring storage transport membership buckets admission requests runtime metrics traces
             handoff: causality ring storage transport membership background coordinator runtime metrics
             names: ring storage membership background coordinator runtime metrics
             expiry: causality ring storage membership background runtime metrics
-            purge: causality tree ring storage transport membership background runtime metrics
+            purge: causality document tree ring storage transport membership background runtime metrics
             restore: causality ring storage transport membership background coordinator handoff purge runtime metrics
             repair: causality tree ring storage transport membership background restore runtime metrics
             rebalance: causality tree ring storage transport membership topology background restore runtime metrics
             strong: causality ring storage transport membership buckets coordinator admission requests runtime metrics
-            snapshot: causality ring storage membership buckets topology background handoff runtime
+            snapshot: causality document ring storage membership buckets topology background handoff runtime
             audit: runtime
             """;
 
@@ -156,7 +157,7 @@ class ArchitectureTest {
         confine("org.yaml..", ROOT + "base.config..");
         confine("ch.qos.logback..", ROOT + "base.logging..");
         confine("io.opentelemetry..", ROOT + "base.traces.otlp..");
-        confine("com.fasterxml..", HTTP, APP);
+        confine("com.fasterxml..", HTTP, APP, ROOT + "store.document..");
     }
 
     private static void confine(String library, String... adapters) {

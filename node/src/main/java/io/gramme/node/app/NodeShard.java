@@ -234,7 +234,8 @@ final class NodeShard {
                 replication.sloppy(),
                 (int) config.timeouts().replica().toMillis(),
                 SLOW_MILLIS,
-                replication.hedgeReadsFrom());
+                replication.hedgeReadsFrom(),
+                (int) config.limits().maxValueBytes());
     }
 
     LoopPorts loop() {

@@ -1,6 +1,7 @@
 package io.gramme.node.base.background;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.metrics.StrongMetrics;
 import io.gramme.node.base.runtime.Clock;
 import java.util.function.Consumer;
@@ -77,6 +78,11 @@ final class ClientLatencyObserver implements CoordinatorMetrics {
     @Override
     public void concurrentVersionDropped() {
         behind.concurrentVersionDropped();
+    }
+
+    @Override
+    public DocumentMetrics documents() {
+        return behind.documents();
     }
 
     @Override

@@ -43,6 +43,10 @@ public interface CoordinatorMetrics {
     /** A last-writer-wins record dropped a concurrent version. */
     default void concurrentVersionDropped() {}
 
+    default DocumentMetrics documents() {
+        return DocumentMetrics.NONE;
+    }
+
     default StrongMetrics strong() {
         return StrongMetrics.NONE;
     }
@@ -55,7 +59,8 @@ public interface CoordinatorMetrics {
         RANGE("range"),
         STRONG_GET("strong_get"),
         STRONG_WRITE("strong_write"),
-        LOCK("lock");
+        LOCK("lock"),
+        PATCH("patch");
 
         private final String text;
 

@@ -11,6 +11,9 @@ public interface PurgeMetrics {
     /** The version vectors of records were trimmed on every owner. */
     default void trimmed(long records) {}
 
+    /** This node folded its copy of a document. */
+    default void folded() {}
+
     /** Dead records were deferred to a later round; {@code block} is the first obstacle found. */
     default void blocked(Block block, long records) {}
 

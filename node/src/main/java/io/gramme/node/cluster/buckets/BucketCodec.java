@@ -26,6 +26,7 @@ final class BucketCodec {
     private static final byte VERSION = 1;
     private static final int KEEP = 1;
     private static final int LWW = 2;
+    private static final int MERGE = 3;
 
     private BucketCodec() {}
 
@@ -41,7 +42,14 @@ final class BucketCodec {
                 out.writeLong(entry.stamp());
                 out.writeLong(entry.siblingsStamp());
                 Siblings siblings = entry.siblings();
-                out.writeByte(siblings == null ? 0 : siblings == Siblings.KEEP ? KEEP : LWW);
+                out.writeByte(
+                        siblings == null
+                                ? 0
+                                : switch (siblings) {
+                                    case KEEP -> KEEP;
+                                    case LWW -> LWW;
+                                    case MERGE -> MERGE;
+                                });
                 write(out, entry.settings());
             }
         });
@@ -80,6 +88,7 @@ final class BucketCodec {
             case 0 -> null;
             case KEEP -> Siblings.KEEP;
             case LWW -> Siblings.LWW;
+            case MERGE -> Siblings.MERGE;
             default -> throw new IllegalArgumentException("unknown siblings code " + code);
         };
     }

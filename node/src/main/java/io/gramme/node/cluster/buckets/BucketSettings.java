@@ -56,7 +56,9 @@ public record BucketSettings(
         /** All concurrent versions are kept and returned. */
         KEEP("keep"),
         /** The version with the highest timestamp is kept; the others are discarded and counted. */
-        LWW("lww");
+        LWW("lww"),
+        /** Values are JSON documents, and concurrent changes are merged. Needs feature level 4. */
+        MERGE("merge");
 
         private final String text;
 

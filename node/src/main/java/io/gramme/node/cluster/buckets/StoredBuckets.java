@@ -3,6 +3,7 @@ package io.gramme.node.cluster.buckets;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Merges the bucket settings stored on several nodes' disks, for tools that read them offline. */
 public final class StoredBuckets {
@@ -17,8 +18,8 @@ public final class StoredBuckets {
         BucketCodec.decode(stored).forEach((name, entry) -> entries.merge(name, entry, BucketEntry::merge));
     }
 
-    /** Whether reads of this bucket return only the newest version. */
-    public boolean lastWriterWins(byte[] bucket) {
-        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings() == Siblings.LWW;
+    /** Returns how the bucket resolves concurrent writes, or {@code null} if it has no such setting. */
+    public @Nullable Siblings siblings(byte[] bucket) {
+        return entries.getOrDefault(new BucketName(bucket), BucketEntry.EMPTY).siblings();
     }
 }

@@ -5,7 +5,7 @@ import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.ring.Ring;
 import java.util.List;
 
-/** The feature level from which all members can store items and scan the name index. */
+/** The feature level from which all members can store items and documents, and scan the name index. */
 public final class CollectionLevel {
     private CollectionLevel() {}
 
@@ -15,7 +15,12 @@ public final class CollectionLevel {
 
     /** The failure of a request that needs this level. */
     public static RequestFailure notReached(Ring ring) {
-        String detail = "collections, count and clear need feature level 4, but the cluster is at level " + ring.level()
+        return notReached(ring, "collections, count and clear");
+    }
+
+    /** @param features the subject of the message, in the plural */
+    public static RequestFailure notReached(Ring ring, String features) {
+        String detail = features + " need feature level 4, but the cluster is at level " + ring.level()
                 + "; upgrade all nodes, then run gramme cluster upgrade";
         return new RequestFailure(
                 RequestFailure.Reason.OLDER_MEMBERS,

@@ -11,9 +11,19 @@ package io.gramme.node.replication.coordinator;
  * @param replicaMillis the timeout for one replica
  * @param slowMillis how long to wait for owners before fallbacks are contacted
  * @param hedgeReadsFrom the reads per second from which a shard first queries only R owners
+ * @param maxValueBytes the size to which a document may grow, unless its bucket has its own limit
  */
 public record CoordinatorSettings(
-        int r, int w, int pr, int pw, boolean sloppy, int replicaMillis, int slowMillis, int hedgeReadsFrom) {
+        int r,
+        int w,
+        int pr,
+        int pw,
+        boolean sloppy,
+        int replicaMillis,
+        int slowMillis,
+        int hedgeReadsFrom,
+        int maxValueBytes) {
     /** N=3, R=W=2, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
-    public static final CoordinatorSettings DEFAULT = new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250, 1_000);
+    public static final CoordinatorSettings DEFAULT =
+            new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250, 1_000, 1 << 20);
 }

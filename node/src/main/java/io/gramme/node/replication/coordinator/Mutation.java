@@ -2,6 +2,11 @@ package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch.Format;
 
 /** The change that a write applies to a key. The coordinator applies it to its current record of the key. */
 public sealed interface Mutation {
@@ -49,6 +54,36 @@ public sealed interface Mutation {
         @Override
         public Content content() {
             return Content.deletion(wallMillis);
+        }
+    }
+
+    /**
+     * Changes a document.
+     *
+     * @param content the body as the client sent it; its expiry applies if the patch creates the document
+     * @param sequenced whether the request's id comes from {@link #sequenceId}
+     */
+    record Patch(io.gramme.node.store.document.Patch parsed, Content content, boolean sequenced) implements Mutation {
+        /** A fixed, non-secret key, because every node must compute the same id. */
+        private static final SipHash SENDER_HASH = SipHash.withKey(0x4772616d6d650004L, 0x73656e6465724861L);
+
+        /** @param expiryMillis absolute, or 0 if the bucket's {@code ttl} applies */
+        public static Patch of(Format format, ValueBytes body, long wallMillis, long expiryMillis, boolean sequenced)
+                throws InvalidPatchException {
+            Content content =
+                    Content.value(body, format.mediaType(), wallMillis).expiringAt(expiryMillis);
+            return new Patch(io.gramme.node.store.document.Patch.parse(format, body), content, sequenced);
+        }
+
+        /** Returns the request id of a sender's patch. The number is positive. */
+        public static RequestId sequenceId(String sender, long number) {
+            ValueBytes name = ValueBytes.of(sender);
+            return new RequestId(SENDER_HASH.of(name.array(), name.offset(), name.length()), number);
+        }
+
+        @Override
+        public Operation operation() {
+            return Operation.PATCH;
         }
     }
 }

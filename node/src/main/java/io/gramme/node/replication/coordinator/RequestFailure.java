@@ -67,7 +67,11 @@ public record RequestFailure(
         VALUE_TOO_LARGE("value-too-large"),
         OLDER_MEMBERS("older-members"),
         STRONG_DISABLED("strong-disabled"),
-        NO_MAJORITY("no-majority");
+        NO_MAJORITY("no-majority"),
+        INVALID_PATCH("invalid-patch"),
+        WRONG_TYPE("wrong-type"),
+        COUNTER_OVERFLOW("counter-overflow"),
+        DOCUMENT_TOO_LARGE("document-too-large");
 
         private final String text;
 

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
@@ -40,6 +41,11 @@ public record WriteRequest(
             int budgetMillis,
             String requestId) {
         this(key, mutation, context, id, options, budgetMillis, requestId, new Phases());
+    }
+
+    /** Whether this write changes a document, as far as the bucket's settings show. */
+    public boolean changesDocument(BucketSettings bucket) {
+        return mutation instanceof Mutation.Patch || bucket.siblings() == BucketSettings.Siblings.MERGE;
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.document.Folding;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
@@ -51,6 +52,7 @@ final class PurgeReplica {
     private final IntPredicate unsettled;
     private final PurgeHistory past;
     private RecordStore records;
+    private Runnable onFolded = () -> {};
     private BiPredicate<Key, StoredRecord> mayPurgeStrong = (key, stored) -> false;
 
     /**
@@ -77,6 +79,10 @@ final class PurgeReplica {
     /** Switches to a new node identity. The underlying storage is unchanged. */
     void actAs(RecordStore newRecords) {
         records = newRecords;
+    }
+
+    void onFolded(Runnable listener) {
+        onFolded = listener;
     }
 
     /** Sets the rule for the records of strong keys. */
@@ -111,7 +117,9 @@ final class PurgeReplica {
             return mayPurgeStrong.test(item.key(), held.stored()) ? Holding.SAME : Holding.OTHER;
         }
         KeyRecord record = held.stored().record();
-        boolean agrees = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
+        boolean agrees = item.trim()
+                ? PurgeRules.isTrimmable(record, clock.wallMillis())
+                : PurgeRules.isDead(record, clock.wallMillis());
         return agrees ? Holding.SAME : Holding.OTHER;
     }
 
@@ -158,12 +166,28 @@ final class PurgeReplica {
         if (!item.trim()) {
             return list(item, LedgerEntry.purging(stored.record()), null, onDurable);
         }
-        Trimmed trimmed = stored.record().trimmed();
+        // Folding and trimming take separate rounds: an owner that misses the fold needs the vector to drop the shares.
+        KeyRecord folded = Folding.fold(stored.record(), clock.wallMillis());
+        if (folded != null) {
+            return storeFolded(item.key(), new StoredRecord(stored.marker(), folded), onDurable);
+        }
+        Trimmed trimmed =
+                PurgeRules.hasLongVector(stored.record()) ? stored.record().trimmed() : null;
         if (trimmed == null) {
             return false;
         }
         StoredRecord shorter = new StoredRecord(markerAfter(stored.marker(), trimmed), trimmed.record());
         return list(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), shorter, onDurable);
+    }
+
+    private boolean storeFolded(Key key, StoredRecord folded, OnDurable onDurable) {
+        Entry entry = records.entryOf(folded);
+        Reservation room = room(entry.payload().length);
+        if (room != null) {
+            records.store(room, Cause.PURGE, key, entry, onDurable);
+            onFolded.run();
+        }
+        return room != null;
     }
 
     /** Clears the marker of an actor that was trimmed from the vector, so that its counter cannot restart. */

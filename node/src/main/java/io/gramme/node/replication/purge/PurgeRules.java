@@ -3,9 +3,11 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.document.Folding;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
 
-/** Selects purge candidates: records with no live version, and records whose version vector is too long. Pure. */
+/** Selects purge candidates: records with no live version, records whose version vector is too long, and documents to fold. Pure. */
 final class PurgeRules {
     /** The due time of a record with a version that never expires. */
     static final long NEVER = Long.MAX_VALUE;
@@ -13,7 +15,8 @@ final class PurgeRules {
     private PurgeRules() {}
 
     /**
-     * Returns the wall-clock time from which a record has no live version: its latest delete or expiry.
+     * Returns the wall-clock time from which a record has no live version: its latest delete or expiry. A document
+     * counts as live until its last patch can no longer be retried.
      *
      * @return milliseconds since 1970, or {@link #NEVER} if it has a value without expiry
      */
@@ -22,7 +25,8 @@ final class PurgeRules {
         for (Sibling sibling : record.siblings()) {
             long expiry = sibling.content().expiryMillis();
             if (sibling.content().tombstone()) {
-                since = Math.max(since, HybridClock.millis(sibling.hlc()));
+                long keep = sibling.entry() == null ? 0 : PatchReceipts.KEEP_MILLIS;
+                since = Math.max(since, HybridClock.millis(sibling.hlc()) + keep);
             } else if (expiry > 0) {
                 since = Math.max(since, expiry);
             } else {
@@ -37,8 +41,12 @@ final class PurgeRules {
         return record.liveAt(nowMillis).isNotFound();
     }
 
-    /** Whether the version vector exceeds the limit and can be shortened. */
-    static boolean isTrimmable(KeyRecord record) {
+    /** Whether the version vector exceeds the limit and can be shortened, or the document can be folded. */
+    static boolean isTrimmable(KeyRecord record, long nowMillis) {
+        return hasLongVector(record) || Folding.fold(record, nowMillis) != null;
+    }
+
+    static boolean hasLongVector(KeyRecord record) {
         return record.context().vector().size() > Header.LONG_CLOCK_ENTRIES && record.trimmed() != null;
     }
 
@@ -53,7 +61,9 @@ final class PurgeRules {
             return 0;
         }
         if ((header.flags() & Header.TOMBSTONE) != 0) {
-            return HybridClock.millis(header.hlc()) + ageMillis;
+            return HybridClock.millis(header.hlc())
+                    + (header.isDeletedDocument() ? PatchReceipts.KEEP_MILLIS : 0)
+                    + ageMillis;
         }
         return header.expiryMillis() > 0 ? after(header.expiryMillis(), ageMillis) : NEVER;
     }
@@ -61,10 +71,11 @@ final class PurgeRules {
     /**
      * Whether a purge must wait for members that are down. Their old copies later meet only the ledger entry, which
      * rejects the versions that the purged record covered. That is all that a record with siblings does, but a
-     * last-writer-wins record also supersedes earlier concurrent writes, and a trim has no notice to repair it.
+     * last-writer-wins record also supersedes earlier concurrent writes, and a trim has no notice to repair it. A deleted document's
+     * resets apply to later versions of its shares.
      */
     static boolean needsAllMembers(Header header, boolean trim) {
-        return trim || (header.flags() & Header.LWW) != 0;
+        return trim || (header.flags() & Header.LWW) != 0 || header.isDeletedDocument();
     }
 
     /** Adds a duration to a time, saturating at {@link #NEVER}. */

@@ -2,7 +2,9 @@ package io.gramme.node.replication.purge;
 
 import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
+import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
@@ -81,10 +83,13 @@ final class PurgeScan {
         long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
         if (due <= nowMillis) {
             add(cursor.key(), header, false);
-        } else if (PurgeRules.isTrimmable(record)) {
+        } else if (PurgeRules.isTrimmable(record, nowMillis)) {
             add(cursor.key(), header, true);
         } else {
-            nextDueMillis = Math.min(nextDueMillis, due);
+            // A document's young receipts can be dropped once they are old.
+            long aged = HybridClock.millis(record.hlc()) + PatchReceipts.KEEP_MILLIS;
+            nextDueMillis =
+                    Math.min(nextDueMillis, record.mayNeedFolding() && aged > nowMillis ? Math.min(aged, due) : due);
         }
         return 1;
     }

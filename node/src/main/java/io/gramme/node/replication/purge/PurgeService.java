@@ -93,6 +93,7 @@ public final class PurgeService {
                 records,
                 ports.unsettled(),
                 new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
+        replica.onFolded(ports.metrics()::folded);
         this.peers = ports.peers();
         this.notices = new PurgeNotices(ports, ledger, () -> stopped);
         records.onPurgedCopy(notices::onPurgedCopy);

@@ -3,6 +3,7 @@ package io.gramme.node.replication.snapshot;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
+import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import io.gramme.node.cluster.buckets.StoredBuckets;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.store.causality.KeyRecord;
@@ -10,6 +11,7 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.engine.ClusterManifest;
 import io.gramme.node.store.storage.engine.SnapshotReader;
@@ -152,14 +154,19 @@ public final class SnapshotMerger implements AutoCloseable {
                 walk.next();
                 add(walks, walk);
             }
-            SiblingsMode mode = buckets.lastWriterWins(key.bucket()) ? SiblingsMode.LWW : SiblingsMode.KEEP;
-            LiveView view = merged == null ? null : merged.liveAt(now, mode);
+            LiveView view = merged == null ? null : view(merged, buckets.siblings(key.bucket()), now);
             if (view != null && !view.isNotFound()) {
                 to.onKey(key, view);
                 keys++;
             }
         }
         return keys;
+    }
+
+    private static LiveView view(KeyRecord record, @Nullable Siblings setting, long nowMillis) {
+        return setting == Siblings.MERGE || record.isDocument()
+                ? Documents.view(record, nowMillis)
+                : record.liveAt(nowMillis, setting == Siblings.LWW ? SiblingsMode.LWW : SiblingsMode.KEEP);
     }
 
     private static void add(PriorityQueue<SnapshotReader.Records> walks, SnapshotReader.Records walk) {

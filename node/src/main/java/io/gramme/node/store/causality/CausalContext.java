@@ -51,6 +51,11 @@ public final class CausalContext {
         return new CausalContext(folded, List.copyOf(beyond), hlc);
     }
 
+    /** A context that covers a dot and all earlier dots of its actor. */
+    public static CausalContext through(Dot last, long hlc) {
+        return of(VersionVector.EMPTY.with(last.actor(), last.counter()), List.of(), hlc);
+    }
+
     /** A context that covers exactly one dot. */
     public static CausalContext of(Dot dot, long hlc) {
         return of(VersionVector.EMPTY, List.of(dot), hlc);

@@ -113,7 +113,7 @@ public final class Coordination {
     }
 
     /** Returns the local marker if it is still usable, and otherwise a marker for a new actor. */
-    private Marker markerFor(StoredRecord local, CausalContext shown) {
+    public Marker markerFor(StoredRecord local, CausalContext shown) {
         Marker marker = local.marker();
         boolean usable = marker != null
                 && identity.isValid(marker)

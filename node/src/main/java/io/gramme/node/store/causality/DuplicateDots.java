@@ -8,7 +8,8 @@ final class DuplicateDots {
             .thenComparing(sibling -> sibling.content().tombstone())
             .thenComparing(sibling -> sibling.content().value(), ValueBytes::compare)
             .thenComparing(sibling -> String.valueOf(sibling.content()))
-            .thenComparing(sibling -> String.valueOf(sibling.request()));
+            .thenComparing(sibling -> String.valueOf(sibling.request()))
+            .thenComparing(sibling -> String.valueOf(sibling.entry()));
 
     private DuplicateDots() {}
 

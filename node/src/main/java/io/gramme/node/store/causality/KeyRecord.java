@@ -24,6 +24,9 @@ public record KeyRecord(
     /** The maximum number of retired requests that a record remembers. */
     public static final int MAX_RETIRED = 8;
 
+    /** A document with at most this many shares, resets and receipts is not folded. */
+    public static final int MOST_UNFOLDED_ENTRIES = 32;
+
     /** Copies the lists unless they are already immutable. */
     public KeyRecord {
         siblings = List.copyOf(siblings);
@@ -77,7 +80,8 @@ public record KeyRecord(
             return false;
         }
         for (int i = 0; i < siblings.size(); i++) {
-            if (!siblings.get(i).dot().equals(other.siblings.get(i).dot())) {
+            if (!siblings.get(i).dot().equals(other.siblings.get(i).dot())
+                    || siblings.get(i).revision() != other.siblings.get(i).revision()) {
                 return false;
             }
         }
@@ -107,6 +111,30 @@ public record KeyRecord(
             }
         }
         return null;
+    }
+
+    /** Whether any version is an entry of a document. */
+    public boolean isDocument() {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).entry() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether this is a document with enough metadata to be examined for folding. */
+    public boolean mayNeedFolding() {
+        int count = 0;
+        for (int i = 0; i < siblings.size(); i++) {
+            DocumentEntry entry = siblings.get(i).entry();
+            count += entry instanceof DocumentEntry.Share
+                            || entry instanceof DocumentEntry.Reset
+                            || entry instanceof DocumentEntry.PatchReceipt
+                    ? 1
+                    : 0;
+        }
+        return count > MOST_UNFOLDED_ENTRIES;
     }
 
     /** Whether no version holds a value, expired or not. */
@@ -161,7 +189,7 @@ public record KeyRecord(
     }
 
     private static boolean isFullWithTtl(Sibling sibling) {
-        return sibling.content().expiryMillis() != 0 && !sibling.content().emptied();
+        return sibling.content().expiryMillis() != 0 && !sibling.content().emptied() && sibling.entry() == null;
     }
 
     /**
@@ -196,7 +224,7 @@ public record KeyRecord(
 
     /**
      * The 64-bit hash of V and the dots of D, which is equal on all replicas that hold the same versions. It excludes
-     * values, expiry times and timestamps, but includes the position of a strong key.
+     * values, expiry times and timestamps, but includes the revisions of a document's entries and the position of a strong key.
      *
      * @param treeKey the cluster's hash key, fixed at bootstrap
      */
@@ -213,6 +241,11 @@ public record KeyRecord(
             hash.add(isolated.get(i).actor()).add(isolated.get(i).counter());
         }
         LiveView.addDots(hash, siblings);
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).revision() != 0) {
+                hash.add(i).add(siblings.get(i).revision());
+            }
+        }
         if (strong != null) {
             StrongBallot ballot = strong.ballot();
             hash.add(ballot.replicaSets())

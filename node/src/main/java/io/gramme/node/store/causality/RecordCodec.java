@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *          1 actor(8) start number | record
  *          2 | record            a vote for a strong key's record
  * record = 1 mode | context | n sibling* | n retired* | [ballot | fence | receipts], the last three in mode 2 (strong)
- * sibling = flags | dot | offset from the context's timestamp | [request(16) hash(8)] | [n alias*] | content
+ * sibling = flags | dot | offset from the context's timestamp | [request(16) hash(8)] | [n alias*] | content | [entry]
  * retired = request(16) hash(8) | timestamp | dot
  * </pre>
  */
@@ -26,6 +26,9 @@ public final class RecordCodec {
     private static final int ALIASES = 4;
     /** Written from feature level 4 on. */
     private static final int EMPTIED = 8;
+
+    /** The sibling is an entry of a document; see {@link DocumentEntryCodec}. Written from feature level 4 on. */
+    private static final int ENTRY = 16;
 
     private static final int VOTE = 2;
     private static final int STRONG = 2;
@@ -105,7 +108,7 @@ public final class RecordCodec {
     public static long sizeBound(KeyRecord record) {
         long bound = 32 + 28L * record.context().size() + 64L * record.retired().size();
         for (Sibling sibling : record.siblings()) {
-            bound += 24L * sibling.aliases().size() + sizeBound(sibling.content());
+            bound += sizeBound(sibling);
         }
         StrongState strong = record.strong();
         return strong == null
@@ -113,6 +116,14 @@ public final class RecordCodec {
                 : bound
                         + STRONG_BYTES
                         + (long) Receipts.BYTES_EACH * strong.receipts().list().size();
+    }
+
+    /** A cheap upper bound of the bytes that a sibling adds to a record. */
+    public static long sizeBound(Sibling sibling) {
+        DocumentEntry entry = sibling.entry();
+        return 24L * sibling.aliases().size()
+                + sizeBound(sibling.content())
+                + (entry == null ? 0 : DocumentEntryCodec.sizeBound(entry));
     }
 
     /** A cheap upper bound of the bytes that a sibling with this content adds to a record. */
@@ -154,6 +165,7 @@ public final class RecordCodec {
         RequestTag request = sibling.request();
         sink.raw((sibling.content().tombstone() ? TOMBSTONE : 0)
                 | (sibling.content().emptied() ? EMPTIED : 0)
+                | (sibling.entry() != null ? ENTRY : 0)
                 | (request != null ? REQUEST : 0)
                 | (sibling.aliases().isEmpty() ? 0 : ALIASES));
         ContextCodec.writeDot(before, sibling.dot(), sink);
@@ -170,6 +182,9 @@ public final class RecordCodec {
             }
         }
         ContentCodec.write(sibling.content(), sibling.hlc(), sink);
+        if (sibling.entry() != null) {
+            DocumentEntryCodec.write(sibling.entry(), sink);
+        }
     }
 
     private static void writeRequest(RequestTag request, ByteSink sink) {
@@ -225,7 +240,8 @@ public final class RecordCodec {
     private static Sibling readSibling(long before, CausalContext context, ByteSource source)
             throws MalformedRecordException {
         int flags = source.raw();
-        if (flags > (TOMBSTONE | REQUEST | ALIASES | EMPTIED) || (flags & (REQUEST | ALIASES)) == ALIASES) {
+        boolean isEntry = (flags & ~TOMBSTONE) == ENTRY;
+        if ((flags >= ENTRY && !isEntry) || (flags & (REQUEST | ALIASES)) == ALIASES) {
             throw new MalformedRecordException("sibling flags " + flags);
         }
         Dot dot = ContextCodec.readDot(before, source);
@@ -236,6 +252,13 @@ public final class RecordCodec {
             throw new MalformedRecordException("sibling " + dot + " outside of the record's context");
         }
         Content content = ContentCodec.read((flags & TOMBSTONE) != 0, hlc, source);
+        if (isEntry) {
+            DocumentEntry entry = DocumentEntryCodec.read(source);
+            if (entry.isValue() == content.tombstone()) {
+                throw new MalformedRecordException("document entry " + dot + " with the flags " + flags);
+            }
+            return new Sibling(dot, hlc, content, null, List.of(), entry);
+        }
         return new Sibling(dot, hlc, (flags & EMPTIED) == 0 ? content : emptied(content), request, aliases);
     }
 

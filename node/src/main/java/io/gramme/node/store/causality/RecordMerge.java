@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
  *       version that a side covers but does not hold was overwritten there. If one side has emptied a version, it
- *       stays emptied.
+ *       stays emptied. Of a document's entry, the higher revision stays.
  *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
  *       was superseded on either side is dropped under all of its dots.
  *   <li>In LWW mode, only the survivor with the highest (timestamp, dot) remains. Tags are ignored, so that the
@@ -112,7 +112,9 @@ final class RecordMerge {
             return;
         }
         Sibling chosen = mine;
-        if (!mine.sameWrite(theirs)) {
+        if (mine.revision() != theirs.revision()) {
+            chosen = mine.revision() > theirs.revision() ? mine : theirs;
+        } else if (!mine.sameWrite(theirs)) {
             doubledDots++;
             chosen = DuplicateDots.choose(mine, theirs);
         } else if (theirs.content().emptied() && !mine.content().emptied()) {
@@ -120,7 +122,7 @@ final class RecordMerge {
         } else if (!mine.aliases().equals(theirs.aliases())) {
             chosen = mine.collapse(theirs);
         }
-        if (isDead(mine, other) || isDead(theirs, one)) {
+        if (chosen.entry() == null && (isDead(mine, other) || isDead(theirs, one))) {
             retire(chosen);
         } else {
             survivors.add(chosen);
@@ -128,7 +130,8 @@ final class RecordMerge {
     }
 
     private void addUnlessDead(Sibling sibling, KeyRecord elsewhere) {
-        if (isDead(sibling, elsewhere)) {
+        // An entry has no aliases, so the other side need not be searched for it.
+        if (sibling.entry() != null ? elsewhere.context().covers(sibling.dot()) : isDead(sibling, elsewhere)) {
             retire(sibling);
         } else {
             survivors.add(sibling);

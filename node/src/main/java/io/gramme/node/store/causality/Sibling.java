@@ -13,15 +13,38 @@ import org.jspecify.annotations.Nullable;
  * @param request the request id and value hash, if the client sent an id
  * @param aliases the other dots of the same write, in ascending order; a context that covers any of them covers this
  *     version
+ * @param entry the part of a document that this version holds, in which case the content has only times
  */
 public record Sibling(
-        Dot dot, long hlc, Content content, @Nullable RequestTag request, List<Dot> aliases) {
+        Dot dot,
+        long hlc,
+        Content content,
+        @Nullable RequestTag request,
+        List<Dot> aliases,
+        @Nullable DocumentEntry entry) {
     /** @throws IllegalArgumentException for aliases without a request, or not above the dot */
     public Sibling {
         aliases = List.copyOf(aliases);
         if (!aliases.isEmpty() && (request == null || aliases.get(0).compareTo(dot) <= 0)) {
             throw new IllegalArgumentException("aliases " + aliases + " of " + dot + " without a request or below it");
         }
+    }
+
+    /** A version that is not part of a document. */
+    public Sibling(Dot dot, long hlc, Content content, @Nullable RequestTag request, List<Dot> aliases) {
+        this(dot, hlc, content, request, aliases, null);
+    }
+
+    /** A part of a document. Only entries that hold a value expire. */
+    public static Sibling of(Dot dot, long hlc, DocumentEntry entry, long nowMillis, long expiryMillis) {
+        Content content = entry.isValue()
+                ? new Content(false, ValueBytes.EMPTY, "", Content.NO_METADATA, nowMillis, expiryMillis, false)
+                : Content.deletion(nowMillis);
+        return new Sibling(dot, hlc, content, null, List.of(), entry);
+    }
+
+    long revision() {
+        return entry == null ? 0 : entry.revision();
     }
 
     /** Whether {@code name} is this version's dot or one of its aliases. */
@@ -61,7 +84,7 @@ public record Sibling(
     }
 
     /** The LWW order: by timestamp, then by dot. */
-    static int byStamp(Sibling one, Sibling other) {
+    public static int byStamp(Sibling one, Sibling other) {
         int byStamp = Long.compare(one.hlc, other.hlc);
         return byStamp != 0 ? byStamp : one.dot.compareTo(other.dot);
     }
@@ -70,6 +93,7 @@ public record Sibling(
     boolean sameWrite(Sibling other) {
         return hlc == other.hlc
                 && java.util.Objects.equals(request, other.request)
-                && content.isSameOrEmptied(other.content);
+                && content.isSameOrEmptied(other.content)
+                && java.util.Objects.equals(entry, other.entry);
     }
 }

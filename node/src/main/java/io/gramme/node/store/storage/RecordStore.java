@@ -273,13 +273,14 @@ public final class RecordStore {
     public Entry entryOf(StoredRecord stored) {
         HeaderValues values = stored.record().headerValues(treeKey);
         int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
-        if (stored.record().context().vector().size() > Header.LONG_CLOCK_ENTRIES) {
+        if (stored.record().context().vector().size() > Header.LONG_CLOCK_ENTRIES
+                || stored.record().mayNeedFolding()) {
             flags |= Header.LONG_CLOCK;
         }
         if (!values.onlyTombstones() && stored.record().holdsTombstone()) {
             flags |= Header.PARTLY_DELETED;
         }
-        if (stored.record().holdsEmptied()) {
+        if (stored.record().holdsEmptied() || stored.record().isDocument()) {
             flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
         }
         flags |= stored.isVote() ? Header.VOTE : 0;

@@ -88,8 +88,14 @@ public record Problem(
             case DISK_FULL -> 507;
             case PRECONDITION_FAILED -> 412;
             case CONTEXT_REQUIRED -> 428;
-            case CONFLICT, TOO_MANY_SIBLINGS, OLDER_MEMBERS, STRONG_DISABLED -> 409;
-            case INVALID_CONTEXT, INVALID_PARAMETER -> 400;
+            case CONFLICT,
+                    TOO_MANY_SIBLINGS,
+                    OLDER_MEMBERS,
+                    STRONG_DISABLED,
+                    WRONG_TYPE,
+                    COUNTER_OVERFLOW,
+                    DOCUMENT_TOO_LARGE -> 409;
+            case INVALID_CONTEXT, INVALID_PARAMETER, INVALID_PATCH -> 400;
             case VALUE_TOO_LARGE -> 413;
         };
     }

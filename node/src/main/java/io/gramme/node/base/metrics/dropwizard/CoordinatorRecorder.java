@@ -2,6 +2,7 @@ package io.gramme.node.base.metrics.dropwizard;
 
 import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.metrics.StrongMetrics;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
@@ -22,6 +23,7 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
     private final Counter retiredRetries;
     private final Counter markersEnded;
     private final StrongRecorder strong;
+    private final DocumentRecorder documents;
 
     CoordinatorRecorder(Instruments instruments) {
         this.instruments = instruments;
@@ -35,6 +37,12 @@ final class CoordinatorRecorder implements CoordinatorMetrics {
         this.retiredRetries = instruments.counter(Families.RETRIES, "overwritten");
         this.markersEnded = instruments.counter(Families.MARKERS_ENDED);
         this.strong = new StrongRecorder(instruments);
+        this.documents = new DocumentRecorder(instruments);
+    }
+
+    @Override
+    public DocumentMetrics documents() {
+        return documents;
     }
 
     @Override

@@ -61,6 +61,16 @@ final class Families {
     static final Family LWW_DROPPED =
             Family.counter("gramme_lww_dropped_total", "Concurrent versions dropped by records with siblings=lww.");
 
+    static final Family DOCUMENT_BATCH =
+            Family.numbers("gramme_document_batch_requests", "Writes of a document that share one commit.");
+    static final Family DOCUMENT_REPEATS = Family.counter(
+            "gramme_document_repeats_total", "Retried writes of documents that were recognised by their receipt.");
+    static final Family DOCUMENT_EVICTIONS = Family.counter(
+            "gramme_document_receipts_evicted_total",
+            "Receipts that were dropped early because a document had too many; a retry of their patches may count twice.");
+    static final Family DOCUMENT_FOLDS = Family.counter(
+            "gramme_document_folds_total", "Documents whose metadata this node folded in a purge round.");
+
     static final Family STRONG_BATCH = Family.numbers(
             "gramme_strong_batch_requests", "Requests for a strong key that one proposed record covers.");
     static final Family STRONG_BALLOTS = Family.counter(
@@ -157,7 +167,7 @@ final class Families {
     static final Family PURGED =
             Family.counter("gramme_purged_total", "Dead records that this node confirmed as purged from every owner.");
     static final Family CLOCKS_TRIMMED = Family.counter(
-            "gramme_clocks_trimmed_total", "Version vectors that this node confirmed as trimmed on every owner.");
+            "gramme_clocks_trimmed_total", "Records that this node confirmed as trimmed or folded on every owner.");
     static final Family PURGES_BLOCKED = Family.counter(
             "gramme_purges_blocked_total",
             "Dead records deferred to a later purge round, by the first obstacle.",
@@ -244,6 +254,10 @@ final class Families {
             RETRIES,
             MARKERS_ENDED,
             LWW_DROPPED,
+            DOCUMENT_BATCH,
+            DOCUMENT_REPEATS,
+            DOCUMENT_EVICTIONS,
+            DOCUMENT_FOLDS,
             STRONG_BATCH,
             STRONG_BALLOTS,
             STRONG_PREPARES,

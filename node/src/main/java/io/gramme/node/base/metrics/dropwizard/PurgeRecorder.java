@@ -7,6 +7,7 @@ import io.gramme.node.base.metrics.PurgeMetrics;
 final class PurgeRecorder implements PurgeMetrics {
     private final Counter purged;
     private final Counter trimmed;
+    private final Counter folded;
     private final ByLabel<Block, Counter> blocked;
     private final Counter forgotten;
     private final Counter emptied;
@@ -15,6 +16,7 @@ final class PurgeRecorder implements PurgeMetrics {
     PurgeRecorder(Instruments instruments) {
         this.purged = instruments.counter(Families.PURGED);
         this.trimmed = instruments.counter(Families.CLOCKS_TRIMMED);
+        this.folded = instruments.counter(Families.DOCUMENT_FOLDS);
         this.blocked = instruments.counters(Families.PURGES_BLOCKED, Block.class);
         this.forgotten = instruments.counter(Families.LEDGER_FORGOTTEN);
         this.emptied = instruments.counter(Families.EXPIRED_BYTES);
@@ -29,6 +31,11 @@ final class PurgeRecorder implements PurgeMetrics {
     @Override
     public void trimmed(long records) {
         trimmed.inc(records);
+    }
+
+    @Override
+    public void folded() {
+        folded.inc();
     }
 
     @Override

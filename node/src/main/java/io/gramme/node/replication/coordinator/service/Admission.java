@@ -53,7 +53,8 @@ final class Admission {
             return Result.OK;
         }
         return switch (failure.reason()) {
-            case CONFLICT, PRECONDITION_FAILED, TOO_MANY_SIBLINGS -> Result.CONFLICT;
+            case CONFLICT, PRECONDITION_FAILED, TOO_MANY_SIBLINGS, WRONG_TYPE, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE ->
+                Result.CONFLICT;
             case NOT_ENOUGH_REPLICAS, QUORUM_FAILED, PRIMARIES_UNAVAILABLE, STALE, NO_MAJORITY -> Result.QUORUM_FAILED;
             case QUORUM_TIMEOUT -> Result.TIMED_OUT;
             case OVERLOADED -> Result.OVERLOADED;

@@ -5,21 +5,26 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.base.traces.OpenSpan;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.replication.coordinator.write.ForwardOperation;
 import io.gramme.node.replication.coordinator.write.ForwardedCodec;
-import io.gramme.node.replication.coordinator.write.WriteOperation;
+import io.gramme.node.replication.coordinator.write.LocalWrites;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
@@ -35,10 +40,12 @@ import org.jspecify.annotations.Nullable;
 final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     private final Shard shard;
     private final Admission admission;
+    private final LocalWrites local;
 
     WriteHandler(Shard shard, Admission admission) {
         this.shard = shard;
         this.admission = admission;
+        this.local = new LocalWrites(shard);
     }
 
     @Override
@@ -46,15 +53,32 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         long bytes = request.mutation().content().value().length();
         shard.ports.recent().asked(request.key(), true, bytes, request.phases().begunNanos());
         ShardStore store = shard.store();
-        if (store != null
+        RequestFailure unfit = request.mutation() instanceof Mutation.Patch ? unfitForPatch(request, route) : null;
+        if (unfit != null) {
+            onResult.accept(unfit);
+        } else if (store != null
                 && route.preferences().selfIsOwner()
                 && shard.mayIssueDots(route)
                 && !ForwardOperation.belongsToAnotherOwner(request, route)) {
-            Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(shard, route, request, onResult);
-            new WriteOperation(shard, store, route, request, end).start();
+            Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(local, route, request, onResult);
+            local.start(store, route, request, end);
         } else {
-            new ForwardOperation(shard, route, request, onResult).start();
+            new ForwardOperation(local, route, request, onResult).start();
         }
+    }
+
+    /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
+    private @Nullable RequestFailure unfitForPatch(WriteRequest request, Route route) {
+        if (!CollectionLevel.isReached(route.ring())) {
+            return CollectionLevel.notReached(route.ring(), "documents");
+        }
+        return shard.ports.buckets().settings(request.key().bucket()).siblings() == BucketSettings.Siblings.MERGE
+                ? null
+                : Failures.refused(
+                        Reason.WRONG_TYPE,
+                        "only a bucket with the setting siblings=merge accepts patches; set it with gramme bucket set, or use PUT",
+                        0,
+                        route);
     }
 
     /** Coordinates a write that another node forwarded. It is never forwarded again. */
@@ -105,7 +129,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
             return;
         }
-        new WriteOperation(shard, store, route, request, finish).start();
+        local.start(store, route, request, finish);
     }
 
     /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
@@ -133,7 +157,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     }
 
     private boolean mayServe(Route route, WriteRequest request) {
-        boolean actsAsFallback = shard.isSloppy(request.key()) && shard.mayActAsFallback();
+        boolean actsAsFallback =
+                shard.isSloppy(request.key()) && shard.mayActAsFallback() && !local.changesDocument(request);
         return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || actsAsFallback);
     }
 }

@@ -23,6 +23,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -119,7 +120,10 @@ public final class Shard {
 
     /** Returns the versions that a reader sees now, according to the bucket's settings. */
     public LiveView view(KeyRecord record, BucketSettings bucket) {
-        return record.liveAt(ports.clock().wallMillis(), siblingsOf(bucket, record));
+        long wall = ports.clock().wallMillis();
+        return bucket.siblings() == BucketSettings.Siblings.MERGE || record.isDocument()
+                ? Documents.view(record, wall)
+                : record.liveAt(wall, siblingsOf(bucket, record));
     }
 
     /**

@@ -13,6 +13,8 @@ import io.gramme.node.store.causality.ContextCodec;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The wire format of a forwarded write. The first byte is the format version; the budget travels with the message.
  *
  * <pre>
- * request = 1 | bucket | key | flags | [context] | id(16) | w+1 | pw+1 | n tags* | request id | content
+ * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
  * </pre>
  */
 public final class ForwardCodec {
@@ -33,13 +35,17 @@ public final class ForwardCodec {
     private static final int REJECT_SIBLINGS = 8;
     private static final int RETURN_BODY = 16;
     private static final int FORCE = 32;
+    /** The content is a patch, in the format that its type names. Sent from feature level 4 on. */
+    private static final int PATCH = 64;
+
+    private static final int WITHOUT_ID = 128;
     private static final int MAX_QUORUM = 64;
     private static final int MAX_TAGS = 64;
     private static final int MAX_TAG_BYTES = 256;
 
     private ForwardCodec() {}
 
-    static byte[] encode(WriteRequest request, RequestId id) {
+    static byte[] encode(WriteRequest request, @Nullable RequestId id) {
         Content content = request.mutation().content();
         CausalContext context = request.context();
         WriteRequest.Options options = request.options();
@@ -50,6 +56,8 @@ public final class ForwardCodec {
         sink.bytes(request.key().nameField());
         sink.raw((content.tombstone() ? TOMBSTONE : 0)
                 | (context != null ? CONTEXT : 0)
+                | (request.mutation() instanceof Mutation.Patch ? PATCH : 0)
+                | (id == null ? WITHOUT_ID : 0)
                 | (required.ifNoneMatchAny() ? IF_NONE_MATCH_ANY : 0)
                 | (required.rejectSiblings() ? REJECT_SIBLINGS : 0)
                 | (options.returnBody() ? RETURN_BODY : 0)
@@ -57,14 +65,18 @@ public final class ForwardCodec {
         if (context != null) {
             ContextCodec.write(context, sink);
         }
-        sink.fixed64(id.high());
-        sink.fixed64(id.low());
+        if (id != null) {
+            sink.fixed64(id.high()).fixed64(id.low());
+        }
         optional(options.w(), sink);
         optional(options.pw(), sink);
         sink.varint(required.ifMatch().size());
         required.ifMatch().forEach(sink::text);
         sink.text(request.requestId());
         ContentCodec.write(content, 0, sink);
+        if (request.mutation() instanceof Mutation.Patch patch) {
+            sink.raw(patch.sequenced() ? 1 : 0);
+        }
         return sink.toByteArray();
     }
 
@@ -82,7 +94,7 @@ public final class ForwardCodec {
         Key key = key(source);
         int flags = source.raw();
         CausalContext context = has(flags, CONTEXT) ? ContextCodec.read(source) : null;
-        RequestId id = new RequestId(source.fixed64(), source.fixed64());
+        RequestId id = has(flags, WITHOUT_ID) ? null : new RequestId(source.fixed64(), source.fixed64());
         Integer w = optional(source);
         Integer pw = optional(source);
         List<String> tags = new ArrayList<>();
@@ -91,11 +103,25 @@ public final class ForwardCodec {
         }
         String requestId = source.text(MAX_TAG_BYTES);
         Content content = ContentCodec.read(has(flags, TOMBSTONE), 0, source);
+        Mutation mutation =
+                has(flags, PATCH) ? patch(content, source.varint(1) == 1) : Mutation.of(content, has(flags, FORCE));
         source.end();
-        Mutation mutation = Mutation.of(content, has(flags, FORCE));
         Preconditions required = new Preconditions(tags, has(flags, IF_NONE_MATCH_ANY), has(flags, REJECT_SIBLINGS));
         WriteRequest.Options options = new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY));
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
+    }
+
+    private static Mutation patch(Content content, boolean sequenced) throws MalformedRecordException {
+        Patch.Format format = Patch.Format.ofPatch(content.contentType());
+        if (format == null) {
+            throw new MalformedRecordException("forwarded patch of type '" + content.contentType() + "'");
+        }
+        try {
+            return Mutation.Patch.of(
+                    format, content.value(), content.lastModifiedMillis(), content.expiryMillis(), sequenced);
+        } catch (InvalidPatchException invalid) {
+            throw new MalformedRecordException("forwarded patch: " + invalid.getMessage());
+        }
     }
 
     private static boolean has(int flags, int flag) {

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
  * makes the write idempotent. A slow candidate gets only a share of the time budget; then the next one is tried in
  * parallel, and the first success wins.
+ *
+ * <p>A write of a document goes only to owners, in the order of the replica set, so that patches share commits. A patch
+ * without a request id is never repeated after an ambiguous failure. Nor is a sender's patch, because its sender would
+ * not learn of the second copy and would release the receipt.
  */
 public final class ForwardOperation {
     private static final int MARGIN_MILLIS = 20;
@@ -47,10 +51,14 @@ public final class ForwardOperation {
 
     private static final int SUSPECT_SHARE = 4;
 
+    private final LocalWrites local;
     private final Shard shard;
     private final Route route;
     private final WriteRequest request;
-    private final RequestId id;
+    private final @Nullable RequestId id;
+    /** Whether another node may be asked while an earlier one may have applied the write. */
+    private final boolean mayRepeat;
+
     private final Consumer<WriteResult> onResult;
     private final long deadlineNanos;
     private final List<Integer> candidates = new ArrayList<>();
@@ -65,17 +73,20 @@ public final class ForwardOperation {
     private boolean done;
     private byte @Nullable [] body;
 
-    public ForwardOperation(Shard shard, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        this(shard, route, request, shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
+    public ForwardOperation(LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        this(local, route, request, local.shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
     }
 
     private ForwardOperation(
-            Shard shard, Route route, WriteRequest request, long deadlineNanos, Consumer<WriteResult> onResult) {
-        this.shard = shard;
+            LocalWrites local, Route route, WriteRequest request, long deadlineNanos, Consumer<WriteResult> onResult) {
+        this.local = local;
+        this.shard = local.shard;
         this.route = route;
         this.request = request;
         RequestId given = request.id();
-        this.id = given != null
+        Mutation.Patch patch = request.mutation() instanceof Mutation.Patch one ? one : null;
+        this.mayRepeat = patch == null || (given != null && !patch.sequenced());
+        this.id = given != null || patch != null
                 ? given
                 : new RequestId(
                         shard.ports.randomness().nextLong(),
@@ -89,13 +100,13 @@ public final class ForwardOperation {
      * applied, the write is forwarded to another node.
      */
     public static Consumer<WriteResult> elsewhereIfFull(
-            Shard shard, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+            LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        long deadlineNanos = local.shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         return result -> {
             if (result instanceof RequestFailure failure
                     && failure.reason() == Reason.DISK_FULL
                     && failure.outcome() == Outcome.NONE) {
-                ForwardOperation elsewhere = new ForwardOperation(shard, route, request, deadlineNanos, onResult);
+                ForwardOperation elsewhere = new ForwardOperation(local, route, request, deadlineNanos, onResult);
                 elsewhere.refused(route.preferences().self(), failure);
                 elsewhere.selfRefused = true;
                 elsewhere.start();
@@ -124,7 +135,8 @@ public final class ForwardOperation {
             return;
         }
         PreferenceList preferences = route.preferences();
-        boolean conditional = !request.options().preconditions().isEmpty();
+        boolean document = local.changesDocument(request);
+        boolean conditional = document || !request.options().preconditions().isEmpty();
         List<Integer> outOfReach = new ArrayList<>();
         for (int slot = 0; slot < preferences.current().size(); slot++) {
             int owner = preferences.current().owner(slot);
@@ -135,7 +147,7 @@ public final class ForwardOperation {
         Comparator<Integer> fittest =
                 Comparator.comparing(this::isSuspectOrDead).thenComparing(this::saysItIsFull);
         candidates.sort(conditional ? fittest : fittest.thenComparingInt(shard::outstanding));
-        for (int fallback : shard.isSloppy(request.key()) ? preferences.fallbacks() : new int[0]) {
+        for (int fallback : shard.isSloppy(request.key()) && !document ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isInReach(fallback) ? candidates : outOfReach).add(fallback);
             }
@@ -162,7 +174,7 @@ public final class ForwardOperation {
             return;
         }
         long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        if (next == candidates.size() || left <= 0) {
+        if (next == candidates.size() || left <= 0 || (doubtful && !mayRepeat)) {
             if (pending == 0 || left <= 0) {
                 finish(exhausted(left <= 0));
             }
@@ -188,7 +200,7 @@ public final class ForwardOperation {
         long budget = Math.min(leftMillis, shard.settings.replicaMillis());
         Forward forward = new Forward(route.partition(), bytes);
         shard.ask(route, node, Shard.traced(route, asked.asked, forward), budget, asked);
-        if (next < candidates.size()) {
+        if (next < candidates.size() && mayRepeat) {
             long patience = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
             asked.patience = shard.ports.timers().schedule(patience, asked::onPatience);
         }
@@ -284,16 +296,15 @@ public final class ForwardOperation {
                 request.requestId(),
                 request.phases());
         pending++;
-        new WriteOperation(shard, store, route, named, result -> {
-                    pending--;
-                    if (result instanceof RequestFailure failure && mayPassOn(failure)) {
-                        refused(route.preferences().self(), failure);
-                        tryNext();
-                    } else {
-                        finish(result);
-                    }
-                })
-                .start();
+        local.start(store, route, named, result -> {
+            pending--;
+            if (result instanceof RequestFailure failure && mayPassOn(failure)) {
+                refused(route.preferences().self(), failure);
+                tryNext();
+            } else {
+                finish(result);
+            }
+        });
     }
 
     /** Whether the node applied nothing for a local reason, so that another node may succeed. */

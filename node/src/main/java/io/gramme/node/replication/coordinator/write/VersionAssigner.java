@@ -97,8 +97,7 @@ final class VersionAssigner {
         RequestFailure unwanted = WriteConditions.judge(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
         if (unwanted == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
-            unwanted =
-                    refused(Reason.CONTEXT_REQUIRED, "this bucket requires the current context to overwrite a key", 0);
+            unwanted = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
         if (unwanted != null) {
             return new Refused(unwanted);
@@ -119,7 +118,8 @@ final class VersionAssigner {
         LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
         Reservation reservation = room.reservation();
         return reservation == null
-                ? new Refused(noRoom(Invariants.present(room.refusal(), "neither reservation nor refusal")))
+                ? new Refused(
+                        noRoom(Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route))
                 : issue(reservation, base, write, wall);
     }
 
@@ -158,18 +158,20 @@ final class VersionAssigner {
         return new Write(content, context, tag, Shard.siblingsOf(bucket, local));
     }
 
-    private RequestFailure noRoom(LocalCopy.Refusal refusal) {
+    static RequestFailure noRoom(LocalCopy.Refusal refusal, ShardStore store, Route route) {
         return switch (refusal) {
             case DISK_FULL ->
-                refused(Reason.DISK_FULL, store.records().storage().room(), 0);
-            case HINTS_FULL -> refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS);
-            case OVERLOADED -> refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS);
+                Failures.refused(Reason.DISK_FULL, store.records().storage().room(), 0, route);
+            case HINTS_FULL -> Failures.refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS, route);
+            case OVERLOADED ->
+                Failures.refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS, route);
             case TOO_LARGE ->
-                refused(
+                Failures.refused(
                         Reason.VALUE_TOO_LARGE,
                         "the key's values would exceed the largest record that this node's disk accepts (32 MiB, less on a small volume); resolve the key's siblings, or split the value across several keys",
-                        0);
-            case STOPPED, UNREADABLE -> refused(Reason.DRAINING, "the node is stopping", 0);
+                        0,
+                        route);
+            case STOPPED, UNREADABLE -> Failures.refused(Reason.DRAINING, "the node is stopping", 0, route);
         };
     }
 

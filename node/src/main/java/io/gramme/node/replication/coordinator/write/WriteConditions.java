@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * evaluate them concurrently, which results in siblings.
  */
 final class WriteConditions {
+    static final String CONTEXT_TO_OVERWRITE = "this bucket requires the current context to overwrite a key";
+
     private WriteConditions() {}
 
     /** Rejects a delete that has neither a context nor force. Returns {@code null} for any other write. */
@@ -39,19 +41,25 @@ final class WriteConditions {
 
     /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
     static @Nullable RequestFailure judge(WriteRequest request, LiveView view, Route route) {
+        RequestFailure failure = judgeEtags(request, view, route);
+        if (failure == null && request.options().preconditions().rejectSiblings() && leavesSiblings(request, view)) {
+            return failed(
+                    Reason.CONFLICT,
+                    "the write would create a sibling, because its context does not cover all current versions",
+                    view,
+                    route);
+        }
+        return failure;
+    }
+
+    /** Like {@link #judge}, for a document, which never has siblings. */
+    static @Nullable RequestFailure judgeEtags(WriteRequest request, LiveView view, Route route) {
         Preconditions required = request.options().preconditions();
         if (required.ifNoneMatchAny() && !view.isNotFound()) {
             return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);
         }
         if (!required.ifMatch().isEmpty() && !matches(required.ifMatch(), view)) {
             return failed(Reason.PRECONDITION_FAILED, "the key has a different ETag", view, route);
-        }
-        if (required.rejectSiblings() && leavesSiblings(request, view)) {
-            return failed(
-                    Reason.CONFLICT,
-                    "the write would create a sibling, because its context does not cover all current versions",
-                    view,
-                    route);
         }
         return null;
     }

@@ -7,7 +7,6 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
-import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
@@ -31,12 +30,13 @@ import org.jspecify.annotations.Nullable;
  * performs any required read, creates the new version on the local copy, and passes it to a {@link Replication}.
  * Confined to the shard's event loop.
  */
-public final class WriteOperation {
+final class WriteOperation {
     private static final int AGAIN_MILLIS = 100;
 
     private final ClientWrite write;
     private final Shard shard;
     private final Route route;
+    private final Runnable asDocument;
     private State state = State.NEW;
     /** The number of the pause after which the quorum read started, 0 for none. */
     private int heardAfter;
@@ -51,14 +51,15 @@ public final class WriteOperation {
         OVER
     }
 
-    public WriteOperation(
-            Shard shard, ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        this.write = ClientWrite.of(shard, store, request, onResult);
-        this.shard = shard;
+    /** @param asDocument takes over if the record is a document although this node's settings do not say so */
+    WriteOperation(ClientWrite write, Route route, Runnable asDocument) {
+        this.write = write;
+        this.shard = write.shard();
+        this.asDocument = asDocument;
         this.route = route;
     }
 
-    public void start() {
+    void start() {
         Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
         ConsistencyLevel level = quorum.level();
         RequestFailure blind = WriteConditions.lackOfContext(write.request(), route);
@@ -158,7 +159,13 @@ public final class WriteOperation {
             recover(level, shown, context);
             return;
         }
-        VersionAssigner.Assigned assigned = versions.assign(union(base, shown), context);
+        StoredRecord known = union(base, shown, write.store());
+        if (known.record().isDocument()) {
+            become(State.OVER);
+            asDocument.run();
+            return;
+        }
+        VersionAssigner.Assigned assigned = versions.assign(known, context);
         if (assigned instanceof VersionAssigner.Refused refused) {
             refuse(refused.failure());
             return;
@@ -179,14 +186,13 @@ public final class WriteOperation {
                 : impossible;
     }
 
-    private StoredRecord union(@Nullable StoredRecord base, @Nullable KeyRecord shown) {
+    /** Merges the result of a read into the local copy, which is {@code null} if it is unreadable. */
+    static StoredRecord union(@Nullable StoredRecord base, @Nullable KeyRecord shown, ShardStore store) {
         boolean empty = base == null
                 || (base.record().context().isEmpty()
                         && base.record().siblings().isEmpty());
         if (base != null && (shown == null || !empty)) {
-            return shown == null
-                    ? base
-                    : base.receive(shown, write.store().records().identity());
+            return shown == null ? base : base.receive(shown, store.records().identity());
         }
         return StoredRecord.unmarked(shown == null ? KeyRecord.empty(SiblingsMode.KEEP) : shown);
     }

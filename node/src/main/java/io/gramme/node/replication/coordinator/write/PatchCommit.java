@@ -1,0 +1,349 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.metrics.DocumentMetrics;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.read.QuorumRead;
+import io.gramme.node.replication.coordinator.read.ReadCore;
+import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.LocalCopy;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Marker;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.document.DocumentEditor;
+import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.PatchReceipts;
+import io.gramme.node.store.storage.Storage;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One commit of patches to a document: it reads other replicas if necessary, applies the patches to this owner's copy in
+ * one event loop task, and passes the record to a {@link Replication}. Confined to the shard's event loop.
+ *
+ * <p>Only owners coordinate patches, so a read to which all owners responded shows every patch that was applied. Old
+ * receipts are dropped only after such a read. It also proves that whatever a client's context covers beyond the record
+ * has been purged or trimmed.
+ */
+final class PatchCommit {
+    private static final int BUSY_MILLIS = 100;
+    private static final int MARKER_BYTES = 20;
+
+    private final List<PendingPatch> patches;
+    /** The patch with the latest deadline. Its time limits the commit, and its trace shows the replicas. */
+    private final PendingPatch lead;
+
+    private final Shard shard;
+    private final ShardStore store;
+    private final Route route;
+    private final FullReads fullReads;
+    private final Runnable onEnd;
+    private final LocalCopy copy;
+    /** Whether another owner's copy was read in place of the unreadable local one. */
+    private boolean recovers;
+    /** The wall-clock time at which a read began to which all owners responded, or 0. */
+    private long fullReadMillis;
+
+    /** Pauses a shard's optional reads from all owners after one has failed, so that a slow owner delays few patches. */
+    static final class FullReads {
+        private static final long PAUSE_NANOS = 5_000_000_000L;
+        private boolean failed;
+        private long failedNanos;
+
+        boolean arePaused(long nowNanos) {
+            return failed && nowNanos - failedNanos < PAUSE_NANOS;
+        }
+
+        void onFailed(long nowNanos) {
+            failed = true;
+            failedNanos = nowNanos;
+        }
+    }
+
+    /** @param patches one patch, or several that can share a commit */
+    PatchCommit(List<PendingPatch> patches, Route route, FullReads fullReads, Runnable onEnd) {
+        PendingPatch latest = patches.get(0);
+        for (PendingPatch patch : patches) {
+            latest = patch.write.deadlineNanos() - latest.write.deadlineNanos() > 0 ? patch : latest;
+        }
+        this.patches = patches;
+        this.lead = latest;
+        this.shard = lead.write.shard();
+        this.store = lead.write.store();
+        this.route = route;
+        this.fullReads = fullReads;
+        this.onEnd = onEnd;
+        this.copy = shard.ownedCopy(store, route.partition(), lead.write.key());
+    }
+
+    void start() {
+        if (!mayCoordinate()) {
+            return;
+        }
+        StoredRecord local = copy.lookup();
+        if (local != null && wantsAllOwners(local.record())) {
+            readAllOwners();
+        } else if (local == null || lead.needsRead()) {
+            readQuorum(local == null);
+        } else {
+            apply(local);
+        }
+    }
+
+    /** Returns {@code true}, or refuses the patches. It must be called again after every wait. */
+    @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
+    private boolean mayCoordinate() {
+        Route now = Invariants.present(shard.route(lead.write.key()), "a ring is known");
+        if (shard.store() != store || !now.preferences().selfIsOwner() || !copy.isWritable()) {
+            refuse(Reason.OVERLOADED, "this node does not currently hold the partition");
+        } else if (!shard.mayIssueDots(now)) {
+            refuse(Reason.OVERLOADED, "this node cannot coordinate writes now");
+        } else if (store.epochs().isExhausted()) {
+            refuse(Reason.OVERLOADED, "waiting for a new counter range to be reserved");
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private boolean wantsAllOwners(KeyRecord local) {
+        boolean wanted = lacksContext(local)
+                || (route.ring().target(route.partition()).isEmpty()
+                        && !fullReads.arePaused(shard.nowNanos())
+                        && PatchReceipts.areDue(local, shard.ports.clock().wallMillis()));
+        return wanted && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
+    }
+
+    private boolean lacksContext(KeyRecord record) {
+        CausalContext context = lead.request().context();
+        return context != null && lead.patch.removes() && !record.context().covers(context);
+    }
+
+    private void readAllOwners() {
+        int owners = route.preferences().current().size();
+        long wall = shard.ports.clock().wallMillis();
+        long budget = Math.min(lead.write.leftMillis() / 4, shard.settings.slowMillis());
+        read(new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, budget, outcome -> {
+            if (outcome instanceof QuorumRead.Merged read) {
+                fullReadMillis = wall;
+                onRead(read.merged());
+                return;
+            }
+            fullReads.onFailed(shard.nowNanos());
+            if (lead.needsRead()) {
+                readQuorum(false);
+            } else {
+                onRead(null);
+            }
+        });
+    }
+
+    /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
+    private void readQuorum(boolean unreadable) {
+        WriteRequest request = lead.request();
+        ReadRequest read =
+                new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
+        Quorums.Result quorum = Quorums.read(read, lead.write.bucket(), shard.settings, route);
+        ConsistencyLevel level = quorum.level();
+        if (level == null) {
+            fail(Invariants.present(quorum.failure(), "a quorum without level and failure"));
+            return;
+        }
+        ConsistencyLevel needed =
+                unreadable ? new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy()) : level;
+        CausalContext context = lead.patch.removes() ? request.context() : null;
+        read(needed, new ReadCore.Options(false, context, true), lead.write.leftMillis(), outcome -> {
+            if (outcome instanceof QuorumRead.Merged merged) {
+                recovers = unreadable;
+                onRead(merged.merged());
+            } else {
+                fail(((QuorumRead.Missed) outcome).failure());
+            }
+        });
+    }
+
+    private void read(
+            ConsistencyLevel level, ReadCore.Options options, long budgetMillis, Consumer<QuorumRead> onRead) {
+        ReadOperation.Query query = new ReadOperation.Query(
+                lead.write.key(),
+                level,
+                options,
+                (int) Math.max(1, budgetMillis),
+                lead.request().phases());
+        new ReadOperation(shard, route, query, onRead).start();
+    }
+
+    private void onRead(@Nullable KeyRecord merged) {
+        if (!mayCoordinate()) {
+            return;
+        }
+        StoredRecord local = copy.lookup();
+        if (local == null && !recovers) {
+            readQuorum(true);
+        } else {
+            apply(WriteOperation.union(local, merged, store));
+        }
+    }
+
+    private void apply(StoredRecord base) {
+        long wall = shard.ports.clock().wallMillis();
+        Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
+        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), wall);
+        WriteCore core = new WriteCore(lead.level, route.preferences());
+        QuorumResult impossible = core.refusal();
+        if (impossible != null) {
+            shard.ports.metrics().quorumMissed(lead.request().operation(), Failures.missOf(impossible));
+            RequestFailure failure = Failures.missed(impossible, core.replicas(), route);
+            patches.forEach(
+                    patch -> patch.answer(editor.knows(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+            onEnd.run();
+            return;
+        }
+        List<PendingPatch> contained = new ArrayList<>(patches.size());
+        for (PendingPatch patch : patches) {
+            if (!patch.isAnswered() && edit(editor, patch, wall)) {
+                contained.add(patch);
+            }
+        }
+        if (contained.isEmpty()) {
+            onEnd.run();
+            return;
+        }
+        if (fullReadMillis != 0) {
+            editor.dropOldReceipts(fullReadMillis);
+        }
+        replicate(editor, marker, contained, new Replication.Round(route, copy, core));
+    }
+
+    /** Returns whether the record now contains the patch. Otherwise its client has a response. */
+    private boolean edit(DocumentEditor editor, PendingPatch patch, long wall) {
+        RequestFailure unwanted = editor.knows(patch.tag) ? null : judge(editor, patch, wall);
+        if (unwanted != null) {
+            patch.answer(unwanted);
+            return false;
+        }
+        DocumentEditor.Result result = editor.apply(
+                patch.edit(wall), shard.stamps.stamp(wall, editor.stampFloor()).hlc());
+        if (result instanceof DocumentEditor.Refused refused) {
+            Reason reason = switch (refused.obstacle()) {
+                case WRONG_TYPE -> Reason.WRONG_TYPE;
+                case COUNTER_OVERFLOW -> Reason.COUNTER_OVERFLOW;
+                case TOO_LARGE -> Reason.DOCUMENT_TOO_LARGE;
+                case CONFLICT -> Reason.CONFLICT;
+            };
+            patch.answer(Failures.refused(reason, refused.detail(), 0, route));
+        } else if (result instanceof DocumentEditor.Repeated repeated) {
+            metrics().repeated();
+            patch.repeats = true;
+            patch.dot = repeated.dot();
+        } else {
+            patch.dot = ((DocumentEditor.Applied) result).dot();
+        }
+        return patch.dot != null;
+    }
+
+    private @Nullable RequestFailure judge(DocumentEditor editor, PendingPatch patch, long wall) {
+        WriteRequest request = patch.request();
+        boolean guarded = request.mutation() instanceof Mutation.Put
+                && request.context() == null
+                && Boolean.TRUE.equals(patch.write.bucket().requireContext());
+        if (!guarded && request.options().preconditions().isEmpty()) {
+            return null;
+        }
+        LiveView view = Documents.view(editor.record(), wall);
+        RequestFailure failure = WriteConditions.judgeEtags(request, view, route);
+        return failure == null && guarded && !view.isNotFound()
+                ? Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route)
+                : failure;
+    }
+
+    private void replicate(
+            DocumentEditor editor, Marker marker, List<PendingPatch> contained, Replication.Round round) {
+        KeyRecord record = editor.record();
+        Dot dot = Invariants.present(contained.get(0).dot, "the record contains the patch");
+        ClientWrite shared = shared(contained);
+        if (!editor.hasChanged()) {
+            Replication.ofKnown(shared, lead.level, round, new WriteOutcome.Known(record, dot, record.context()));
+            return;
+        }
+        Storage.WriteKind kind = record.holdsOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        LocalCopy.Room room =
+                copy.reserve(kind, (int) Math.min(RecordCodec.sizeBound(record) + MARKER_BYTES, Integer.MAX_VALUE));
+        Storage.Reservation reservation = room.reservation();
+        if (reservation == null) {
+            fail(VersionAssigner.noRoom(
+                    Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route));
+            return;
+        }
+        metrics().committed(contained.size(), editor.evicted());
+        WriteOutcome.Accepted accepted =
+                new WriteOutcome.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
+        Replication.ofNew(shared, lead.level, round, new VersionAssigner.New(reservation, accepted));
+    }
+
+    /** Returns the write that stands for all patches in the record, and passes its result to each. */
+    private ClientWrite shared(List<PendingPatch> contained) {
+        WriteRequest request = lead.request();
+        WriteRequest.Options own = request.options();
+        WriteRequest withBody = new WriteRequest(
+                request.key(),
+                request.mutation(),
+                null,
+                null,
+                new WriteRequest.Options(own.w(), own.pw(), own.preconditions(), true),
+                request.budgetMillis(),
+                request.requestId(),
+                request.phases());
+        return new ClientWrite(shard, store, withBody, lead.write.bucket(), lead.write.startNanos(), result -> {
+            contained.forEach(patch -> patch.answer(resultOf(patch, result)));
+            onEnd.run();
+        });
+    }
+
+    private static WriteResult resultOf(PendingPatch patch, WriteResult shared) {
+        if (!(shared instanceof WriteResult.Written written)) {
+            return shared;
+        }
+        return new WriteResult.Written(
+                Invariants.present(patch.dot, "the record contains the patch"),
+                written.context(),
+                written.etag(),
+                patch.request().options().returnBody() ? written.view() : null,
+                written.achieved());
+    }
+
+    private DocumentMetrics metrics() {
+        return shard.ports.metrics().documents();
+    }
+
+    private void refuse(Reason reason, String detail) {
+        fail(Failures.refused(reason, detail, BUSY_MILLIS, route));
+    }
+
+    /** Ends a commit that has stored nothing. */
+    private void fail(RequestFailure failure) {
+        patches.forEach(patch -> patch.answer(patch.repeats ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+        onEnd.run();
+    }
+}

@@ -1,0 +1,112 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs one commit at a time for each document. Patches that arrive meanwhile wait, and then share the next commit's
+ * record, fsync and messages. Admission control bounds the queues. Confined to the shard's event loop.
+ */
+final class PatchQueues {
+    private static final int MOST_PER_COMMIT = 256;
+
+    private final Shard shard;
+    private final PatchCommit.FullReads fullReads;
+    /** The waiting patches of each key that has a commit in flight. */
+    private final Map<Key, List<PendingPatch>> queues = new HashMap<>();
+
+    PatchQueues(Shard shard) {
+        this.shard = shard;
+        this.fullReads = new PatchCommit.FullReads();
+    }
+
+    void submit(ClientWrite write, Route route) {
+        Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
+        ConsistencyLevel level = quorum.level();
+        RequestFailure refusal =
+                level == null ? quorum.failure() : WriteConditions.lackOfContext(write.request(), route);
+        if (level == null || refusal != null) {
+            write.onResult().accept(Invariants.present(refusal, "a quorum without level and failure"));
+            return;
+        }
+        Content content = write.request().mutation().content();
+        if (!content.metadata().isEmpty()) {
+            refuse(write, "a document cannot have metadata; put it into a field", route);
+            return;
+        }
+        try {
+            enqueue(new PendingPatch(write, patchOf(write.request()), level), route);
+        } catch (InvalidPatchException invalid) {
+            refuse(write, String.valueOf(invalid.getMessage()), route);
+        }
+    }
+
+    private static void refuse(ClientWrite write, String detail, Route route) {
+        write.onResult().accept(Failures.refused(Reason.INVALID_PATCH, detail, 0, route));
+    }
+
+    private static Patch patchOf(WriteRequest request) throws InvalidPatchException {
+        if (request.mutation() instanceof Mutation.Patch patch) {
+            return patch.parsed();
+        }
+        Content content = request.mutation().content();
+        return content.tombstone() ? Patch.DELETE : Patch.parse(Patch.Format.REPLACEMENT, content.value());
+    }
+
+    private void enqueue(PendingPatch patch, Route route) {
+        Key key = patch.write.key();
+        List<PendingPatch> waiting = queues.putIfAbsent(key, new ArrayList<>(0));
+        if (waiting == null) {
+            commit(key, List.of(patch), route);
+        } else {
+            waiting.add(patch);
+            shard.timer.add(patch);
+        }
+    }
+
+    private void commit(Key key, List<PendingPatch> patches, Route route) {
+        new PatchCommit(patches, route, fullReads, () -> onCommitEnded(key)).start();
+    }
+
+    private void onCommitEnded(Key key) {
+        if (Invariants.present(queues.get(key), "a commit is in flight").isEmpty()) {
+            queues.remove(key);
+        } else {
+            shard.ports.timers().schedule(0, () -> commitNext(key));
+        }
+    }
+
+    private void commitNext(Key key) {
+        List<PendingPatch> batch = new ArrayList<>();
+        List<PendingPatch> left = new ArrayList<>();
+        for (PendingPatch patch : Invariants.present(queues.get(key), "patches are waiting")) {
+            if (!patch.isAnswered()) {
+                boolean joins =
+                        batch.isEmpty() || (batch.size() < MOST_PER_COMMIT && patch.canShareCommit(batch.get(0)));
+                (joins ? batch : left).add(patch);
+            }
+        }
+        queues.put(key, left);
+        if (batch.isEmpty()) {
+            queues.remove(key);
+        } else {
+            commit(key, batch, Invariants.present(shard.route(key), "a ring is known"));
+        }
+    }
+}

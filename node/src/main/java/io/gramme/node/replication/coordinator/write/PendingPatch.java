@@ -1,0 +1,112 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.document.DocumentEditor;
+import io.gramme.node.store.document.Patch;
+import org.jspecify.annotations.Nullable;
+
+/** A patch, put or delete of a document, from its arrival at the coordinator to its one response. */
+final class PendingPatch implements RequestTimer.Timed {
+    /** An odd constant that spreads one half of a request id before it is combined with the other. */
+    private static final long SPREAD = 0x9e3779b97f4a7c15L;
+
+    final ClientWrite write;
+    final Patch patch;
+    final ConsistencyLevel level;
+    final @Nullable PatchTag tag;
+
+    /** The dot of its receipt, once a commit contains it. */
+    @Nullable
+    Dot dot;
+
+    /** Whether an earlier attempt applied it. */
+    boolean repeats;
+
+    private boolean answered;
+
+    PendingPatch(ClientWrite write, Patch patch, ConsistencyLevel level) {
+        this.write = write;
+        this.patch = patch;
+        this.level = level;
+        this.tag = tagOf(write.request());
+    }
+
+    private static @Nullable PatchTag tagOf(WriteRequest request) {
+        RequestId id = request.id();
+        if (id == null) {
+            return null;
+        }
+        long fingerprint = RequestTag.of(id, request.mutation().content()).valueHash();
+        return request.mutation() instanceof Mutation.Patch patch && patch.sequenced()
+                ? new PatchTag(id.high(), id.low(), fingerprint)
+                : new PatchTag(id.high() * SPREAD + id.low(), 0, fingerprint);
+    }
+
+    WriteRequest request() {
+        return write.request();
+    }
+
+    boolean needsRead() {
+        return patch.removes() || !request().options().preconditions().isEmpty();
+    }
+
+    /** Whether both can succeed or fail with the same read and the same acknowledgements. */
+    boolean canShareCommit(PendingPatch other) {
+        return isUnconditional()
+                && other.isUnconditional()
+                && level.equals(other.level)
+                && needsRead() == other.needsRead();
+    }
+
+    private boolean isUnconditional() {
+        return request().context() == null
+                && request().options().preconditions().isEmpty();
+    }
+
+    DocumentEditor.Edit edit(long wallMillis) {
+        Content content = request().mutation().content();
+        Long ttl = write.bucket().ttlMillis();
+        long expiry = content.expiryMillis() == 0 && ttl != null && ttl > 0 ? wallMillis + ttl : content.expiryMillis();
+        Integer own = write.bucket().maxValueBytes();
+        int maxBytes = own != null ? own : write.shard().settings.maxValueBytes();
+        return new DocumentEditor.Edit(patch, request().context(), tag, expiry, maxBytes);
+    }
+
+    boolean isAnswered() {
+        return answered;
+    }
+
+    void answer(WriteResult result) {
+        if (!answered) {
+            answered = true;
+            write.onResult().accept(result);
+        }
+    }
+
+    @Override
+    public boolean onTick(long nowNanos) {
+        if (!answered && nowNanos - write.deadlineNanos() >= 0) {
+            answer(
+                    dot == null
+                            ? RequestFailure.of(
+                                    Reason.QUORUM_TIMEOUT,
+                                    Outcome.NONE,
+                                    "the key's earlier changes did not finish in time")
+                            : RequestFailure.of(
+                                    Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, "too few replicas responded in time"));
+        }
+        return !answered;
+    }
+}

@@ -1,0 +1,173 @@
+package io.gramme.node.store.causality;
+
+import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.store.causality.DocumentEntry.Element;
+import io.gramme.node.store.causality.DocumentEntry.Exclusion;
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.DocumentEntry.Register;
+import io.gramme.node.store.causality.DocumentEntry.Reset;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import java.util.List;
+
+/**
+ * Encodes the entries of documents. A total or amount is a sign byte and a varint, inverted if it is negative.
+ *
+ * <pre>
+ * entry = 1 path json | 2 path json | 3 path json       register, element, exclusion
+ *       | 4 path first total revision                   share
+ *       | 5 dot last total                              reset
+ *       | 6                                             receipt without a tag
+ *       | 7 sender(8) number fingerprint(8) writes n (path amount)*
+ * path  = n name*
+ * </pre>
+ */
+final class DocumentEntryCodec {
+    private static final int REGISTER = 1;
+    private static final int ELEMENT = 2;
+    private static final int EXCLUSION = 3;
+    private static final int SHARE = 4;
+    private static final int RESET = 5;
+    private static final int UNTAGGED = 6;
+    private static final int RECEIPT = 7;
+
+    /** Above the depth that a patch may have. It bounds the recursion of the readers. */
+    private static final int MOST_NAMES = 64;
+
+    private static final int MOST_WRITES = 1 << 20;
+    private static final int NUMBERS_BYTES = 48;
+
+    private DocumentEntryCodec() {}
+
+    static void write(DocumentEntry entry, ByteSink sink) {
+        if (entry instanceof Register register) {
+            path(register.path(), sink.raw(REGISTER)).text(register.json());
+        } else if (entry instanceof Element element) {
+            path(element.path(), sink.raw(ELEMENT)).text(element.json());
+        } else if (entry instanceof Exclusion exclusion) {
+            path(exclusion.path(), sink.raw(EXCLUSION)).text(exclusion.json());
+        } else if (entry instanceof Share share) {
+            path(share.path(), sink.raw(SHARE)).varint(share.first());
+            signed(share.total(), sink).varint(share.revision());
+        } else if (entry instanceof Reset reset) {
+            ContextCodec.writeDot(0, reset.series(), sink.raw(RESET));
+            signed(reset.total(), sink.varint(reset.last()));
+        } else {
+            writeReceipt((PatchReceipt) entry, sink);
+        }
+    }
+
+    private static void writeReceipt(PatchReceipt receipt, ByteSink sink) {
+        PatchTag tag = receipt.tag();
+        if (tag == null) {
+            sink.raw(UNTAGGED);
+            return;
+        }
+        sink.raw(RECEIPT).fixed64(tag.sender()).varint(tag.number()).fixed64(tag.fingerprint());
+        sink.varint(receipt.writes()).varint(receipt.increments().size());
+        for (Increment increment : receipt.increments()) {
+            signed(increment.amount(), path(increment.path(), sink));
+        }
+    }
+
+    private static ByteSink path(List<String> path, ByteSink sink) {
+        sink.varint(path.size());
+        for (int i = 0; i < path.size(); i++) {
+            sink.text(path.get(i));
+        }
+        return sink;
+    }
+
+    static DocumentEntry read(ByteSource source) throws MalformedRecordException {
+        int kind = source.raw();
+        return switch (kind) {
+            case REGISTER -> new Register(path(source), json(source));
+            case ELEMENT -> new Element(path(source), json(source));
+            case EXCLUSION -> new Exclusion(path(source), json(source));
+            case SHARE -> new Share(path(source), counter(source), signed(source), source.varint(Long.MAX_VALUE));
+            case RESET -> new Reset(ContextCodec.readDot(0, source), counter(source), signed(source));
+            case UNTAGGED -> new PatchReceipt(null, 0, List.of());
+            case RECEIPT -> readReceipt(source);
+            default -> throw new MalformedRecordException("document entry of kind " + kind);
+        };
+    }
+
+    private static PatchReceipt readReceipt(ByteSource source) throws MalformedRecordException {
+        PatchTag tag = new PatchTag(source.fixed64(), source.varint(Long.MAX_VALUE), source.fixed64());
+        int writes = (int) source.varint(MOST_WRITES);
+        Increment[] increments = new Increment[source.count(2)];
+        for (int i = 0; i < increments.length; i++) {
+            increments[i] = new Increment(path(source), signed(source));
+        }
+        return new PatchReceipt(tag, writes, List.of(increments));
+    }
+
+    private static List<String> path(ByteSource source) throws MalformedRecordException {
+        String[] names = new String[(int) source.varint(MOST_NAMES)];
+        for (int i = 0; i < names.length; i++) {
+            names[i] = source.text(source.remaining());
+        }
+        return List.of(names);
+    }
+
+    private static String json(ByteSource source) throws MalformedRecordException {
+        String json = source.text(source.remaining());
+        if (json.isEmpty()) {
+            throw new MalformedRecordException("document entry with an empty value");
+        }
+        return json;
+    }
+
+    private static long counter(ByteSource source) throws MalformedRecordException {
+        long counter = source.varint(Long.MAX_VALUE);
+        if (counter == 0) {
+            throw new MalformedRecordException("document entry with the dot counter 0");
+        }
+        return counter;
+    }
+
+    private static ByteSink signed(long value, ByteSink sink) {
+        return sink.raw(value < 0 ? 1 : 0).varint(value < 0 ? ~value : value);
+    }
+
+    private static long signed(ByteSource source) throws MalformedRecordException {
+        return source.varint(1) == 0 ? source.varint() : ~source.varint();
+    }
+
+    /** A cheap upper bound of an entry's encoded length in bytes. */
+    static long sizeBound(DocumentEntry entry) {
+        if (entry instanceof Register register) {
+            return sizeBound(register.path()) + sizeBound(register.json());
+        } else if (entry instanceof Element element) {
+            return sizeBound(element.path()) + sizeBound(element.json());
+        } else if (entry instanceof Exclusion exclusion) {
+            return sizeBound(exclusion.path()) + sizeBound(exclusion.json());
+        } else if (entry instanceof Share share) {
+            return sizeBound(share.path()) + NUMBERS_BYTES;
+        }
+        long bound = NUMBERS_BYTES;
+        if (entry instanceof PatchReceipt receipt) {
+            for (int i = 0; i < receipt.increments().size(); i++) {
+                bound += sizeBound(receipt.increments().get(i).path()) + 10;
+            }
+        }
+        return bound;
+    }
+
+    private static long sizeBound(List<String> path) {
+        long bound = 2;
+        for (int i = 0; i < path.size(); i++) {
+            bound += sizeBound(path.get(i));
+        }
+        return bound;
+    }
+
+    /** Long texts are measured, because three bytes for each character could exceed the largest record. */
+    private static long sizeBound(String text) {
+        return 5
+                + (text.length() < 1024
+                        ? 3L * text.length()
+                        : ValueBytes.of(text).length());
+    }
+}

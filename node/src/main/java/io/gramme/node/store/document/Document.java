@@ -1,0 +1,146 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.Register;
+import io.gramme.node.store.causality.DocumentEntry.Reset;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record's entries, arranged for reading and changing them. It leaves out the entries that no longer count: expired
+ * ones, superseded resets, and those of a doubled patch that were removed from its other copy.
+ *
+ * <p>A plain JSON value, written before its bucket became a merge bucket, appears as registers that all have its dot.
+ */
+final class Document {
+    /** A time at which nothing has expired. */
+    static final long TIMELESS = 0;
+
+    final Field root = new Field();
+    /** The latest reset of each series. */
+    final Map<Dot, Sibling> resets = new HashMap<>();
+
+    final List<Sibling> receipts = new ArrayList<>();
+    /** The dots of the plain JSON values. */
+    final List<Dot> converted = new ArrayList<>(0);
+    /** The plain values that are no valid documents. */
+    final List<Sibling> foreign = new ArrayList<>(0);
+
+    final DoubledPatches doubled;
+
+    Document(KeyRecord record, long nowMillis) {
+        List<Sibling> siblings = record.siblings();
+        for (Sibling sibling : siblings) {
+            if (sibling.entry() instanceof PatchReceipt) {
+                receipts.add(sibling);
+            } else if (sibling.entry() instanceof Reset reset) {
+                resets.merge(reset.series(), sibling, Document::laterReset);
+            }
+        }
+        doubled = DoubledPatches.of(record, receipts, resets);
+        for (Sibling sibling : siblings) {
+            List<String> path = Field.pathOf(sibling.entry());
+            boolean live = sibling.content().isLiveAt(nowMillis);
+            if (path != null && (live || sibling.content().tombstone()) && !doubled.isRemoved(sibling)) {
+                root.at(path).entries.add(sibling);
+            } else if (sibling.entry() == null && live) {
+                convert(sibling);
+            }
+        }
+    }
+
+    private static Sibling laterReset(Sibling one, Sibling other) {
+        long mine = resetOf(one).last();
+        long theirs = resetOf(other).last();
+        return mine > theirs || (mine == theirs && one.dot().compareTo(other.dot()) > 0) ? one : other;
+    }
+
+    static Reset resetOf(Sibling sibling) {
+        if (sibling.entry() instanceof Reset reset) {
+            return reset;
+        }
+        throw new IllegalArgumentException(sibling.dot() + " is not a reset");
+    }
+
+    static Dot seriesOf(Sibling sibling, Share share) {
+        return new Dot(sibling.dot().actor(), share.first());
+    }
+
+    private void convert(Sibling plain) {
+        try {
+            convert(
+                    plain,
+                    List.of(),
+                    Patch.parse(Patch.Format.REPLACEMENT, plain.content().value())
+                            .merge());
+            converted.add(plain.dot());
+        } catch (InvalidPatchException notADocument) {
+            foreign.add(plain);
+        }
+    }
+
+    private void convert(Sibling plain, List<String> path, Patch.@Nullable Merge value) {
+        if (value instanceof Patch.Members object && !object.byName().isEmpty()) {
+            object.byName().forEach((name, member) -> convert(plain, Field.child(path, name), member));
+            return;
+        }
+        DocumentEntry register = new Register(path, value instanceof Patch.Assign assign ? assign.json() : "{}");
+        Content times = plain.content();
+        root.at(path)
+                .entries
+                .add(Sibling.of(plain.dot(), plain.hlc(), register, times.lastModifiedMillis(), times.expiryMillis()));
+    }
+
+    /** Returns what a share adds to its counter: its total without the removed and the doubled increments. */
+    long net(Sibling sibling, Share share) {
+        if (resets.isEmpty() && doubled.isEmpty()) {
+            return share.total();
+        }
+        Dot series = seriesOf(sibling, share);
+        Sibling reset = resets.get(series);
+        return share.total() - (reset == null ? 0 : resetOf(reset).total()) - doubled.surplus(series);
+    }
+
+    /** Returns the value of a field as a counter. */
+    long count(Field field) {
+        String base = field.base(Field.Kind.COUNTER);
+        long sum = base == null ? 0 : Long.parseLong(base);
+        for (Sibling sibling : field.entries) {
+            sum += sibling.entry() instanceof Share share ? net(sibling, share) : 0;
+        }
+        return sum;
+    }
+
+    /** Whether the share's actor will not continue it, once that actor has seen this document. */
+    boolean isClosed(Sibling sibling, Share share) {
+        return share.revision() > 0 || resets.containsKey(seriesOf(sibling, share));
+    }
+
+    /** Returns the latest expiry of these entries, or 0 if one of them has none or none of them is a value. */
+    static long expiryOf(List<Sibling> entries) {
+        long latest = 0;
+        for (Sibling sibling : entries) {
+            if (!sibling.content().tombstone() && sibling.content().expiryMillis() == 0) {
+                return 0;
+            }
+            latest = Math.max(latest, sibling.content().expiryMillis());
+        }
+        return latest;
+    }
+
+    /** Returns the entries of all fields. */
+    List<Sibling> fieldEntries() {
+        List<Sibling> entries = new ArrayList<>();
+        root.collect(entries);
+        return entries;
+    }
+}

@@ -1,0 +1,146 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The patches that several coordinators applied, because a retry reached one that had not seen the first attempt. Their
+ * receipts have equal tags. Such a patch counts once, and whatever was removed from one copy is removed from all.
+ */
+final class DoubledPatches {
+    private static final DoubledPatches NONE = new DoubledPatches();
+
+    /** The receipts of each doubled patch, in ascending order of dot. */
+    private final List<List<Sibling>> groups = new ArrayList<>();
+
+    private final Set<Dot> receipts = new HashSet<>();
+    private final Set<Dot> removed = new HashSet<>();
+    private final Map<Dot, Long> surplus = new HashMap<>();
+
+    private DoubledPatches() {}
+
+    static DoubledPatches of(KeyRecord record, List<Sibling> receipts, Map<Dot, Sibling> resets) {
+        // One actor never applies a patch twice, and receipts are in the order of their actors.
+        if (receipts.size() < 2
+                || receipts.get(0).dot().actor()
+                        == receipts.get(receipts.size() - 1).dot().actor()) {
+            return NONE;
+        }
+        Map<PatchTag, List<Sibling>> byTag = new HashMap<>();
+        DoubledPatches doubled = new DoubledPatches();
+        for (Sibling receipt : receipts) {
+            PatchTag tag = PatchReceipts.of(receipt).tag();
+            if (tag != null) {
+                List<Sibling> copies = byTag.computeIfAbsent(tag, unused -> new ArrayList<>(1));
+                copies.add(receipt);
+                if (copies.size() == 2) {
+                    doubled.groups.add(copies);
+                }
+            }
+        }
+        if (!doubled.groups.isEmpty()) {
+            doubled.examine(record, resets);
+        }
+        return doubled;
+    }
+
+    private void examine(KeyRecord record, Map<Dot, Sibling> resets) {
+        Set<Dot> held = new HashSet<>();
+        Map<List<String>, List<Sibling>> shares = new HashMap<>();
+        for (Sibling sibling : record.siblings()) {
+            held.add(sibling.dot());
+            if (sibling.entry() instanceof Share share) {
+                shares.computeIfAbsent(share.path(), unused -> new ArrayList<>())
+                        .add(sibling);
+            }
+        }
+        for (List<Sibling> copies : groups) {
+            copies.forEach(copy -> receipts.add(copy.dot()));
+            findRemoved(copies, held);
+            for (Increment increment : PatchReceipts.of(copies.get(0)).increments()) {
+                deduct(increment.amount(), copies, shares.getOrDefault(increment.path(), List.of()), resets);
+            }
+        }
+    }
+
+    /** The copies number their registers and elements alike, so each has a counterpart at the same distance. */
+    private void findRemoved(List<Sibling> copies, Set<Dot> held) {
+        for (int i = 1; i <= PatchReceipts.of(copies.get(0)).writes(); i++) {
+            List<Dot> counterparts = new ArrayList<>(copies.size());
+            for (Sibling copy : copies) {
+                counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + i));
+            }
+            if (!held.containsAll(counterparts)) {
+                removed.addAll(counterparts);
+            }
+        }
+    }
+
+    /** A share that contains a copy of an increment. */
+    private record Holder(Dot series, long expiryMillis) {}
+
+    /** Counts the copy that expires first, or none if a copy was removed. */
+    private void deduct(long amount, List<Sibling> copies, List<Sibling> shares, Map<Dot, Sibling> resets) {
+        List<Holder> holders = new ArrayList<>();
+        for (Sibling copy : copies) {
+            for (Sibling sibling : shares) {
+                if (sibling.entry() instanceof Share share && contains(sibling, share, copy.dot(), resets)) {
+                    long expiry = sibling.content().expiryMillis();
+                    holders.add(new Holder(Document.seriesOf(sibling, share), expiry == 0 ? Long.MAX_VALUE : expiry));
+                }
+            }
+        }
+        holders.sort(Comparator.comparingLong(Holder::expiryMillis));
+        for (int i = holders.size() == copies.size() ? 1 : 0; i < holders.size(); i++) {
+            surplus.merge(holders.get(i).series(), amount, Long::sum);
+        }
+    }
+
+    private static boolean contains(Sibling sibling, Share share, Dot patch, Map<Dot, Sibling> resets) {
+        if (patch.actor() != sibling.dot().actor()
+                || patch.counter() < share.first()
+                || patch.counter() > sibling.dot().counter()) {
+            return false;
+        }
+        Sibling reset = resets.get(Document.seriesOf(sibling, share));
+        return reset == null || Document.resetOf(reset).last() < patch.counter();
+    }
+
+    boolean isEmpty() {
+        return groups.isEmpty();
+    }
+
+    /** Whether a receipt belongs to a doubled patch. */
+    boolean isDoubled(Sibling receipt) {
+        return !groups.isEmpty() && receipts.contains(receipt.dot());
+    }
+
+    /** Whether the counterpart of a register or element was removed. */
+    boolean isRemoved(Sibling sibling) {
+        return !removed.isEmpty() && removed.contains(sibling.dot());
+    }
+
+    /** The sum of a series' increments that do not count. */
+    long surplus(Dot series) {
+        return surplus.getOrDefault(series, 0L);
+    }
+
+    /** The receipts that remain to be dropped when each doubled patch keeps only its newest. */
+    Set<Dot> extraReceipts() {
+        Set<Dot> extra = new HashSet<>(receipts);
+        groups.forEach(copies ->
+                extra.remove(copies.stream().max(Sibling::byStamp).orElseThrow().dot()));
+        return extra;
+    }
+}

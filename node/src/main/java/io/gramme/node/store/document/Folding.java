@@ -1,0 +1,126 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shrinks a document's metadata without changing its value. It is safe only if all owners hold this version of the
+ * record and no other node holds anything that they lack, as a purge round establishes.
+ *
+ * <p>Every actor has then seen which shares are closed, so their totals are final and their resets are no longer
+ * needed. The closed shares of a counter become one, under the dot of the newest. Folding issues no dot, so owners that
+ * fold the same version get the same share, and a concurrent removal, which has seen that dot, removes it. The open
+ * shares are closed for the next round.
+ */
+public final class Folding {
+    /** The number of entries that folding must be able to remove, eventually, before it starts. */
+    private static final int WORTHWHILE = KeyRecord.MOST_UNFOLDED_ENTRIES;
+
+    /** Each owner adds a share again as soon as it coordinates an increment. */
+    private static final int USUAL_SHARES = 4;
+
+    private final KeyRecord record;
+    private final Document document;
+    private final List<Sibling> kept = new ArrayList<>();
+    private final Map<Counter, List<Sibling>> shares = new HashMap<>();
+
+    /** Shares can be combined only if they expire together. */
+    private record Counter(List<String> path, long expiryMillis) {}
+
+    private Folding(KeyRecord record) {
+        this.record = record;
+        this.document = new Document(record, Document.TIMELESS);
+        for (Sibling sibling : document.fieldEntries()) {
+            if (sibling.entry() instanceof Share share) {
+                Counter counter = new Counter(share.path(), sibling.content().expiryMillis());
+                shares.computeIfAbsent(counter, unused -> new ArrayList<>()).add(sibling);
+            } else if (!document.converted.contains(sibling.dot())) {
+                kept.add(sibling);
+            }
+        }
+        record.siblings().stream().filter(sibling -> sibling.entry() == null).forEach(kept::add);
+    }
+
+    /**
+     * Returns the folded record, or {@code null} if there is too little to fold.
+     *
+     * @param nowMillis the wall clock, which determines only the receipts to drop
+     */
+    public static @Nullable KeyRecord fold(KeyRecord record, long nowMillis) {
+        return record.mayNeedFolding() ? new Folding(record).fold(nowMillis) : null;
+    }
+
+    private @Nullable KeyRecord fold(long nowMillis) {
+        boolean settles = holdsSurplusInClosedSharesOnly();
+        Set<Dot> extra = document.doubled.extraReceipts();
+        // The newest receipt stays, so that no merge can leave the record without siblings.
+        Sibling newest = document.receipts.stream().max(Sibling::byStamp).orElse(null);
+        List<Sibling> receipts = new ArrayList<>(document.receipts);
+        receipts.removeIf(receipt ->
+                !receipt.equals(newest) && (extra.contains(receipt.dot()) || PatchReceipts.isOld(receipt, nowMillis)));
+        int gain = document.resets.size() + document.receipts.size() - receipts.size();
+        for (List<Sibling> ofCounter : shares.values()) {
+            gain += Math.max(0, ofCounter.size() - USUAL_SHARES);
+        }
+        if (gain < WORTHWHILE) {
+            return null;
+        }
+        shares.values().forEach(ofCounter -> foldCounter(ofCounter, settles));
+        kept.addAll(settles ? receipts : document.receipts);
+        if (!settles) {
+            kept.addAll(document.resets.values());
+        }
+        kept.sort(Comparator.comparing(Sibling::dot));
+        return new KeyRecord(record.context(), kept, record.mode(), record.retired());
+    }
+
+    /** An open share's total may still be replaced, so a correction of it would be lost. */
+    private boolean holdsSurplusInClosedSharesOnly() {
+        return shares.values().stream()
+                .flatMap(List::stream)
+                .allMatch(sibling -> document.isClosed(sibling, shareOf(sibling))
+                        || document.doubled.surplus(Document.seriesOf(sibling, shareOf(sibling))) == 0);
+    }
+
+    private void foldCounter(List<Sibling> ofCounter, boolean combines) {
+        List<Sibling> closed = new ArrayList<>();
+        for (Sibling sibling : ofCounter) {
+            if (!document.isClosed(sibling, shareOf(sibling))) {
+                kept.add(revised(sibling, shareOf(sibling).total(), Share.CLOSED));
+            } else {
+                (combines ? closed : kept).add(sibling);
+            }
+        }
+        if (closed.isEmpty()) {
+            return;
+        }
+        Sibling newest = closed.stream().max(Sibling::byStamp).orElseThrow();
+        long total = closed.stream()
+                .mapToLong(sibling -> document.net(sibling, shareOf(sibling)))
+                .sum();
+        kept.add(revised(newest, total, Math.max(Share.CLOSED, shareOf(newest).revision()) + 1));
+    }
+
+    private static Sibling revised(Sibling sibling, long total, long revision) {
+        DocumentEntry entry =
+                new Share(shareOf(sibling).path(), shareOf(sibling).first(), total, revision);
+        return new Sibling(sibling.dot(), sibling.hlc(), sibling.content(), null, List.of(), entry);
+    }
+
+    private static Share shareOf(Sibling sibling) {
+        if (sibling.entry() instanceof Share share) {
+            return share;
+        }
+        throw new IllegalArgumentException(sibling.dot() + " is not a share");
+    }
+}

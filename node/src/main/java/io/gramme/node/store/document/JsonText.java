@@ -1,0 +1,113 @@
+package io.gramme.node.store.document;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The canonical text of JSON values: no whitespace, one spelling for each string, and numbers with the digits that the
+ * client sent. Equal scalars therefore have equal text.
+ */
+final class JsonText {
+    /** Field names are users' data, so they are not interned. */
+    static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
+    private static final String SHORT_ESCAPES = "\"\\\b\f\n\r\t";
+    private static final String SHORT_LETTERS = "\"\\bfnrt";
+    private static final int LONGEST_SHOWN = 120;
+
+    private JsonText() {}
+
+    /** Returns the value at the parser's current token, and leaves the parser at the value's last token. */
+    static String read(JsonParser in) throws IOException {
+        StringBuilder out = new StringBuilder();
+        int depth = 0;
+        boolean separate = false;
+        for (JsonToken token = in.currentToken(); ; token = in.nextToken()) {
+            if (separate && !token.isStructEnd()) {
+                out.append(',');
+            }
+            switch (token) {
+                case FIELD_NAME -> quote(in.getText(), out).append(':');
+                case VALUE_STRING -> quote(in.getText(), out);
+                default -> out.append(in.getText());
+            }
+            separate = token.isScalarValue() || token.isStructEnd();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            if (depth == 0) {
+                return out.toString();
+            }
+        }
+    }
+
+    /** Splits the canonical text of an array into that of its items. */
+    static List<String> items(String array) {
+        try (JsonParser in = FACTORY.createParser(array)) {
+            List<String> items = new ArrayList<>();
+            in.nextToken();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                items.add(read(in));
+            }
+            return items;
+        } catch (IOException e) {
+            throw new UncheckedIOException("a stored array is not valid JSON", e);
+        }
+    }
+
+    /** Appends a JSON string. Unpaired surrogates are escaped, because UTF-8 cannot hold them. */
+    static StringBuilder quote(String text, StringBuilder out) {
+        out.append('"');
+        int plainFrom = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c == '"' || c == '\\' || isUnpaired(text, i)) {
+                out.append(text, plainFrom, i).append('\\');
+                int known = SHORT_ESCAPES.indexOf(c);
+                out.append(known >= 0 ? SHORT_LETTERS.substring(known, known + 1) : "u%04x".formatted((int) c));
+                plainFrom = i + 1;
+            }
+        }
+        return (plainFrom == 0 ? out.append(text) : out.append(text, plainFrom, text.length())).append('"');
+    }
+
+    static boolean isUnpaired(String text, int at) {
+        char c = text.charAt(at);
+        if (Character.isHighSurrogate(c)) {
+            return at + 1 == text.length() || !Character.isLowSurrogate(text.charAt(at + 1));
+        }
+        return Character.isLowSurrogate(c) && (at == 0 || !Character.isHighSurrogate(text.charAt(at - 1)));
+    }
+
+    static boolean isNumber(String json) {
+        char first = json.charAt(0);
+        return first == '-' || (first >= '0' && first <= '9');
+    }
+
+    static boolean isInteger(String json) {
+        return isNumber(json) && json.indexOf('.') < 0 && json.indexOf('e') < 0 && json.indexOf('E') < 0;
+    }
+
+    /** Names a path in a message: its JSON Pointer (RFC 6901) as a JSON string, or "the document". */
+    static String describe(List<String> path) {
+        if (path.isEmpty()) {
+            return "the document";
+        }
+        StringBuilder pointer = new StringBuilder();
+        path.forEach(name -> pointer.append('/').append(name.replace("~", "~0").replace("/", "~1")));
+        return shown(pointer.toString());
+    }
+
+    /** Quotes a client's text for a message, shortened if necessary. */
+    static String shown(String text) {
+        String start = text.length() > LONGEST_SHOWN ? text.substring(0, LONGEST_SHOWN) + "..." : text;
+        return quote(start, new StringBuilder()).toString();
+    }
+}

@@ -1,0 +1,94 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.ValueBytes;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A valid change of a document. Its parts apply in the order of the components. Immutable.
+ *
+ * @param replaces whether the whole document is removed first
+ * @param merge the fields to set and remove, or {@code null} for none
+ */
+public record Patch(
+        boolean replaces,
+        @Nullable Merge merge,
+        List<Member> removals,
+        List<Member> additions,
+        List<Increment> increments) {
+    public static final int MAX_DEPTH = 16;
+    public static final int MAX_PATH_BYTES = 512;
+    public static final int MAX_OPERATIONS = 1_000;
+
+    /** Removes the whole document. */
+    public static final Patch DELETE = new Patch(true, null, List.of(), List.of(), List.of());
+
+    /** The syntax of a request's body. */
+    public enum Format {
+        /** JSON Merge Patch, RFC 7396. */
+        MERGE("application/merge-patch+json"),
+        /** An object with any of the members {@code merge}, {@code remove}, {@code add} and {@code inc}. */
+        OPERATIONS("application/vnd.gramme.patch+json"),
+        /** The whole new document, in which {@code null} is a value. */
+        REPLACEMENT("application/json");
+
+        private final String mediaType;
+
+        Format(String mediaType) {
+            this.mediaType = mediaType;
+        }
+
+        /** Returns the patch format with exactly this media type, or {@code null}. */
+        public static @Nullable Format ofPatch(String mediaType) {
+            return mediaType.equals(MERGE.mediaType)
+                    ? MERGE
+                    : mediaType.equals(OPERATIONS.mediaType) ? OPERATIONS : null;
+        }
+
+        public String mediaType() {
+            return mediaType;
+        }
+    }
+
+    /** The change of one field in a merge patch. */
+    public sealed interface Merge {}
+
+    /** Sets the field to a scalar or an array. */
+    public record Assign(String json) implements Merge {}
+
+    public record Unset() implements Merge {}
+
+    /** Makes the field an object, and changes these members in their order. */
+    public record Members(Map<String, Merge> byName) implements Merge {}
+
+    /** A scalar, and the path of its set. */
+    public record Member(List<String> path, String json) {}
+
+    /** Parses a body, which may begin with a byte order mark. */
+    public static Patch parse(Format format, ValueBytes utf8) throws InvalidPatchException {
+        return PatchParser.parse(format, utf8);
+    }
+
+    /** Whether the patch can remove or overwrite anything, so that its effect depends on what its coordinator has seen. */
+    public boolean removes() {
+        return replaces || merge != null || !removals.isEmpty();
+    }
+
+    /** The number of registers and elements that the patch writes. */
+    int writes() {
+        return (merge == null ? 0 : assignments(merge)) + additions.size();
+    }
+
+    private static int assignments(Merge merge) {
+        if (!(merge instanceof Members members)) {
+            return merge instanceof Assign ? 1 : 0;
+        }
+        int count = 0;
+        for (Merge member : members.byName().values()) {
+            count += assignments(member);
+        }
+        return count;
+    }
+}

@@ -1,0 +1,336 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.Element;
+import io.gramme.node.store.causality.DocumentEntry.Exclusion;
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.DocumentEntry.Register;
+import io.gramme.node.store.causality.DocumentEntry.Reset;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Refused;
+import io.gramme.node.store.document.Field.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that one patch makes to a document's fields. They are undone if the patch is refused.
+ *
+ * <p>The patch's registers and elements get the dots that follow its receipt, in the patch's order, so that two copies of
+ * a patch number them alike. Entries that depend on the document's state get the dots after those.
+ */
+final class PatchEffect {
+    private final Document document;
+    private final DocumentEditor.Edit edit;
+    private final Origin origin;
+    /** The other version of each changed field's entries; see {@link #swap}. */
+    private final Map<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
+
+    private final List<Sibling> resets = new ArrayList<>(0);
+    private final Map<String, Set<String>> arrays = new HashMap<>();
+    private long writeCounter;
+    private long lastCounter;
+    private long expiryMillis;
+    private @Nullable List<String> grownAt;
+    private @Nullable Refused refused;
+
+    /** @param stored the context of the record before any patch */
+    record Origin(CausalContext stored, Dot receipt, long hlc, long nowMillis) {}
+
+    PatchEffect(Document document, DocumentEditor.Edit edit, Origin origin) {
+        this.document = document;
+        this.edit = edit;
+        this.origin = origin;
+        this.writeCounter = origin.receipt.counter();
+        this.lastCounter = writeCounter + edit.patch().writes();
+    }
+
+    long lastCounter() {
+        return lastCounter;
+    }
+
+    /** Returns the reason to refuse the patch, or {@code null} if it was applied. */
+    @Nullable
+    Refused apply() {
+        Patch patch = edit.patch();
+        if (!patch.replaces()
+                && !document.foreign.isEmpty()
+                && (document.receipts.isEmpty() || document.root.isAbsent())) {
+            return new Refused(
+                    Obstacle.WRONG_TYPE, "the key holds a value that is no JSON document; replace or delete it");
+        }
+        boolean creates = patch.replaces() || document.root.isAbsent();
+        expiryMillis = creates ? edit.expiryMillis() : Document.expiryOf(document.fieldEntries());
+        if (patch.replaces()) {
+            clear(document.root);
+        }
+        if (patch.merge() != null) {
+            merge(document.root, List.of(), patch.merge());
+        }
+        patch.removals().forEach(this::remove);
+        patch.additions().forEach(this::add);
+        patch.increments().forEach(this::increment);
+        if (refused == null && grownAt != null) {
+            checkSize(grownAt);
+        }
+        if (refused != null) {
+            swap();
+            return refused;
+        }
+        resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
+        if (patch.replaces()) {
+            document.foreign.removeIf(this::isSeen);
+        }
+        return null;
+    }
+
+    private void merge(Field field, List<String> path, Patch.Merge change) {
+        if (change instanceof Patch.Members members) {
+            if (field.kind() != Kind.OBJECT) {
+                clear(field);
+            }
+            dropOtherKinds(field, Kind.OBJECT);
+            members.byName().forEach((name, member) -> merge(field.member(name), Field.child(path, name), member));
+            if (field.kind() != Kind.OBJECT) {
+                grownAt = path;
+                put(field, ++lastCounter, new Register(path, "{}"));
+            }
+            return;
+        }
+        clear(field);
+        if (change instanceof Patch.Assign assign) {
+            grownAt = path;
+            put(field, ++writeCounter, new Register(path, assign.json()));
+        }
+    }
+
+    private void remove(Patch.Member member) {
+        Field set = open(member.path(), Kind.SET, "remove from");
+        drop(set, sibling -> isElement(sibling, member.json()));
+        boolean inArray = false;
+        for (Sibling sibling : set.entries) {
+            if (sibling.entry() instanceof Exclusion exclusion
+                    && exclusion.json().equals(member.json())) {
+                return;
+            }
+            inArray |= sibling.entry() instanceof Register register
+                    && Kind.of(register) == Kind.SET
+                    && isSeen(sibling)
+                    && arrays.computeIfAbsent(register.json(), json -> new HashSet<>(JsonText.items(json)))
+                            .contains(member.json());
+        }
+        if (inArray) {
+            put(set, ++lastCounter, new Exclusion(member.path(), member.json()));
+        }
+    }
+
+    private void add(Patch.Member member) {
+        Field set = open(member.path(), Kind.SET, "add to");
+        entries(set).removeIf(sibling -> isElement(sibling, member.json()));
+        grownAt = member.path();
+        put(set, ++writeCounter, new Element(member.path(), member.json()));
+    }
+
+    private static boolean isElement(Sibling sibling, String json) {
+        return sibling.entry() instanceof Element element && element.json().equals(json);
+    }
+
+    private void increment(Increment increment) {
+        Field counter = open(increment.path(), Kind.COUNTER, "increment");
+        long amount = increment.amount();
+        long before = document.count(counter);
+        // Concurrent increments may have left the range; a step back towards it is allowed.
+        boolean leaves = amount > 0
+                ? amount > DocumentEditor.MAX_COUNT || before > DocumentEditor.MAX_COUNT - amount
+                : amount < -DocumentEditor.MAX_COUNT || (amount < 0 && before < -DocumentEditor.MAX_COUNT - amount);
+        if (leaves) {
+            refuse(
+                    Obstacle.COUNTER_OVERFLOW,
+                    "cannot add " + amount + " to " + JsonText.describe(increment.path()) + ", which is " + before
+                            + "; counters and amounts must be between -2^59 and 2^59");
+        }
+        grownAt = counter.isAbsent() ? increment.path() : grownAt;
+        Share share = new Share(increment.path(), origin.receipt.counter(), amount, 0);
+        List<Sibling> entries = entries(counter);
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).entry() instanceof Share own && mayContinue(entries.get(i), own)) {
+                share = new Share(own.path(), own.first(), own.total() + amount, 0);
+                entries.remove(i);
+                break;
+            }
+        }
+        put(counter, ++lastCounter, share);
+    }
+
+    private boolean mayContinue(Sibling sibling, Share share) {
+        return sibling.dot().actor() == origin.receipt.actor()
+                && sibling.content().expiryMillis() == expiryMillis
+                && !document.isClosed(sibling, share);
+    }
+
+    /** Returns the field at a path, and refuses the patch unless it is absent or of this kind and lies in objects. */
+    private Field open(List<String> path, Kind kind, String verb) {
+        Field field = document.root;
+        for (int depth = 0; ; depth++) {
+            Kind wanted = depth == path.size() ? kind : Kind.OBJECT;
+            Kind found = field.kind();
+            if (found != wanted && found != Kind.ABSENT) {
+                String other = field.base(Kind.OTHER);
+                boolean huge =
+                        wanted == Kind.COUNTER && found == Kind.OTHER && other != null && JsonText.isInteger(other);
+                refuse(
+                        huge ? Obstacle.COUNTER_OVERFLOW : Obstacle.WRONG_TYPE,
+                        "cannot " + verb + " " + JsonText.describe(path) + ", because "
+                                + (depth == path.size() ? "it" : JsonText.describe(path.subList(0, depth))) + " is "
+                                + (huge
+                                        ? "outside the range from -2^59 to 2^59"
+                                        : found.description + ", not " + wanted.description));
+                return new Field();
+            }
+            dropOtherKinds(field, wanted);
+            if (depth == path.size()) {
+                return field;
+            }
+            field = field.member(path.get(depth));
+        }
+    }
+
+    /** Drops the entries that lost against this kind, so that they cannot reappear when its own entries are removed. */
+    private void dropOtherKinds(Field field, Kind kind) {
+        boolean keepsRegisters = field.base(kind) != null;
+        drop(
+                field,
+                sibling -> sibling.entry() instanceof Register ? !keepsRegisters : Kind.of(sibling.entry()) != kind);
+        if (kind != Kind.OBJECT) {
+            field.members().forEach(member -> clear(member.getValue()));
+        }
+    }
+
+    private void clear(Field field) {
+        drop(field, sibling -> true);
+        field.members().forEach(member -> clear(member.getValue()));
+    }
+
+    /** Drops those of the selected entries that the patch has seen. */
+    private void drop(Field field, Predicate<Sibling> selected) {
+        for (int i = field.entries.size() - 1; i >= 0; i--) {
+            Sibling sibling = field.entries.get(i);
+            if (!selected.test(sibling)) {
+                continue;
+            }
+            if (sibling.entry() instanceof Share share) {
+                reset(sibling, share);
+            }
+            if (isSeen(sibling)) {
+                entries(field).remove(i);
+            }
+        }
+    }
+
+    /** A share is only a sum, so the part of it that an older context has seen is unknown. */
+    private void reset(Sibling sibling, Share share) {
+        CausalContext context = edit.context();
+        boolean combined = share.revision() > Share.CLOSED;
+        if (!isSeen(sibling) || (combined && context != null && !context.covers(origin.stored))) {
+            refuse(
+                    Obstacle.CONFLICT,
+                    "the counter in " + JsonText.describe(share.path())
+                            + " has changed since the context was read; read it again, or send no context"
+                            + " (a delete then needs force=true)");
+        } else if (sibling.dot().actor() != origin.receipt.actor()) {
+            Reset reset =
+                    new Reset(Document.seriesOf(sibling, share), sibling.dot().counter(), share.total());
+            resets.add(sibling(++lastCounter, reset));
+        }
+    }
+
+    private boolean isSeen(Sibling sibling) {
+        CausalContext context = edit.context();
+        return context == null
+                || context.covers(sibling.dot())
+                || (sibling.dot().actor() == origin.receipt.actor()
+                        && sibling.dot().counter() > origin.receipt.counter());
+    }
+
+    private void put(Field field, long counter, DocumentEntry entry) {
+        entries(field).add(sibling(counter, entry));
+    }
+
+    private Sibling sibling(long counter, DocumentEntry entry) {
+        return Sibling.of(new Dot(origin.receipt.actor(), counter), origin.hlc, entry, origin.nowMillis, expiryMillis);
+    }
+
+    /** Returns a field's entries for changing them. */
+    private List<Sibling> entries(Field field) {
+        if (changed.putIfAbsent(field, field.entries) == null) {
+            field.entries = new ArrayList<>(field.entries);
+        }
+        return field.entries;
+    }
+
+    /** Undoes the changes, or redoes them. */
+    private void swap() {
+        changed.replaceAll((field, other) -> {
+            List<Sibling> present = field.entries;
+            field.entries = other;
+            return present;
+        });
+    }
+
+    private void refuse(Obstacle obstacle, String detail) {
+        refused = refused == null ? new Refused(obstacle, detail) : refused;
+    }
+
+    /** A merge of two documents may exceed the limits, so only further growth is refused. */
+    private void checkSize(List<String> path) {
+        List<Sibling> entries = document.fieldEntries();
+        // An escaped name takes at most twice the bytes that the bound allows for it.
+        if (entries.size() <= DocumentEditor.MAX_FIELDS
+                && 2 * entries.stream().mapToLong(RecordCodec::sizeBound).sum() <= edit.maxBytes()) {
+            return;
+        }
+        int fields = fields();
+        int bytes = bytes();
+        if (fields <= DocumentEditor.MAX_FIELDS && bytes <= edit.maxBytes()) {
+            return;
+        }
+        swap();
+        String excess = fields > Math.max(DocumentEditor.MAX_FIELDS, fields())
+                ? fields + " fields and elements; at most " + DocumentEditor.MAX_FIELDS
+                : bytes > Math.max(edit.maxBytes(), bytes()) ? bytes + " bytes; at most " + edit.maxBytes() : null;
+        swap();
+        if (excess != null) {
+            refuse(
+                    Obstacle.TOO_LARGE,
+                    "with " + JsonText.describe(path) + ", the document would have " + excess
+                            + " are allowed. Remove some, or keep them as items of a collection");
+        }
+    }
+
+    /** Counts concurrent entries for the same field or element once. */
+    private int fields() {
+        Set<Object> distinct = new HashSet<>();
+        for (Sibling sibling : document.fieldEntries()) {
+            if (!(sibling.entry() instanceof Exclusion)) {
+                distinct.add(sibling.entry() instanceof Element element ? element : Field.pathOf(sibling.entry()));
+            }
+        }
+        return distinct.size();
+    }
+
+    private int bytes() {
+        return ValueBytes.of(Documents.json(document)).length();
+    }
+}

@@ -1,0 +1,218 @@
+package io.gramme.node.store.document;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.Patch.Format;
+import io.gramme.node.store.document.Patch.Member;
+import io.gramme.node.store.document.Patch.Merge;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Parses and validates one request's body. It stops at the first fault or exceeded limit. */
+final class PatchParser {
+    private static final char BYTE_ORDER_MARK = 0xFEFF;
+
+    private final JsonParser in;
+    private final Format format;
+    private final List<Member> removals = new ArrayList<>();
+    private final List<Member> additions = new ArrayList<>();
+    private final List<Increment> increments = new ArrayList<>();
+    private @Nullable Merge merge;
+    private int operations;
+
+    private PatchParser(JsonParser in, Format format) {
+        this.in = in;
+        this.format = format;
+    }
+
+    static Patch parse(Format format, ValueBytes utf8) throws InvalidPatchException {
+        CharBuffer text = decode(utf8);
+        int from = text.length() > 0 && text.get(0) == BYTE_ORDER_MARK ? 1 : 0;
+        try (JsonParser in = JsonText.FACTORY.createParser(text.array(), from, text.length() - from)) {
+            try {
+                return new PatchParser(in, format).whole();
+            } catch (JsonProcessingException e) {
+                throw new InvalidPatchException(notJson(in.getParsingContext(), e));
+            }
+        } catch (IOException e) {
+            throw new InvalidPatchException("the body cannot be read as JSON: " + e.getMessage());
+        }
+    }
+
+    private static CharBuffer decode(ValueBytes utf8) throws InvalidPatchException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(utf8.array(), utf8.offset(), utf8.length()));
+        } catch (CharacterCodingException e) {
+            throw new InvalidPatchException("the body is not JSON in UTF-8; a merge bucket holds only JSON documents");
+        }
+    }
+
+    private static String notJson(JsonStreamContext at, JsonProcessingException fault) {
+        String pointer = at.pathAsPointer().toString();
+        // The parser's message may go on to describe its own input and settings.
+        String cause = fault.getOriginalMessage().split(" \\((?:start marker|for \\w+ starting) at |: enable ", 2)[0];
+        return "the body is not valid JSON" + (pointer.isEmpty() ? "" : " at " + JsonText.shown(pointer)) + ": "
+                + cause;
+    }
+
+    private Patch whole() throws IOException, InvalidPatchException {
+        if (in.nextToken() == null) {
+            throw new InvalidPatchException("the body is empty; send JSON");
+        }
+        if (format == Format.OPERATIONS) {
+            operations();
+        } else {
+            merge = merge(List.of());
+        }
+        if (in.nextToken() != null) {
+            throw new InvalidPatchException("the body has trailing content after the JSON value");
+        }
+        return new Patch(
+                format == Format.REPLACEMENT,
+                merge,
+                List.copyOf(removals),
+                List.copyOf(additions),
+                List.copyOf(increments));
+    }
+
+    private void operations() throws IOException, InvalidPatchException {
+        expect(JsonToken.START_OBJECT, "a patch must be an object with any of the members merge, remove, add and inc");
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            String operation = in.currentName();
+            in.nextToken();
+            switch (operation) {
+                case "merge" -> merge = merge(List.of());
+                case "remove" -> members(operation, removals);
+                case "add" -> members(operation, additions);
+                case "inc" -> increments();
+                default ->
+                    throw new InvalidPatchException("unknown operation " + JsonText.shown(operation)
+                            + "; use merge, remove, add or inc, or send a merge patch as "
+                            + Format.MERGE.mediaType());
+            }
+        }
+    }
+
+    private Merge merge(List<String> path) throws IOException, InvalidPatchException {
+        if (in.currentToken() != JsonToken.START_OBJECT) {
+            count(path);
+            boolean unsets = in.currentToken() == JsonToken.VALUE_NULL && format != Format.REPLACEMENT;
+            return unsets && !path.isEmpty() ? new Patch.Unset() : new Patch.Assign(JsonText.read(in));
+        }
+        Map<String, Merge> members = new LinkedHashMap<>();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            String name = in.currentName();
+            in.nextToken();
+            members.put(name, merge(checked(Field.child(path, name))));
+        }
+        if (members.isEmpty()) {
+            count(path);
+        }
+        return new Patch.Members(members);
+    }
+
+    private void members(String operation, List<Member> into) throws IOException, InvalidPatchException {
+        expect(JsonToken.START_OBJECT, operation + " must be an object such as {\"/tags\":[\"java\"]}");
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            List<String> path = pointer(in.currentName());
+            if (in.nextToken() != JsonToken.START_ARRAY) {
+                throw invalid(operation, path, "needs an array of elements");
+            }
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                if (!in.currentToken().isScalarValue()) {
+                    throw invalid(operation, path, "takes only strings, numbers, booleans and null as elements");
+                }
+                count(path);
+                into.add(new Member(path, JsonText.read(in)));
+            }
+        }
+    }
+
+    private void increments() throws IOException, InvalidPatchException {
+        expect(JsonToken.START_OBJECT, "inc must be an object such as {\"/views\":1}");
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            List<String> path = pointer(in.currentName());
+            if (in.nextToken() != JsonToken.VALUE_NUMBER_INT
+                    || in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
+                throw invalid("inc", path, "needs a 64-bit integer, not " + JsonText.shown(in.getText()));
+            }
+            count(path);
+            increments.add(new Increment(path, in.getLongValue()));
+        }
+    }
+
+    private static InvalidPatchException invalid(String operation, List<String> path, String problem) {
+        return new InvalidPatchException(operation + " of " + JsonText.describe(path) + " " + problem);
+    }
+
+    private void expect(JsonToken token, String otherwise) throws InvalidPatchException {
+        if (in.currentToken() != token) {
+            throw new InvalidPatchException(otherwise);
+        }
+    }
+
+    private void count(List<String> path) throws InvalidPatchException {
+        boolean whole = format == Format.REPLACEMENT;
+        int most = whole ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
+        if (++operations > most) {
+            throw new InvalidPatchException((whole ? "the document has more than " : "the patch has more than ") + most
+                    + (whole ? " fields" : " operations") + ", from " + JsonText.describe(path) + " on; split it");
+        }
+    }
+
+    private static List<String> pointer(String pointer) throws InvalidPatchException {
+        if (pointer.isEmpty()) {
+            return List.of();
+        }
+        if (pointer.charAt(0) != '/') {
+            throw new InvalidPatchException(
+                    "the path " + JsonText.shown(pointer) + " must begin with /, or be empty for the whole document");
+        }
+        for (int at = pointer.indexOf('~'); at >= 0; at = pointer.indexOf('~', at + 1)) {
+            if (!pointer.startsWith("~0", at) && !pointer.startsWith("~1", at)) {
+                throw new InvalidPatchException("the path " + JsonText.shown(pointer)
+                        + " has an invalid escape; write ~0 for ~ and ~1 for / in a name");
+            }
+        }
+        String[] names = pointer.substring(1).split("/", Patch.MAX_DEPTH + 1);
+        for (int i = 0; i < names.length; i++) {
+            names[i] = names[i].replace("~1", "/").replace("~0", "~");
+        }
+        return checked(List.of(names));
+    }
+
+    private static List<String> checked(List<String> path) throws InvalidPatchException {
+        if (path.size() > Patch.MAX_DEPTH) {
+            throw new InvalidPatchException(
+                    JsonText.describe(path) + " is nested more than " + Patch.MAX_DEPTH + " levels deep");
+        }
+        int bytes = 0;
+        for (String name : path) {
+            bytes += 1 + name.getBytes(StandardCharsets.UTF_8).length;
+            for (int i = 0; i < name.length(); i++) {
+                if (JsonText.isUnpaired(name, i)) {
+                    throw new InvalidPatchException(JsonText.describe(path) + " has a name that is not valid Unicode");
+                }
+            }
+        }
+        if (bytes > Patch.MAX_PATH_BYTES) {
+            throw new InvalidPatchException("the path " + JsonText.describe(path) + " has " + bytes + " bytes; at most "
+                    + Patch.MAX_PATH_BYTES + " are allowed");
+        }
+        return path;
+    }
+}

@@ -1,0 +1,107 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.Sibling;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for keeping receipts. A receipt must stay until no other copy of its patch can appear, and the receipts of
+ * a doubled patch must stay until folding has settled it.
+ */
+public final class PatchReceipts {
+    /** The 60 seconds within which all attempts of a patch must arrive, and a margin for clocks and delays. */
+    public static final long KEEP_MILLIS = 90_000;
+
+    /** The most receipts that a record keeps, and separately the most receipts of doubled patches. */
+    public static final int MAX_RECEIPTS = 1_024;
+
+    /** The same bound in estimated bytes, which only patches with dozens of increments reach. */
+    private static final long MAX_BYTES = 2 << 20;
+
+    /** The number of old receipts that justifies a read from all owners. */
+    private static final int WORTH_A_READ = 16;
+
+    private PatchReceipts() {}
+
+    /** Whether enough receipts could be dropped after a read from all owners. */
+    public static boolean areDue(KeyRecord record, long nowMillis) {
+        if (record.siblings().size() < WORTH_A_READ || countOld(record.siblings(), nowMillis) < WORTH_A_READ) {
+            return false;
+        }
+        Document document = new Document(record, nowMillis);
+        document.receipts.removeIf(document.doubled::isDoubled);
+        return countOld(document.receipts, nowMillis) >= WORTH_A_READ;
+    }
+
+    private static int countOld(List<Sibling> siblings, long nowMillis) {
+        int old = 0;
+        for (Sibling sibling : siblings) {
+            old += sibling.entry() instanceof PatchReceipt && isOld(sibling, nowMillis) ? 1 : 0;
+        }
+        return old;
+    }
+
+    static boolean isOld(Sibling receipt, long nowMillis) {
+        return HybridClock.millis(receipt.hlc()) + KEEP_MILLIS <= nowMillis;
+    }
+
+    static PatchReceipt of(Sibling sibling) {
+        if (sibling.entry() instanceof PatchReceipt receipt) {
+            return receipt;
+        }
+        throw new IllegalArgumentException(sibling.dot() + " is not a receipt");
+    }
+
+    /** Returns the receipt of this patch, or else one with a higher number of its sender, or {@code null}. */
+    static @Nullable Sibling find(Document document, PatchTag tag) {
+        Sibling later = null;
+        for (Sibling receipt : document.receipts) {
+            PatchTag held = of(receipt).tag();
+            if (tag.equals(held)) {
+                return receipt;
+            }
+            later = precedes(tag, held) ? receipt : later;
+        }
+        return later;
+    }
+
+    /** Adds a patch's receipt, in place of those without a tag and of its sender's earlier ones. */
+    static void add(Document document, Sibling receipt) {
+        PatchTag tag = of(receipt).tag();
+        document.receipts.removeIf(other ->
+                (of(other).tag() == null || precedes(of(other).tag(), tag)) && !document.doubled.isDoubled(other));
+        document.receipts.add(receipt);
+    }
+
+    private static boolean precedes(@Nullable PatchTag one, @Nullable PatchTag other) {
+        return one != null && other != null && one.sender() == other.sender() && one.number() < other.number();
+    }
+
+    /** Drops the oldest receipts beyond the bounds, and returns their number. */
+    static int evict(Document document) {
+        List<Sibling> receipts = document.receipts;
+        if (receipts.size() <= MAX_RECEIPTS
+                && receipts.stream().mapToLong(RecordCodec::sizeBound).sum() <= MAX_BYTES) {
+            return 0;
+        }
+        List<Sibling> newestFirst = new ArrayList<>(receipts);
+        newestFirst.sort((one, other) -> Sibling.byStamp(other, one));
+        receipts.clear();
+        int[] count = new int[2];
+        long[] bytes = new long[2];
+        for (Sibling receipt : newestFirst) {
+            int group = document.doubled.isDoubled(receipt) ? 1 : 0;
+            if (count[group]++ < MAX_RECEIPTS && bytes[group] <= MAX_BYTES) {
+                receipts.add(receipt);
+            }
+            bytes[group] += RecordCodec.sizeBound(receipt);
+        }
+        return newestFirst.size() - receipts.size();
+    }
+}
