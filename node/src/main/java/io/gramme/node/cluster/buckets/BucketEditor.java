@@ -28,6 +28,9 @@ public interface BucketEditor {
     /** The change is invalid, or a concurrent change has replaced it. */
     record Refused(String reason) implements Edited {}
 
+    /** The change needs a feature level that the cluster has not reached. */
+    record OlderMembers(String reason) implements Edited {}
+
     /** This node's disk is full. The change takes effect once space is available. */
     record Waiting() implements Edited {}
 

@@ -2,6 +2,7 @@ package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketEditor.OlderMembers;
 import io.gramme.node.cluster.buckets.BucketEditor.Refused;
 import io.gramme.node.cluster.buckets.BucketEditor.Saved;
 import io.gramme.node.cluster.buckets.BucketEditor.Waiting;
@@ -31,6 +32,9 @@ public final class BucketRegistry {
 
     /** The feature level from which every node can decode availability and latency objectives. */
     private static final int OBJECTIVES_LEVEL = 3;
+
+    /** The feature level from which every node can decode {@code siblings: merge} and store documents. */
+    private static final int DOCUMENTS_LEVEL = 4;
 
     private final int replicas;
     private final IntSupplier level;
@@ -88,8 +92,14 @@ public final class BucketRegistry {
             onEdited.accept(new Refused(obstacle));
             return;
         }
-        long stamp = map.stamp();
         boolean fixes = before.siblings() == null && wanted.siblings() != null;
+        if (fixes && wanted.siblings() == Siblings.MERGE && level.getAsInt() < DOCUMENTS_LEVEL) {
+            onEdited.accept(new OlderMembers("siblings: merge needs feature level " + DOCUMENTS_LEVEL
+                    + ", but the cluster is at level " + level.getAsInt()
+                    + "; upgrade all nodes, then run gramme cluster upgrade"));
+            return;
+        }
+        long stamp = map.stamp();
         Siblings siblings = fixes ? wanted.siblings() : before.siblings();
         BucketEntry after = new BucketEntry(
                 stamp, BucketEntry.with(wanted, null), fixes ? stamp : before.siblingsStamp(), siblings);

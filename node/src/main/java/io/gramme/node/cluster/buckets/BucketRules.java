@@ -62,8 +62,9 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
                 && mine.siblings() != null
                 && theirs.siblings() != null
                 && mine.siblings() != theirs.siblings()) {
-            events.alarm("bucket " + name + ": siblings was set concurrently to keep and to lww on different"
-                    + " nodes; " + lower(both.siblings()) + " was set first and is kept");
+            events.alarm("bucket " + name + ": siblings was set concurrently to " + lower(mine.siblings()) + " and to "
+                    + lower(theirs.siblings()) + " on different nodes; " + lower(both.siblings())
+                    + " was set first and is kept");
         }
         if (mine == null
                 || mine.stamp() == 0

@@ -15,6 +15,10 @@ info:
     A collection is the items that share a bucket and a key, ordered by their sort keys. `/v1/items`, `/v1/count`,
     `/v1/clear` and `sort` in batches need feature level 4. Below it, they respond with 409 `older-members`.
 
+    In a bucket with `siblings: merge`, every plain key and item is a document: JSON whose concurrent changes are merged by
+    field. `PATCH` changes it, and every read returns one value of type `application/json`. The setting and `PATCH` need
+    feature level 4 too.
+
     A strong key is linearizable, and available while a majority of its owners responds. It is independent of the plain key
     of the same name. `/v1/strong`, `/v1/locks` and `strong` in batches respond with 409 `older-members` below feature level
     4, and then with 409 `strong-disabled` until you run `gramme cluster enable strong`. They reject quorum parameters and
@@ -36,8 +40,8 @@ info:
     docs/reference/problems, and its `outcome` states whether a write may have been applied.
 
     Reads on the data port return `Cache-Control: no-cache`, so a cache may store them but must revalidate with
-    `If-None-Match` each time. Reads on the admin port return `no-store`. `OPTIONS` returns `Allow`. An unsupported header
-    that would change the meaning of a write is rejected with `unsupported-header`, which names the header.
+    `If-None-Match` each time. Reads on the admin port return `no-store`. `OPTIONS` returns `Allow`, and for a key or item
+    `Accept-Patch`. An unsupported header that would change the meaning of a write is rejected with `unsupported-header`, which names the header.
 
     If a node has a certificate, both ports use HTTPS and reject plain HTTP with 400 (`https-required`). If it requires
     client certificates, it rejects a request without one with 401, except for the health checks, the version and this
@@ -82,6 +86,9 @@ paths:
 
         Preconditions are evaluated against a quorum read and are best effort: two coordinators may evaluate them
         concurrently, and if both writes pass, they become siblings.
+
+        In a bucket with `siblings: merge`, the body must be JSON, whatever its `Content-Type`, and may have no metadata. It
+        replaces the document and its expiry time. Without a context, it replaces what a read at R returns.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
@@ -131,6 +138,84 @@ paths:
         - {path: /v1/kv/cart/large, repeat: 1048577, status: 413, problem: value-too-large}
         - {path: "/v1/kv/cart/%2E%2E", body: dots are a key, status: 204}
         - {path: "/v1/kv/cart/session?ttl=30m", headers: {Idempotency-Key: login-17}, body: x, status: 204}
+    patch:
+      tags: [values]
+      operationId: patch
+      summary: Changes fields, counters and sets of a document, and creates it if necessary.
+      description: |
+        The bucket must have `siblings: merge`, as `posts` has in the examples. A patch applies completely or not at all.
+        Its `Content-Type` selects the format:
+
+        - `application/merge-patch+json` is a JSON Merge Patch (RFC 7396): it sets fields, and `null` removes one.
+        - `application/vnd.gramme.patch+json` is an object with any of the following members, which apply in this order.
+
+        | member | example | effect |
+        |---|---|---|
+        | `merge` | `{"title":"Hi","draft":null}` | A JSON Merge Patch. |
+        | `remove` | `{"/tags":["old"]}` | Removes elements from sets. |
+        | `add` | `{"/tags":["java"]}` | Adds elements to sets. An add wins against a concurrent remove. |
+        | `inc` | `{"/views":1}` | Adds integers, which may be negative, to counters. |
+
+        Paths are JSON Pointers (RFC 6901) through objects: `~1` stands for `/`, `~0` for `~`, and `""` for the whole
+        document. A counter is any integer field, a set is any array, and both may be absent. Elements are strings, numbers,
+        booleans or `null`, and are compared by their JSON text, so `1` and `1.0` differ.
+
+        A patch of only `inc` and `add` reads nothing first. Any other patch removes or replaces what `Gramme-Context`
+        covers or, without a context, what a read at R returns. Of two concurrent writes of one field, the later timestamp
+        wins. An owner of the key must be reachable.
+
+        To retry safely, send `Idempotency-Key` or `Gramme-Sequence`, and repeat it unchanged at any node. The patch then
+        counts once, provided that all attempts arrive within 60 seconds of the first, and that fewer than 1,024 receipts
+        accumulate on the key before its replicas meet. Each `Idempotency-Key` leaves a receipt for at least 90 seconds.
+
+        For busy keys, use `Gramme-Sequence`, which leaves one receipt per sender. Choose a random name for each sender, give it
+        one patch in flight at a time, and raise its number for each patch. If the outcome of an attempt is unknown, repeat
+        the same number and then stop using that sender, even if the repeat succeeds.
+      parameters:
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/patchTtl"
+        - $ref: "#/components/parameters/patchReturnbody"
+        - $ref: "#/components/parameters/siblings"
+        - $ref: "#/components/parameters/context"
+        - $ref: "#/components/parameters/writeIfMatch"
+        - $ref: "#/components/parameters/ifAbsent"
+        - $ref: "#/components/parameters/patchId"
+        - $ref: "#/components/parameters/sequence"
+        - $ref: "#/components/parameters/patchPrefer"
+      requestBody: {$ref: "#/components/requestBodies/Patch"}
+      responses:
+        "200": {$ref: "#/components/responses/Document"}
+        "204": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "412": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/UnsupportedPatch"}
+        "431": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+        "507": {$ref: "#/components/responses/Problem"}
+      x-examples:
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/merge-patch+json}, body: '{"title":"Hi","draft":true,"tags":["old"]}', status: 204, save: {post: Gramme-Context}}
+        - {path: "/v1/kv/posts/42?returnbody=true", headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"merge":{"draft":null},"remove":{"/tags":["old"]},"add":{"/tags":["java"]},"inc":{"/views":1}}', status: 200, type: application/json, contains: '{"tags":["java"],"title":"Hi","views":1}'}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json, Gramme-Sequence: "f3a9c1d27b40:7"}, body: '{"inc":{"/views":1}}', status: 204}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json, Gramme-Sequence: "f3a9c1d27b40:7", Prefer: return=representation}, body: '{"inc":{"/views":1}}', status: 200, contains: '"views":2'}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json, Gramme-Sequence: "f3a9c1d27b40:6"}, body: '{"inc":{"/views":1}}', status: 409, problem: conflict}
+        - {path: "/v1/kv/posts/today?ttl=1d", headers: {Content-Type: application/vnd.gramme.patch+json, Idempotency-Key: visit-17}, body: '{"inc":{"":1}}', status: 204}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"inc":{"views":1}}', status: 400, problem: invalid-patch}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"inc":{"/title":1}}', status: 409, problem: wrong-type}
+        - {path: /v1/kv/cart/alice, headers: {Content-Type: application/merge-patch+json}, body: '{"items":[]}', status: 409, problem: wrong-type}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"inc":{"/views":576460752303423488}}', status: 409, problem: counter-overflow}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/merge-patch+json, Gramme-Context: "${post}"}, body: '{"views":0}', status: 409, problem: conflict}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/merge-patch+json, If-None-Match: "*"}, body: '{"title":"New"}', status: 412, problem: precondition-failed}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/merge-patch+json}, repeat: 1048577, status: 413, problem: value-too-large}
+        - {path: /v1/kv/posts/42, headers: {Content-Type: application/json}, body: '{"title":"Hi"}', status: 415, problem: unsupported-header}
     get:
       tags: [values]
       operationId: get
@@ -138,6 +223,9 @@ paths:
       description: |
         A single value is returned as it was stored. Siblings are returned as a document with status 300, or with 200 if the
         client accepts only `application/vnd.gramme.siblings+json`.
+
+        A document of a merge bucket never has siblings. Its members are sorted by name, without whitespace, and its numbers
+        keep their digits.
 
         To watch a key, send `If-None-Match` and `Prefer: wait=n` (n is at most 60). The node responds when the key changes,
         or after n seconds. To wait for a key's first value, use the ETag of the 404 response.
@@ -197,6 +285,7 @@ paths:
       tags: [values]
       operationId: delete
       summary: Deletes the versions that the context covers.
+      description: In a document, it removes the fields that the context covers. If one of its counters has changed since, it fails with 409 `conflict`.
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
@@ -210,6 +299,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
         "412": {$ref: "#/components/responses/Problem"}
         "428": {$ref: "#/components/responses/Problem"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -220,6 +310,7 @@ paths:
         - {path: "/v1/kv/cart/session?force=true", headers: {If-Match: '"0000000000000000"'}, status: 412, problem: precondition-failed}
         - {path: /v1/kv/cart/session, headers: {Gramme-Context: "${session}"}, status: 204}
         - {path: "/v1/kv/cart/no-such-key?force=true", status: 204}
+        - {path: /v1/kv/posts/42, headers: {Gramme-Context: "${post}"}, status: 409, problem: conflict}
 
   /v1/items/{bucket}/{key}/{sort}:
     parameters:
@@ -280,6 +371,49 @@ paths:
         - {path: /v1/items/chat/room7/packed, headers: {Content-Encoding: gzip}, body: x, status: 415, problem: unsupported-header}
         - {path: /v1/items/chat/room7/odd, headers: {Expect: a-miracle}, body: x, status: 417, problem: unsupported-header}
         - {path: /v1/items/chat/room7/large, repeat: 1048577, status: 413, problem: value-too-large}
+    patch:
+      tags: [collections]
+      operationId: patchItem
+      summary: Changes an item that is a document, and creates it if necessary.
+      description: Works like `PATCH /v1/kv/{bucket}/{key}`. Each item of a merge bucket is a document of its own.
+      parameters:
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/timeout"
+        - $ref: "#/components/parameters/patchTtl"
+        - $ref: "#/components/parameters/patchReturnbody"
+        - $ref: "#/components/parameters/siblings"
+        - $ref: "#/components/parameters/context"
+        - $ref: "#/components/parameters/writeIfMatch"
+        - $ref: "#/components/parameters/ifAbsent"
+        - $ref: "#/components/parameters/patchId"
+        - $ref: "#/components/parameters/sequence"
+        - $ref: "#/components/parameters/patchPrefer"
+      requestBody: {$ref: "#/components/requestBodies/Patch"}
+      responses:
+        "200": {$ref: "#/components/responses/Document"}
+        "204": {$ref: "#/components/responses/Written"}
+        "400": {$ref: "#/components/responses/Problem"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "409": {$ref: "#/components/responses/Problem"}
+        "412": {$ref: "#/components/responses/Problem"}
+        "413": {$ref: "#/components/responses/Problem"}
+        "414": {$ref: "#/components/responses/Problem"}
+        "415": {$ref: "#/components/responses/UnsupportedPatch"}
+        "431": {$ref: "#/components/responses/Problem"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/Problem"}
+        "507": {$ref: "#/components/responses/Problem"}
+      x-examples:
+        - {path: /v1/items/posts/42/comment-1, headers: {Content-Type: application/merge-patch+json}, body: '{"text":"First"}', status: 204}
+        - {path: "/v1/items/posts/42/comment-1?returnbody=true", headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"inc":{"/likes":1}}', status: 200, contains: '{"likes":1,"text":"First"}'}
+        - {path: /v1/items/posts/42/comment-1, headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"inc":{"/likes":0.5}}', status: 400, problem: invalid-patch}
+        - {path: /v1/items/posts/42/comment-1, headers: {Content-Type: application/vnd.gramme.patch+json}, body: '{"add":{"/likes":["ann"]}}', status: 409, problem: wrong-type}
+        - {path: /v1/items/posts/42/comment-2, headers: {Content-Type: application/merge-patch+json, If-Match: "*"}, body: '{"text":"Edited"}', status: 412, problem: precondition-failed}
+        - {path: /v1/items/posts/42/comment-1, headers: {Content-Type: application/merge-patch+json}, repeat: 1048577, status: 413, problem: value-too-large}
+        - {path: /v1/items/posts/42/comment-1, headers: {Content-Type: application/json-patch+json}, body: '[]', status: 415, problem: unsupported-header}
     get:
       tags: [collections]
       operationId: getItem
@@ -1056,11 +1190,14 @@ paths:
       description: |
         A batch is not atomic: some operations may succeed while others fail. Operations on the same key run in order.
 
-        An operation consists of `op` (get, put or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
+        An operation consists of `op` (get, put, patch or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
         also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `context`, `contentType`,
         `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
         (JSON, stored verbatim), `text` and `base64`. With `sort` or `sortBase64`, the operation applies to an item, and its
         result has the same field.
+
+        A patch has the member `patch`, in the format `application/vnd.gramme.patch+json`, and may have `sequence` in place
+        of `Gramme-Sequence`. Operations run concurrently, so each patch of a batch needs a sender of its own.
 
         With `"strong": true`, the operation applies to a strong key, and `op` may also be add, with an `amount`. It takes
         `fence`, `since` and `repeat` in place of the headers of a single request, and no quorums, `context`, `siblings` or
@@ -1089,6 +1226,7 @@ paths:
         - {path: /v1/batch, headers: {Content-Type: application/x-ndjson}, body: '{"op":"get","bucket":"cart","key":"no-such-key"}', status: 200, type: application/x-ndjson, contains: '"status":404'}
         - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"put","bucket":"chat","key":"room9","sort":"1","text":"hi"}]}', status: 200, contains: '"sort":"1"'}
         - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"add","strong":true,"bucket":"stock","key":"lamp","amount":-1}]}', status: 200, contains: '"sum":"6"'}
+        - {path: /v1/batch, headers: {Content-Type: application/json}, body: '{"operations":[{"op":"patch","bucket":"posts","key":"43","patch":{"inc":{"/views":1}},"sequence":"f3a9c1d27b40:8"}]}', status: 200, contains: '"status":204'}
         - {path: /v1/batch, body: nonsense, status: 400, problem: invalid-parameter}
         - {path: /v1/batch, headers: {Accept: text/html}, body: "[]", status: 406, problem: not-acceptable}
         - {path: /v1/batch, repeat: 16777217, status: 413, problem: value-too-large}
@@ -1141,6 +1279,10 @@ paths:
       tags: [buckets]
       operationId: putBucket
       summary: Replaces all settings. Omitted settings revert to their defaults.
+      description: |
+        `siblings` is `keep`, `lww` or `merge`, and is fixed once set. `merge` makes the bucket's plain keys and items
+        documents; below feature level 4, it fails with 409 `older-members`. The response is sent once the settings are in
+        effect on all nodes except those in `pendingNodes`.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -1156,6 +1298,7 @@ paths:
       x-examples:
         - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"30m"}', status: 201, type: application/json}
         - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
+        - {path: /v1/buckets/likes, body: '{"siblings":"merge"}', status: 201, contains: '"siblings":"merge"'}
         - {path: /v1/buckets/presence, body: '{"r":99}', status: 400, problem: invalid-parameter}
         - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
         - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
@@ -1852,6 +1995,12 @@ components:
       content:
         application/octet-stream: {schema: {$ref: "#/components/schemas/Bytes"}}
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
+    Patch:
+      description: The changes, as JSON in UTF-8.
+      required: true
+      content:
+        application/vnd.gramme.patch+json: {schema: {$ref: "#/components/schemas/Patch"}}
+        application/merge-patch+json: {schema: {type: object, description: "A JSON Merge Patch (RFC 7396). Any other JSON value replaces the document."}}
   securitySchemes:
     token: {type: http, scheme: bearer, description: An access token. Required once any token has been created through this API or configured in `auth.tokens`.}
   parameters:
@@ -1873,6 +2022,11 @@ components:
     writeIfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
+    patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
+    sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
+    patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document; later patches keep the expiry time."}
+    patchReturnbody: {name: returnbody, in: query, schema: {type: boolean}, description: Returns the document. An access token then needs the read permission too.}
+    patchPrefer: {name: Prefer, in: header, schema: {type: string}, description: "`return=representation` has the effect of `returnbody=true`."}
     meta: {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
     pr: {name: pr, in: query, schema: {type: integer}, description: The number of the R responses that must come from owners.}
     sibling: {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
@@ -1901,7 +2055,7 @@ components:
     PendingNodes:
       description: The comma-separated names of the nodes that have not received the change yet. Absent if all nodes have it.
       schema: {type: string}
-    ETag: {schema: {type: string}, description: Changes if and only if the set of visible versions changes.}
+    ETag: {schema: {type: string}, description: "Changes if and only if the set of visible versions changes. For a document, it is a hash of the JSON."}
     Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key or item."}
     Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
@@ -1924,6 +2078,14 @@ components:
     Written:
       description: The write reached W replicas.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}}
+    Document:
+      description: The document after the patch. It may include other clients' patches, so a counter is not a source of unique numbers.
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}}
+      content: {application/json: {schema: {description: Any JSON value.}}}
+    UnsupportedPatch:
+      description: The body's type or encoding is not supported.
+      headers: {Accept-Patch: {schema: {type: string}, description: The supported formats of a patch.}}
+      content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     Changed:
       description: A majority of the owners has stored the change. A delete or release has no ETag.
       headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Version: {$ref: "#/components/headers/Version"}}
@@ -1972,6 +2134,14 @@ components:
       description: A problem document.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   schemas:
+    Patch:
+      type: object
+      additionalProperties: false
+      properties:
+        merge: {description: A JSON Merge Patch (RFC 7396).}
+        remove: {type: object, additionalProperties: {type: array, items: {}}, description: "The elements to remove, by the JSON Pointer of their set."}
+        add: {type: object, additionalProperties: {type: array, items: {}}, description: "The elements to add, by the JSON Pointer of their set."}
+        inc: {type: object, additionalProperties: {type: integer, format: int64}, description: "The amounts to add, by the JSON Pointer of their counter."}
     Bytes: {type: string, format: binary}
     Lines: {type: string, description: One JSON document per line.}
     Siblings:
@@ -2116,7 +2286,7 @@ components:
         pr: {type: [integer, "null"]}
         pw: {type: [integer, "null"]}
         sloppy: {type: [boolean, "null"]}
-        siblings: {type: [string, "null"], enum: [keep, lww, null]}
+        siblings: {type: [string, "null"], enum: [keep, lww, merge, null]}
         ttl: {type: [string, "null"]}
         requireContext: {type: [boolean, "null"]}
         maxValueBytes: {type: [integer, "null"]}

@@ -82,7 +82,7 @@ class ContractTest {
 
     @Test
     void everyExampleMatchesTheActualResponse() {
-        cluster.withStrongKeys();
+        cluster.withStrongKeys().data(0).send("PUT", "/v1/buckets/posts", "{\"siblings\":\"merge\"}");
         Map<String, Set<String>> reached = new TreeMap<>();
         for (Operation operation : operations()) {
             List<Map<String, Object>> examples = list(operation.body.get("x-examples"));
@@ -197,8 +197,9 @@ class ContractTest {
         assertThat(gated).isNotEmpty();
         for (Operation operation : gated) {
             String path = samplePath(operation.path) + (operation.method.equals("delete") ? "?force=true" : "");
+            Map<String, String> type = Map.of("Content-Type", "application/merge-patch+json");
             Response answer =
-                    older.data(0).request(operation.method.toUpperCase(Locale.ROOT), path, Map.of(), new byte[0]);
+                    older.data(0).request(operation.method.toUpperCase(Locale.ROOT), path, type, new byte[] {'{', '}'});
             StatusTableTest.assertProblem(answer, 409, "older-members", "none");
             assertThat(map(operation.body.get("responses")))
                     .as(operation.name())

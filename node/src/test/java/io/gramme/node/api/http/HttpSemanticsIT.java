@@ -187,7 +187,7 @@ class HttpSemanticsIT {
     void optionsListsTheAllowedMethods() throws Exception {
         Response key = raw("OPTIONS /v1/kv/semantics/k HTTP/1.1", "Host: a");
         assertThat(key.status()).isEqualTo(204);
-        assertThat(key.header("Allow")).isEqualTo("GET, HEAD, PUT, DELETE");
+        assertThat(key.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
         Response server = raw("OPTIONS * HTTP/1.1", "Host: a");
         assertThat(server.status()).isEqualTo(204);
         assertThat(server.header("Allow")).contains("PUT");
@@ -252,9 +252,9 @@ class HttpSemanticsIT {
             String longKey = "/v1/kv/values/" + "k".repeat(1025);
             assertThat(http.request("GET", longKey, Map.of(), new byte[0]).problem())
                     .isEqualTo("key-too-long");
-            Response wrong = http.request("PATCH", "/v1/kv/values/large", Map.of(), "{}".getBytes());
+            Response wrong = http.request("POST", "/v1/kv/values/large", Map.of(), "{}".getBytes());
             assertThat(wrong.status()).isEqualTo(405);
-            assertThat(wrong.header("Allow")).isEqualTo("GET, HEAD, PUT, DELETE");
+            assertThat(wrong.header("Allow")).isEqualTo("GET, HEAD, PUT, PATCH, DELETE");
             put("/v1/kv/values/plain", "v", "Content-Type: text/plain");
             Response png = http.request("GET", "/v1/kv/values/plain", Map.of("Accept", "image/png"), new byte[0]);
             assertThat(png.status()).isEqualTo(406);

@@ -11,13 +11,16 @@ import io.gramme.node.api.http.exchange.Repeats;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.access.Grant;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One operation of a batch, parsed from JSON. An invalid operation fails alone, without failing the batch.
  *
- * @param name get, put, delete or add; empty if the operation's name is invalid
+ * @param name get, put, patch, delete or add; empty if the operation's name is invalid
  * @param repeat whether the operation is a change that the client marked as a repeat
  */
 record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work) {
@@ -48,12 +51,17 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     record Write(
             Mutation mutation,
             WriteOptions parsed,
-            @Nullable RequestId id) implements Work {}
+            @Nullable RequestId id) implements Work {
+        WriteRequest request(Key key, int budgetMillis, String requestId, Phases phases) {
+            return new WriteRequest(
+                    key, mutation, parsed.context(), id, parsed.options(), budgetMillis, requestId, phases);
+        }
+    }
 
     /** Any operation on a strong key. */
     record Strong(StrongCommand command, StrongRequest.Attempt attempt) implements Work {}
 
-    private static final Set<String> NAMES = Set.of("get", "put", "delete", "add");
+    private static final Set<String> NAMES = Set.of("get", "put", "patch", "delete", "add");
     private static final Set<String> SHARED_MEMBERS = Set.of(
             "op",
             "bucket",
@@ -71,8 +79,10 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             "ifNoneMatch",
             "idempotencyKey");
     private static final Set<String> PLAIN_MEMBERS =
-            Set.of("sort", "sortBase64", "r", "w", "pw", "context", "siblings", "force");
+            Set.of("sort", "sortBase64", "r", "w", "pw", "context", "siblings", "force", "patch", "sequence");
     private static final Set<String> STRONG_MEMBERS = Set.of("amount", "fence", "since", "repeat");
+    private static final List<String> VALUE_MEMBERS = List.of("value", "text", "base64", "contentType", "metadata");
+    private static final List<String> PATCH_MEMBERS = List.of("patch", "sequence");
 
     /**
      * The state that all operations of a batch share.
@@ -90,7 +100,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
-                throw new Refused(Problem.invalidParameter("op must be one of get, put, delete, add"));
+                throw new Refused(Problem.invalidParameter("op must be one of get, put, patch, delete, add"));
             }
             boolean strong = isStrong(json, name);
             checkMembers(json, strong);
@@ -114,6 +124,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         boolean isStrong = strong != null && strong.booleanValue();
         if (!isStrong && name.equals("add")) {
             throw new Refused(Problem.invalidParameter("op add applies only to strong keys; set \"strong\": true"));
+        }
+        if (isStrong && name.equals("patch")) {
+            throw new Refused(Problem.invalidParameter("op patch does not apply to strong keys; use put or add"));
         }
         return isStrong;
     }
@@ -146,6 +159,13 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     private static Work plain(JsonNode json, String name, Key key, Terms terms) throws Refused {
+        boolean patch = name.equals("patch");
+        for (String member : patch ? VALUE_MEMBERS : PATCH_MEMBERS) {
+            if (json.has(member)) {
+                throw new Refused(Problem.invalidParameter("op " + name + " does not take the member " + member
+                        + (patch ? "; send the changes in the member patch" : "; only op patch does")));
+            }
+        }
         if (name.equals("get")) {
             Query query = new Query(integers(json, "r"));
             Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
@@ -157,11 +177,26 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         // In a batch, an invalid context takes precedence over invalid options.
         check(context.problem());
         boolean put = name.equals("put");
-        WriteOptions parsed = WriteOptions.parse(parameters(json, put), context, conditions, terms.nowMillis);
+        WriteOptions parsed = WriteOptions.parse(parameters(json, put || patch), context, conditions, terms.nowMillis);
         check(parsed.problem());
+        if (patch) {
+            return patch(json).parse(parsed, terms.nowMillis);
+        }
         Mutation mutation = put ? parsed.put(value(json, terms.nowMillis)) : parsed.delete(terms.nowMillis);
-        RequestId id = json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
-        return new Write(mutation, parsed, id);
+        return new Write(mutation, parsed, id(json));
+    }
+
+    private static @Nullable RequestId id(JsonNode json) throws Refused {
+        return json.has("idempotencyKey") ? RequestIds.ofName(text(json, "idempotencyKey")) : null;
+    }
+
+    private static PatchParameters patch(JsonNode json) throws Refused {
+        if (!json.has("patch")) {
+            throw new Refused(
+                    Problem.invalidParameter("op patch requires the member patch, such as {\"inc\":{\"/views\":1}}"));
+        }
+        byte[] body = VerbatimJson.patch(json).getBytes(StandardCharsets.UTF_8);
+        return new PatchParameters(Patch.Format.OPERATIONS, body, optional(json, "sequence"), id(json));
     }
 
     private static Work strong(JsonNode json, String name, Terms terms) throws Refused {
@@ -214,11 +249,11 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttl}. */
-    private static Query parameters(JsonNode json, boolean put) throws Refused {
+    private static Query parameters(JsonNode json, boolean takesTtl) throws Refused {
         Map<String, String> parameters = integers(json, "w", "pw");
         parameters.put("siblings", json.has("siblings") ? text(json, "siblings") : "keep");
         parameters.put("force", Boolean.toString(json.path("force").asBoolean(false)));
-        if (put && json.has("ttl")) {
+        if (takesTtl && json.has("ttl")) {
             parameters.put("ttl", json.path("ttl").asText());
         }
         return new Query(parameters);
@@ -314,7 +349,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         return json.has(field) ? text(json, field) : null;
     }
 
-    /** The size of the value of a put; 0 for any other operation. */
+    /** The size of a put's value or of a patch; 0 for any other operation. */
     int valueBytes() {
         if (work instanceof Write write) {
             return write.mutation.content().value().length();

@@ -172,8 +172,8 @@ public final class BatchRoutes {
             BatchOperation operation = BatchOperation.read(operations.get(at), terms);
             Key key = operation.key();
             Problem problem = operation.work() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
-            if (problem == null && key != null && operation.name().equals("put")) {
-                problem = checkSize(key, operation.valueBytes());
+            if (problem == null && key != null) {
+                problem = checkSize(key, operation);
             }
             if (problem != null || key == null) {
                 Problem fault = problem == null ? Problem.invalidParameter("no key") : problem;
@@ -190,7 +190,13 @@ public final class BatchRoutes {
             return true;
         }
 
-        private @Nullable Problem checkSize(Key key, int valueBytes) {
+        private @Nullable Problem checkSize(Key key, BatchOperation operation) {
+            int valueBytes = operation.valueBytes();
+            if (operation.name().equals("patch")) {
+                return valueBytes > services.maxPatchBytes(key)
+                        ? Problem.of(413, "value-too-large", services.patchTooLarge(key, valueBytes + " bytes"))
+                        : null;
+            }
             BucketSettings bucket = services.buckets().settings(key.bucket());
             return valueBytes > services.maxValueBytes(bucket)
                     ? Problem.of(413, "value-too-large", services.valueTooLarge(key, bucket, valueBytes + " bytes"))
@@ -207,16 +213,7 @@ public final class BatchRoutes {
                         new ReadRequest(key, get.r(), null, left(), false, null, exchange.requestId(), phases[at]);
                 execute(at, request, result -> read(operation, key, result));
             } else if (operation.work() instanceof BatchOperation.Write write) {
-                WriteOptions parsed = write.parsed();
-                WriteRequest request = new WriteRequest(
-                        key,
-                        write.mutation(),
-                        parsed.context(),
-                        write.id(),
-                        parsed.options(),
-                        left(),
-                        exchange.requestId(),
-                        phases[at]);
+                WriteRequest request = write.request(key, left(), exchange.requestId(), phases[at]);
                 execute(at, request, result -> written(operation, key, result));
             } else if (services.clock().monotonicNanos() - deadlineNanos >= 0) {
                 // Starting a change without time to finish it would only make its outcome unknown.

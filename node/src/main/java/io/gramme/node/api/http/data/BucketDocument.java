@@ -137,7 +137,10 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             case "" -> null;
             case "keep" -> Siblings.KEEP;
             case "lww" -> Siblings.LWW;
-            default -> throw new IllegalArgumentException("siblings is " + value + ", expected \"keep\" or \"lww\"");
+            case "merge" -> Siblings.MERGE;
+            default ->
+                throw new IllegalArgumentException(
+                        "siblings is " + value + ", expected \"keep\", \"lww\" or \"merge\"");
         };
     }
 

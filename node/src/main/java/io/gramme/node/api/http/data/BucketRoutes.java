@@ -130,6 +130,9 @@ public final class BucketRoutes {
     }
 
     private static Problem problem(Edited edited) {
+        if (edited instanceof BucketEditor.OlderMembers older) {
+            return Problem.of(409, "older-members", older.reason());
+        }
         return edited instanceof BucketEditor.Refused refused
                 ? Problem.of(409, "conflict", refused.reason())
                 : Problem.of(

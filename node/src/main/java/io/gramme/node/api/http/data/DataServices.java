@@ -70,6 +70,15 @@ public record DataServices(
                 + (limit < HttpSettings.HARD_VALUE_BYTES ? ", or raise the bucket's maxValueBytes, up to 8MiB" : "");
     }
 
+    /** Returns the maximum size of a patch. A bucket's low limit must not prevent a patch that removes fields. */
+    int maxPatchBytes(Key key) {
+        return Math.max(maxValueBytes(BucketSettings.NONE), maxValueBytes(buckets.settings(key.bucket())));
+    }
+
+    String patchTooLarge(Key key, String size) {
+        return "the patch has " + size + ", but at most " + maxPatchBytes(key) + " are accepted; send smaller patches";
+    }
+
     /** Responds with a failure, including its context and the current ETag if it has them. */
     void fail(HttpExchange exchange, Key key, RequestFailure failure) {
         exchange.epoch(failure.epoch());

@@ -87,7 +87,11 @@ public final class KvRoutes {
             case "GET", "HEAD" -> get(exchange, key);
             case "PUT" -> writes.put(exchange, key);
             case "DELETE" -> writes.delete(exchange, key);
-            default -> exchange.methodNotAllowed("GET, HEAD, PUT, DELETE");
+            case "PATCH" -> writes.patch(exchange, key);
+            default -> {
+                PatchHeaders.advertise(exchange);
+                exchange.methodNotAllowed("GET, HEAD, PUT, PATCH, DELETE");
+            }
         }
     }
 
@@ -105,7 +109,7 @@ public final class KvRoutes {
                     writes.post(exchange, bucket);
                 }
             }
-            case "PUT", "DELETE" -> {
+            case "PUT", "PATCH", "DELETE" -> {
                 if (path.emptyKey()) {
                     exchange.problem(Problem.invalidParameter(
                             "the key is empty; it must have 1 to 1024 bytes: /v1/kv/{bucket}/{key}"));

@@ -1,6 +1,8 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.api.http.data.BatchOperation.Write;
 import io.gramme.node.api.http.data.ValueResponses.Accepted;
+import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.Conditions;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -9,19 +11,20 @@ import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RequestIds;
-import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Serves PUT, DELETE and POST of values. */
+/** Serves PUT, PATCH, DELETE and POST of values. */
 final class KvWrites {
     private static final Set<String> PUT_PARAMETERS = Set.of("w", "pw", "timeout", "ttl", "returnbody", "siblings");
     private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "timeout", "ttl");
@@ -53,7 +56,8 @@ final class KvWrites {
                 exchange,
                 key,
                 parsed.problem(),
-                value -> send(exchange, request(exchange, key, parsed.put(value), parsed, budget), created));
+                value -> send(
+                        exchange, key, new Write(parsed.put(value), parsed, requestId(exchange)), budget, created));
     }
 
     void delete(HttpExchange exchange, Key key) {
@@ -66,18 +70,50 @@ final class KvWrites {
             exchange.problem(problem);
             return;
         }
-        send(exchange, request(exchange, key, parsed.delete(services.clock().wallMillis()), parsed, budget), false);
+        Mutation delete = parsed.delete(services.clock().wallMillis());
+        send(exchange, key, new Write(delete, parsed, requestId(exchange)), budget, false);
     }
 
-    private static WriteRequest request(
-            HttpExchange exchange, Key key, Mutation mutation, WriteOptions parsed, int budget) {
-        RequestId id = requestId(exchange);
-        Phases phases = exchange.timed().given(key.bucket(), key);
-        return new WriteRequest(
-                key, mutation, parsed.context(), id, parsed.options(), budget, exchange.requestId(), phases);
+    void patch(HttpExchange exchange, Key key) {
+        exchange.named(KvRoutes.routeOf(key), "patch");
+        exchange.body(services.maxPatchBytes(key), size -> services.patchTooLarge(key, size), body -> {
+            Query query = new Query(exchange.query(), PUT_PARAMETERS);
+            int budget = services.budgetMillis(query);
+            WriteOptions parsed = options(exchange, key, query);
+            Problem problem = parsed.problem() != null ? parsed.problem() : PatchHeaders.judge(exchange);
+            if (problem != null) {
+                exchange.problem(problem);
+            } else if (PatchHeaders.prefersDocument(exchange)) {
+                patch(exchange, key, body, parsed.returningBody(), budget);
+            } else {
+                patch(exchange, key, body, parsed, budget);
+            }
+        });
     }
 
-    private void send(HttpExchange exchange, WriteRequest request, boolean created) {
+    private void patch(HttpExchange exchange, Key key, byte[] body, WriteOptions parsed, int budget) {
+        // The response would show fields that the client did not write.
+        if (parsed.options().returnBody() && !Access.permits(exchange, Permission.READ, key.bucket())) {
+            return;
+        }
+        Patch.Format format = PatchHeaders.format(exchange);
+        if (format == null) {
+            PatchHeaders.rejectFormat(exchange);
+            return;
+        }
+        BatchOperation.Work work = new PatchParameters(
+                        format, body, exchange.header(Headers.SEQUENCE), requestId(exchange))
+                .parse(parsed, services.clock().wallMillis());
+        if (work instanceof Write write) {
+            send(exchange, key, write, budget, false);
+        } else {
+            exchange.problem(((BatchOperation.Invalid) work).problem());
+        }
+    }
+
+    private void send(HttpExchange exchange, Key key, Write write, int budget, boolean created) {
+        WriteRequest request = write.request(
+                key, budget, exchange.requestId(), exchange.timed().given(key.bucket(), key));
         services.coordinator().execute(request, exchange.safely(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, request.key(), failure);

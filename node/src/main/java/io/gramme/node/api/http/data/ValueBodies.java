@@ -33,9 +33,6 @@ final class ValueBodies {
         String contentType = Objects.requireNonNullElse(exchange.header(HttpHeaders.CONTENT_TYPE), "");
         Map<String, String> metadata = metadata(exchange);
         Problem problem = invalid != null ? invalid : WriteHeaders.judge(exchange);
-        if (problem != null && problem.status() == 415) {
-            exchange.put(HttpHeaders.ACCEPT_ENCODING, "identity");
-        }
         if (problem == null && ValueBytes.of(contentType).length() > WriteOptions.MAX_CONTENT_TYPE) {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }
@@ -55,7 +52,7 @@ final class ValueBodies {
         return Content.value(ValueBytes.of(value), contentType, nowMillis).withMetadata(metadata);
     }
 
-    private static Map<String, String> metadata(HttpExchange exchange) {
+    static Map<String, String> metadata(HttpExchange exchange) {
         Map<String, String> metadata = new TreeMap<>();
         exchange.eachHeader((name, value) -> {
             if (name.regionMatches(true, 0, Headers.META_PREFIX, 0, Headers.META_PREFIX.length())) {

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.vertx.core.http.HttpHeaders;
@@ -18,13 +19,14 @@ final class WriteHeaders {
 
     private WriteHeaders() {}
 
-    /** Checks the headers of a put. Returns the error, or {@code null} if they are acceptable. */
+    /** Checks the headers of a put or patch. Returns the error, or {@code null} if they are acceptable. */
     static @Nullable Problem judge(HttpExchange exchange) {
         if (exchange.header(HttpHeaders.CONTENT_RANGE) != null) {
             return refused("Content-Range: a write stores a whole value, never a part of one");
         }
         String encoding = exchange.header(HttpHeaders.CONTENT_ENCODING);
         if (encoding != null && !encoding.isBlank() && !encoding.strip().equalsIgnoreCase("identity")) {
+            exchange.put(HttpHeaders.ACCEPT_ENCODING, "identity");
             return Problem.of(
                     415,
                     TYPE,
@@ -46,6 +48,10 @@ final class WriteHeaders {
         if (exchange.header("If-Unmodified-Since") != null && exchange.header(HttpHeaders.IF_MATCH) == null) {
             return refused(
                     "If-Unmodified-Since is not supported because node clocks differ; use If-Match with the ETag");
+        }
+        if (exchange.header(Headers.SEQUENCE) != null
+                && !exchange.method().name().equals("PATCH")) {
+            return refused("Gramme-Sequence applies only to PATCH; use Idempotency-Key to identify other writes");
         }
         String trailer = exchange.header("Trailer");
         if (trailer != null && trailer.toLowerCase(Locale.ROOT).contains("gramme-")) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * request's query and headers, and a batch passes the members of one operation.
  *
  * @param context the causal context that the client sent, or {@code null}
- * @param expiryMillis the wall-clock time at which a put's value expires, or 0 if the client gave no TTL
+ * @param expiryMillis the wall-clock time at which a put's value or a new document expires, or 0 if the client gave no TTL
  * @param problem the first error, or {@code null} if the options are valid
  */
 record WriteOptions(
@@ -57,6 +57,12 @@ record WriteOptions(
         return bytes > MAX_METADATA_BYTES
                 ? Problem.of(431, "headers-too-large", "the metadata (Gramme-Meta-* headers) exceeds 8 KiB")
                 : null;
+    }
+
+    /** Returns these options with a request for the key's state after the write. */
+    WriteOptions returningBody() {
+        WriteRequest.Options asked = new WriteRequest.Options(options.w(), options.pw(), options.preconditions(), true);
+        return new WriteOptions(asked, context, expiryMillis, force, problem);
     }
 
     Mutation put(Content value) {

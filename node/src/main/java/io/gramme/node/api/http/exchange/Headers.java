@@ -26,6 +26,7 @@ public final class Headers {
 
     static final CharSequence SERVER_TIMING = HttpHeaders.createOptimized("Server-Timing");
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
+    public static final CharSequence SEQUENCE = HttpHeaders.createOptimized("Gramme-Sequence");
     public static final CharSequence VERSION = HttpHeaders.createOptimized("Gramme-Version");
     public static final CharSequence SINCE = HttpHeaders.createOptimized("Gramme-Since");
     public static final CharSequence REPEAT = HttpHeaders.createOptimized("Gramme-Repeat");

@@ -29,6 +29,7 @@ public final class RequestHead {
             "gramme-fence",
             "gramme-read-after",
             "gramme-repeat",
+            "gramme-sequence",
             "gramme-since",
             "idempotency-key",
             "if-modified-since",

@@ -16,11 +16,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses JSON that embeds user values. A member named {@code value} is kept verbatim, because parsing it would change
- * its digits, escapes and whitespace, and drop duplicate members.
+ * Parses JSON that embeds user values. A member named {@code value} or {@code patch} is kept verbatim, because parsing
+ * it would change its digits, escapes and whitespace, and drop duplicate members.
  */
 public final class VerbatimJson {
     private static final String VALUE = "value";
+    private static final String PATCH = "patch";
     private static final String METADATA = "metadata";
 
     private final String text;
@@ -70,9 +71,16 @@ public final class VerbatimJson {
 
     /** Returns the verbatim text of the {@code value} member. */
     public static String value(JsonNode operation) {
-        return ((RawValue) ((POJONode) operation.path(VALUE)).getPojo())
-                .rawValue()
-                .toString();
+        return raw(operation.path(VALUE));
+    }
+
+    /** Returns the verbatim text of the {@code patch} member. */
+    public static String patch(JsonNode operation) {
+        return raw(operation.path(PATCH));
+    }
+
+    private static String raw(JsonNode member) {
+        return ((RawValue) ((POJONode) member).getPojo()).rawValue().toString();
     }
 
     private static String text(byte[] body) throws Unreadable {
@@ -119,7 +127,8 @@ public final class VerbatimJson {
         while (in.nextToken() != JsonToken.END_OBJECT) {
             String name = in.currentName();
             in.nextToken();
-            JsonNode member = name.equals(VALUE) ? sent(in) : name.equals(METADATA) ? Json.tree(in) : node(in);
+            boolean verbatim = name.equals(VALUE) || name.equals(PATCH);
+            JsonNode member = verbatim ? sent(in) : name.equals(METADATA) ? Json.tree(in) : node(in);
             if (object.replace(name, member) != null) {
                 throw new Unreadable("member " + name + " is given twice");
             }

@@ -1,0 +1,61 @@
+package io.gramme.node.api.http.data;
+
+import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.store.document.Patch.Format;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets the headers of a PATCH (RFC 5789). */
+final class PatchHeaders {
+    private static final List<Format> FORMATS = List.of(Format.OPERATIONS, Format.MERGE);
+    private static final String ACCEPTED = Format.MERGE.mediaType() + ", " + Format.OPERATIONS.mediaType();
+    private static final Pattern REPRESENTATION =
+            Pattern.compile("(?i)(?:^|,)\\s*return\\s*=\\s*\"?representation\"?\\s*(?:$|[,;])");
+
+    private PatchHeaders() {}
+
+    /** Returns the format that {@code Content-Type} names, or {@code null} if it names none. */
+    static @Nullable Format format(HttpExchange exchange) {
+        String sent = exchange.header(HttpHeaders.CONTENT_TYPE);
+        String type = sent == null ? "" : sent.split(";", 2)[0].strip();
+        for (Format format : FORMATS) {
+            if (format.mediaType().equalsIgnoreCase(type)) {
+                return format;
+            }
+        }
+        return null;
+    }
+
+    /** Lists the formats in the response. */
+    static void advertise(HttpExchange exchange) {
+        exchange.put("Accept-Patch", ACCEPTED);
+    }
+
+    /** Responds to a request without a {@link #format}. */
+    static void rejectFormat(HttpExchange exchange) {
+        String sent = exchange.header(HttpHeaders.CONTENT_TYPE);
+        advertise(exchange);
+        exchange.problem(Problem.of(
+                415,
+                "unsupported-header",
+                "Content-Type is " + (sent == null ? "missing" : sent) + "; use " + Format.MERGE.mediaType()
+                        + " to set and remove fields, or " + Format.OPERATIONS.mediaType()
+                        + " for merge, remove, add and inc"));
+    }
+
+    /** Returns the error in the other headers, or {@code null} if they are acceptable. */
+    static @Nullable Problem judge(HttpExchange exchange) {
+        return ValueBodies.metadata(exchange).isEmpty()
+                ? WriteHeaders.judge(exchange)
+                : Problem.of(400, "invalid-patch", "a document has no metadata; use fields instead of Gramme-Meta-*");
+    }
+
+    /** Whether the request has {@code Prefer: return=representation} (RFC 7240). */
+    static boolean prefersDocument(HttpExchange exchange) {
+        String prefer = exchange.header("Prefer");
+        return prefer != null && REPRESENTATION.matcher(prefer).find();
+    }
+}

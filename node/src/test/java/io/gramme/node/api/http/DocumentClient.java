@@ -1,0 +1,58 @@
+package io.gramme.node.api.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Sends requests for documents to one node. Their JSON is written with single quotes. */
+record DocumentClient(StrongClient http) {
+    static final String MERGE = "application/merge-patch+json";
+    static final String OPERATIONS = "application/vnd.gramme.patch+json";
+    static final String VIEW = "{'inc':{'/views':1}}";
+
+    static DocumentClient of(SimHttp cluster, int node) {
+        return new DocumentClient(new StrongClient(cluster.data(node)));
+    }
+
+    static String json(String quoted) {
+        return quoted.replace('\'', '"');
+    }
+
+    /** Makes {@code posts} a merge bucket. */
+    DocumentClient withBucket() {
+        http.expect(201, json("PUT /v1/buckets/posts {'siblings':'merge'}"));
+        return this;
+    }
+
+    /** Sends a patch in the format with operations. */
+    Response send(String target, String patch, String... headers) {
+        return http.send("PATCH " + target + " " + json(patch), typed(headers));
+    }
+
+    Response patch(int status, String target, String patch, String... headers) {
+        return http.expect(status, "PATCH " + target + " " + json(patch), typed(headers));
+    }
+
+    /** Asserts a problem with the outcome {@code none}, and returns its detail. */
+    String refused(int status, String type, String target, String patch, String... headers) {
+        Response response = send(target, patch, headers);
+        StatusTableTest.assertProblem(response, status, type, "none");
+        return response.json().path("detail").asText();
+    }
+
+    /** Sends a patch without advancing time. */
+    SimRequest begin(String target, String patch) {
+        Map<String, String> type = Map.of("Content-Type", OPERATIONS);
+        return http.port().begin("PATCH", target, type, json(patch).getBytes(UTF_8));
+    }
+
+    String read(String target) {
+        return http.expect(200, "GET " + target).text().replace('"', '\'');
+    }
+
+    private static String[] typed(String... headers) {
+        return Stream.concat(Stream.of("Content-Type", OPERATIONS), Stream.of(headers))
+                .toArray(String[]::new);
+    }
+}

@@ -1,0 +1,82 @@
+package io.gramme.node.api.http;
+
+import static io.gramme.node.api.http.DocumentClient.VIEW;
+import static io.gramme.node.api.http.DocumentClient.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.ring.FeatureLevel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The bucket setting {@code siblings: merge}. */
+class MergeBucketTest {
+    private static final String KEY = "/v1/kv/posts/42";
+
+    private static List<SimRequest> patchAtEveryNode(SimHttp cluster, int nodes) {
+        List<SimRequest> patches = IntStream.range(0, nodes)
+                .mapToObj(node -> DocumentClient.of(cluster, node).begin(KEY, VIEW))
+                .toList();
+        cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
+        return patches;
+    }
+
+    @Test
+    void everyNodeAcceptsAPatchAsSoonAsTheBucketIsCreated() {
+        SimHttp cluster = SimHttp.start(5);
+        cluster.nodes().lag(4, Duration.ofMillis(50));
+        DocumentClient client = DocumentClient.of(cluster, 0).withBucket();
+
+        assertThat(patchAtEveryNode(cluster, 5))
+                .extracting(patch -> patch.response().toString())
+                .containsOnly("204 ");
+        assertThat(client.read(KEY + "?r=3")).isEqualTo("{'views':5}");
+    }
+
+    @Test
+    void theSettingIsPermanentAndLeavesStrongKeysAlone() {
+        StrongClient http = new StrongClient(SimHttp.start(3).withStrongKeys().data(0));
+        assertThat(http.refused(400, "invalid-parameter", json("PUT /v1/buckets/posts {'siblings':'crdt'}"))
+                        .text())
+                .contains("merge");
+        http.expect(201, json("PATCH /v1/buckets/posts {'siblings':'Merge'}"));
+        http.refused(409, "conflict", json("PUT /v1/buckets/posts {'siblings':'lww'}"));
+        http.expect(204, "DELETE /v1/buckets/posts");
+        assertThat(http.expect(200, "GET /v1/buckets/posts").text()).contains(json("'siblings':'merge'"));
+
+        http.expect(204, "PUT /v1/strong/posts/42 not JSON");
+        http.refused(405, "method-not-allowed", "PATCH /v1/strong/posts/42 {}");
+    }
+
+    @Test
+    void documentsWaitForTheFeatureLevel() {
+        SimHttp cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), 3, Map.of());
+        for (int node = 0; node < 3; node++) {
+            cluster.nodes().stop(node);
+            cluster.nodes().speaks(node, FeatureLevel.SPOKEN);
+        }
+        cluster.startNodes(0, 1, 2);
+        DocumentClient client = DocumentClient.of(cluster, 0);
+
+        for (String method : List.of("PUT", "PATCH")) {
+            String line = json(method + " /v1/buckets/posts {'siblings':'merge','w':1}");
+            assertThat(client.http().refused(409, "older-members", line).text()).contains("gramme cluster upgrade");
+        }
+        client.refused(409, "older-members", KEY, VIEW);
+        assertThat(client.http()
+                        .batch("", List.of("{'op':'patch','bucket':'posts','key':'42','patch':" + VIEW + "}"))
+                        .toString())
+                .contains("older-members");
+        for (int node = 0; node < 3; node++) {
+            assertThat(DocumentClient.of(cluster, node).read("/v1/buckets")).isEqualTo("{'buckets':[]}");
+        }
+
+        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        client.withBucket();
+        assertThat(patchAtEveryNode(cluster, 3))
+                .extracting(patch -> patch.response().toString())
+                .containsOnly("204 ");
+    }
+}
