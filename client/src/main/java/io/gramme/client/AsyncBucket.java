@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsyncBucket<K, V> {
     private static final int UPDATE_TRIES = 5;
-    private static final String NO_OPTIONS = "options are null: use defaults()";
+    static final String NO_OPTIONS = "options are null: use defaults()";
     static final String NO_QUERY = "the query is null: use KeyQuery.all() to select every key";
 
     private final Calls calls;
@@ -126,7 +126,7 @@ public final class AsyncBucket<K, V> {
         return read(key, options, (siblings, response) -> siblings);
     }
 
-    private <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
+    <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
         Key full = full(key);
         Call call = call(full)
                 .header("Accept", "*/*")
@@ -217,7 +217,7 @@ public final class AsyncBucket<K, V> {
         return context;
     }
 
-    private CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
+    CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
         return calls.ask(operation, scope.bucket, call, answered -> {
             WriteResult written = Values.written(answered);
             policy.onSeen(key, written.context());
@@ -237,7 +237,7 @@ public final class AsyncBucket<K, V> {
      * <p>A concurrent writer creates a sibling, which the next reader resolves, so no update is lost as long as the
      * resolver preserves it. If the server rejects the write because of a conflict or too many siblings, the update
      * starts again, up to five tries in total. The request timeout applies separately to each read and each write.
-     * Because concurrent updates all succeed, an update cannot implement a counter; {@link StrongBucket#add} can.
+     * Because concurrent updates all succeed, an update cannot implement a counter; use {@link Counters}.
      *
      * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields
      * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set a
@@ -452,11 +452,11 @@ public final class AsyncBucket<K, V> {
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
-    private KvCall call(Key key) {
+    KvCall call(Key key) {
         return new KvCall(calls.requests().settings().commonHeaders(), key);
     }
 
-    private String newId() {
+    String newId() {
         return calls.requests().wire().newId();
     }
 

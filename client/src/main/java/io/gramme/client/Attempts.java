@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
+import io.gramme.ring.Key;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A change of a strong key is sent in its repeat form once an earlier attempt may have had an effect. {@link
  * StrongChange} decides what the response proves about the other attempts.
  *
+ * <p>A patch goes to the first live owner, where concurrent patches share a commit. It is identified by the number of a
+ * {@linkplain Senders sender}, which it takes with its first attempt, so that queued patches occupy none.
+ *
  * <p>A step of a clear or a count is slow by design. It gets no parallel attempt, and its duration does not count
  * towards the latencies that guide hedging and the choice of a node.
  *
@@ -40,13 +44,14 @@ final class Attempts {
     private static final Failure LATE = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
     private final Requests requests;
-    private final Call call;
     private final @Nullable Supplier<Call> repeat;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadline;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>();
     private final List<Attempt> underWay = new ArrayList<>();
+    private Call call;
+    private Senders.@Nullable Sender sender;
     private int sent;
     /** The number of attempts in flight that are within the attempt timeout. */
     private int prompt;
@@ -132,7 +137,7 @@ final class Attempts {
         Set<Node> avoided = call.isRead() ? tried : nodes.withFull(tried);
         Node node = call.isStrong()
                 ? nodes.reserveProposer(call.key(), avoided)
-                : call.isConditionalWrite()
+                : call.isPatch() || call.isConditionalWrite()
                         ? nodes.reserveFirstOwner(call.key(), avoided)
                         : nodes.reserve(call.key(), avoided);
         if (node == null) {
@@ -183,6 +188,11 @@ final class Attempts {
     /** Sends an attempt to a node on which a slot is already reserved. */
     private void send(Node node, long remainingMillis) {
         Attempt attempt = new Attempt(node, requests.wire().nanos());
+        Key key = call.key();
+        if (key != null && call.needsSender()) {
+            sender = requests.senders().take(key);
+            call = call.with(Senders.HEADER, sender.sequence());
+        }
         Call form = call;
         if (repeat != null && before() != Outcome.NONE) {
             form = repeat.get();
@@ -298,6 +308,10 @@ final class Attempts {
             FinalResponse good =
                     new FinalResponse(answer, before(), attempt.node.address(), call.path(), attempt.isRepeat);
             end();
+            if (sender != null) {
+                sender.release(good.unconfirmed());
+                sender = null;
+            }
             result.complete(good);
             return;
         }
@@ -375,6 +389,10 @@ final class Attempts {
         GrammeException known = exception == null ? outOfTime() : exception;
         Outcome all = before().and(worst);
         end();
+        if (sender != null) {
+            sender.release(all);
+            sender = null;
+        }
         result.completeExceptionally(known.outcome() == all ? known : Requests.withOutcome(known, all));
     }
 

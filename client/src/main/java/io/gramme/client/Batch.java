@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations on {@linkplain StrongBucket strong keys} have the same guarantees as single requests. Several operations
  * on the same strong key are sent in successive requests, so a batch saves round trips only for different keys.
  *
+ * <p>A {@link Patch} counts once, as in a single request. If its result leaves the outcome open, the client repeats it,
+ * unless that would change its order with a later operation on the same key.
+ *
  * <p>Later reads in a {@link Session} see the batch's writes, but reads within a batch do not have the session's
  * guarantees.
  *
@@ -56,7 +59,8 @@ public final class Batch {
     public <K, V> CompletableFuture<Siblings<V>> get(Bucket<K, V> bucket, K key) {
         AsyncBucket<K, V> async = bucket.async();
         CompletableFuture<Siblings<V>> future = new CompletableFuture<>();
-        add(operation("get", async.full(key)), future, (result, node) -> {
+        Key full = async.full(key);
+        add(full, operation("get", full), future, (result, node) -> {
             if (BatchResults.isNotFound(result) || BatchResults.status(result) < 400) {
                 future.complete(BatchResults.siblings(result, async.values()));
             } else {
@@ -135,6 +139,60 @@ public final class Batch {
     public <S, V> CompletableFuture<WriteResult> delete(
             Items<S, V> items, S sort, Context context, WriteOptions options) {
         return delete(items.single(), sort, context, options);
+    }
+
+    /** Adds a read of a document; see {@link Documents#get(Object)}. */
+    public <K, V> CompletableFuture<Optional<Versioned<V>>> get(Documents<K, V> documents, K key) {
+        AsyncBucket<K, V> bucket = documents.async().bucket();
+        return get(new Bucket<>(bucket), key).thenApply(bucket::resolved);
+    }
+
+    /** Calls {@link #patch(Documents, Object, Patch, WriteOptions)} with the bucket's default settings. */
+    public <K> CompletableFuture<WriteResult> patch(Documents<K, ?> documents, K key, Patch patch) {
+        return patch(documents, key, patch, WriteOptions.defaults());
+    }
+
+    /** Adds a patch of a document; see {@link Documents#patch(Object, Patch, WriteOptions)}. */
+    public <K> CompletableFuture<WriteResult> patch(
+            Documents<K, ?> documents, K key, Patch patch, WriteOptions options) {
+        return patch(documents.async(), key, documents.async().encode(patch), options);
+    }
+
+    /** Calls {@link #add(Counters, Object, long, WriteOptions)} with the bucket's default settings. */
+    public <K> CompletableFuture<WriteResult> add(Counters<K> counters, K key, long amount) {
+        return add(counters, key, amount, WriteOptions.defaults());
+    }
+
+    /** Adds an increment of a counter. Unlike {@link Counters#add(Object, long, WriteOptions)}, it returns no count. */
+    public <K> CompletableFuture<WriteResult> add(Counters<K> counters, K key, long amount, WriteOptions options) {
+        return patch(counters.async().documents(), key, EncodedPatch.increment(amount), options);
+    }
+
+    /** Adds the addition of an element to a set; see {@link Sets#add}. */
+    public <K, E> CompletableFuture<WriteResult> add(Sets<K, E> sets, K key, E element) {
+        return patch(sets.async(), key, Patch.add("", Objects.requireNonNull(element, "the element is null")));
+    }
+
+    /** Adds the removal of an element from a set; see {@link Sets#remove}. */
+    public <K, E> CompletableFuture<WriteResult> remove(Sets<K, E> sets, K key, E element) {
+        return patch(sets.async(), key, Patch.remove("", Objects.requireNonNull(element, "the element is null")));
+    }
+
+    private <K> CompletableFuture<WriteResult> patch(AsyncSets<K, ?> sets, K key, Patch patch) {
+        return patch(sets.documents(), key, sets.encode(patch), WriteOptions.defaults());
+    }
+
+    private <K> CompletableFuture<WriteResult> patch(
+            AsyncDocuments<K, ?> documents, K key, EncodedPatch patch, WriteOptions options) {
+        Key full = documents.bucket().full(key);
+        JsonObject json = operation("patch", full)
+                .put(
+                        "ttl",
+                        ttl(Objects.requireNonNull(options, AsyncBucket.NO_OPTIONS)
+                                .ttl()));
+        PatchBatchOperation operation = new PatchBatchOperation(documents, full, patch, options, json);
+        add(operation);
+        return operation.future();
     }
 
     /** Adds a read of a strong key; see {@link AsyncStrongBucket#get}. */
@@ -235,7 +293,7 @@ public final class Batch {
         AsyncBucket<K, V> async = bucket.async();
         Key full = async.full(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
-        add(json, future, (result, node) -> {
+        add(full, json, future, (result, node) -> {
             if (BatchResults.status(result) < 300) {
                 WriteResult written = BatchResults.written(result);
                 async.policy().onSeen(full, written.context());
@@ -247,8 +305,8 @@ public final class Batch {
         return future;
     }
 
-    private void add(JsonObject json, CompletableFuture<?> future, BiConsumer<Json, URI> onResult) {
-        add(new BatchOperation.Plain(json.toString(), onResult, future));
+    private void add(Key key, JsonObject json, CompletableFuture<?> future, BiConsumer<Json, URI> onResult) {
+        add(new BatchOperation.Plain(key, json.toString(), onResult, future));
     }
 
     private void add(BatchOperation operation) {

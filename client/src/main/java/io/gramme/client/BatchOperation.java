@@ -6,19 +6,16 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** One operation of a {@link Batch}, with its future. Used by one thread at a time. */
-sealed interface BatchOperation permits BatchOperation.Plain, StrongBatchOperation {
+sealed interface BatchOperation permits BatchOperation.Plain, PatchBatchOperation, StrongBatchOperation {
     /** @param isRepeat whether an earlier attempt of this request may have had an effect */
     String json(boolean isRepeat);
 
     /** Returns an upper bound on the operation's size in a request. */
     int bytes();
 
-    /** Returns the key if it is strong, and {@code null} otherwise. */
-    @Nullable
-    Key strongKey();
+    Key key();
 
     /**
      * Completes the future, or returns {@code false} if the operation must be sent again.
@@ -34,20 +31,15 @@ sealed interface BatchOperation permits BatchOperation.Plain, StrongBatchOperati
      *
      * @param handler receives the result and the node that returned it
      */
-    record Plain(String text, int bytes, BiConsumer<Json, URI> handler, CompletableFuture<?> future)
+    record Plain(Key key, String text, int bytes, BiConsumer<Json, URI> handler, CompletableFuture<?> future)
             implements BatchOperation {
-        Plain(String text, BiConsumer<Json, URI> handler, CompletableFuture<?> future) {
-            this(text, text.getBytes(StandardCharsets.UTF_8).length + ",".length(), handler, future);
+        Plain(Key key, String text, BiConsumer<Json, URI> handler, CompletableFuture<?> future) {
+            this(key, text, text.getBytes(StandardCharsets.UTF_8).length + ",".length(), handler, future);
         }
 
         @Override
         public String json(boolean isRepeat) {
             return text;
-        }
-
-        @Override
-        public @Nullable Key strongKey() {
-            return null;
         }
 
         @Override

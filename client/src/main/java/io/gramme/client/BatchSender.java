@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
  *
  * <p>A request has at most one operation for each strong key. A change may have to be sent again after its result, and a
  * later operation in the same request would then have overtaken it.
+ *
+ * <p>A request has a limited number of patches for each key, because each of them leaves a receipt in the document until
+ * its sender is used again.
  */
 record BatchSender(Calls calls) {
     private static final String START = "{\"operations\":[";
@@ -25,6 +28,8 @@ record BatchSender(Calls calls) {
     static final int MAX_OPERATIONS_BYTES = (16 << 20) - START.length() - END.length();
     /** The size at which a batch is split, so that each request fits into a timeout that suits single values. */
     private static final int PART_BYTES = 1 << 20;
+
+    static final int MAX_PATCHES_PER_KEY = 64;
 
     CompletableFuture<Void> send(List<BatchOperation> operations) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -36,20 +41,30 @@ record BatchSender(Calls calls) {
         List<BatchOperation> part = new ArrayList<>();
         List<BatchOperation> later = new ArrayList<>();
         Set<Key> strongKeys = new HashSet<>();
+        Map<Key, Integer> patches = new HashMap<>();
         long bytes = 0;
+        boolean isFull = false;
         for (BatchOperation operation : operations) {
-            Key key = operation.strongKey();
-            boolean isNext = key == null || strongKeys.add(key);
+            boolean isNext = !(operation instanceof StrongBatchOperation<?>) || strongKeys.add(operation.key());
+            isFull |= operation instanceof PatchBatchOperation
+                    && patches.merge(operation.key(), 1, Integer::sum) > MAX_PATCHES_PER_KEY;
             bytes += isNext ? operation.bytes() : 0;
-            (isNext && (part.isEmpty() || bytes <= PART_BYTES) ? part : later).add(operation);
+            (isNext && !isFull && (part.isEmpty() || bytes <= PART_BYTES) ? part : later).add(operation);
         }
+        long now = calls.requests().wire().nanos();
+        CompletableFuture<?> patchesOver =
+                patches.isEmpty() ? CompletableFuture.completedFuture(null) : startPatches(part, now);
+        long deadline = patches.isEmpty()
+                ? calls.requests().deadline()
+                : calls.requests().patchDeadline(now);
         calls.ask(
                         "batch",
                         null,
                         call(part, false),
-                        strongKeys.isEmpty() ? null : () -> call(part, true),
+                        new Calls.Retries(strongKeys.isEmpty() ? null : () -> call(part, true), deadline),
                         response -> results(response, part.size()))
                 .thenApply(results -> deliver(part, results))
+                .thenCompose(again -> patchesOver.handle((nothing, ownFailure) -> again))
                 .whenComplete((again, failure) -> {
                     if (failure != null) {
                         part.forEach(operation -> operation.fail(Bucket.cause(failure)));
@@ -62,6 +77,27 @@ record BatchSender(Calls calls) {
                         send(again, done);
                     }
                 });
+    }
+
+    /** Prepares the patches of a request, and returns a future that completes once all of them have their results. */
+    private static CompletableFuture<?> startPatches(List<BatchOperation> part, long nowNanos) {
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        // For each key, whether all its later operations are patches that commute.
+        Map<Key, Boolean> laterCommute = new HashMap<>();
+        for (int i = part.size() - 1; i >= 0; i--) {
+            BatchOperation operation = part.get(i);
+            Boolean later = laterCommute.get(operation.key());
+            boolean commutes = false;
+            if (operation instanceof PatchBatchOperation patch) {
+                commutes = patch.commutes() && (later == null || later);
+                patch.start(nowNanos, later == null || commutes);
+                results.add(patch.future());
+            }
+            if (!(operation instanceof StrongBatchOperation<?>)) {
+                laterCommute.put(operation.key(), commutes);
+            }
+        }
+        return CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]));
     }
 
     /** Returns the failure of an operation that was not part of the failed request. */

@@ -27,6 +27,22 @@ public record Call(
         return method.equals("GET") || method.equals("HEAD");
     }
 
+    boolean isPatch() {
+        return method.equals("PATCH");
+    }
+
+    /** Whether this is a patch that nothing identifies yet, so that it needs the next number of a sender. */
+    boolean needsSender() {
+        return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(Senders.HEADER);
+    }
+
+    /** Returns a copy with one more header. */
+    Call with(String header, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return new Call(method, path, query, all, body, key);
+    }
+
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
     boolean isStep() {
         return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);

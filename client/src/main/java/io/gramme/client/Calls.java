@@ -46,19 +46,27 @@ record Calls(Requests requests, Executor users) {
      */
     <T> CompletableFuture<T> ask(
             String operation, byte @Nullable [] bucket, Call call, Function<FinalResponse, T> reading) {
-        return ask(operation, bucket, call, null, reading);
+        long deadline = call.isPatch() ? requests.patchDeadline(requests.wire().nanos()) : requests.deadline();
+        return ask(operation, bucket, call, new Retries(null, deadline), reading);
     }
 
-    /** @param repeat builds the call for an attempt that follows one with an unknown outcome, if it differs */
+    /**
+     * How a call is retried.
+     *
+     * @param repeat builds the call for an attempt that follows one with an unknown outcome, if it differs
+     * @param deadline the time on the wire's clock at which the call fails
+     */
+    record Retries(@Nullable Supplier<Call> repeat, long deadline) {}
+
     <T> CompletableFuture<T> ask(
             String operation,
             byte @Nullable [] bucket,
             Call call,
-            @Nullable Supplier<Call> repeat,
+            Retries retries,
             Function<FinalResponse, T> reading) {
         PendingCall<T> asked = begin(operation, bucket, Outcome.NONE, reading);
         if (!asked.result.isDone()) {
-            requests.run(call, repeat, requests.deadline(), asked.span).whenComplete(asked);
+            requests.run(call, retries.repeat, retries.deadline, asked.span).whenComplete(asked);
         }
         return asked.result;
     }

@@ -18,12 +18,20 @@ record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, bo
     private static final String NEEDS_UPGRADE = "the node does not support collections, clear or count, which need "
             + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
 
+    private static final String NEEDS_DOCUMENTS = "the node does not support documents, counters or sets, which need "
+            + "release 0.4.0 or later; upgrade the cluster";
+
     FinalResponse(RawAnswer answer, Outcome before, URI node, String path) {
         this(answer, before, node, path, false);
     }
 
     FinalResponse withBefore(Outcome known) {
         return known == before ? this : new FinalResponse(answer, known, node, path, isRepeat);
+    }
+
+    /** Returns the possible effect of all attempts of a write, except for this one if it succeeded. */
+    Outcome unconfirmed() {
+        return answer.status() < 300 ? before : exception().outcome();
     }
 
     /** Returns the version of a strong key that the response names, or 0. */
@@ -56,7 +64,18 @@ record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, bo
         if (isNewRoute && exception.failure().type().equals("no-such-route")) {
             return new InvalidRequestException(exception.failure().withDetail(isStrong ? NEEDS_STRONG : NEEDS_UPGRADE));
         }
+        // PATCH is the only method that the SDK sends and an older node refuses on this route.
+        if (answer.status() == 405 && path.startsWith(Paths.KV)) {
+            return new InvalidRequestException(exception.failure().withDetail(NEEDS_DOCUMENTS));
+        }
         return exception;
+    }
+
+    /** Returns the failure of a read whose value is not of the expected kind, such as "a counter". */
+    WrongTypeException wrongType(String expected) {
+        String detail = "the value at " + path + " is not " + expected + "; read it as a document, or use another key";
+        return new WrongTypeException(
+                Failure.local("wrong-type", detail, Outcome.NONE, false).withNode(node));
     }
 
     /** Whether the response reports a missing key. A 404 from a proxy or from another port does not. */

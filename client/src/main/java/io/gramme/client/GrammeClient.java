@@ -2,6 +2,7 @@ package io.gramme.client;
 
 import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.client.tls.ClientTls;
 import io.gramme.client.transport.NodeAddress;
 import io.gramme.client.transport.RawAnswer;
@@ -79,6 +80,55 @@ public final class GrammeClient implements AutoCloseable {
         requireNonNull(values, "the codec of the values is null");
         return new Bucket<>(new AsyncBucket<>(
                 calls, new AsyncBucket.Scope(bytes, null), keys, values, new AsyncBucket.Policy<>(null, null)));
+    }
+
+    /** Returns the counters of a bucket, which must have the setting {@code siblings: merge}. */
+    public Counters<String> counters(String bucket) {
+        return counters(bucket, Codec.utf8());
+    }
+
+    /** Like {@link #counters(String)}, for keys of any type. */
+    public <K> Counters<K> counters(String bucket, Codec<K> keys) {
+        return new Counters<>(
+                new AsyncCounters<>(documents(bucket, keys, Codec.bytes()).async()));
+    }
+
+    /** Returns the sets of strings in a bucket, which must have the setting {@code siblings: merge}. */
+    public Sets<String, String> sets(String bucket) {
+        return sets(bucket, Codec.utf8(), String.class);
+    }
+
+    /**
+     * Like {@link #sets(String)}, for keys and elements of other types.
+     *
+     * @param elements a class whose JSON is a string, a number or a boolean, such as {@code Long}, {@code UUID} or an enum
+     */
+    public <K, E> Sets<K, E> sets(String bucket, Codec<K> keys, Class<E> elements) {
+        Codec<E> codec = Codec.json(requireNonNull(elements, "the class of the elements is null"));
+        return new Sets<>(new AsyncSets<>(documents(bucket, keys, Codec.bytes()).async(), codec));
+    }
+
+    /** Like {@link #documents(String, Class)}, with documents as Jackson trees. Decimal numbers keep their digits. */
+    public Documents<String, JsonNode> documents(String bucket) {
+        return documents(bucket, Codec.utf8(), JsonCodec.trees());
+    }
+
+    /**
+     * Returns the documents of a bucket, which must have the setting {@code siblings: merge}. They are mapped to the
+     * class by {@link Codec#json(Class)}.
+     */
+    public <V> Documents<String, V> documents(String bucket, Class<V> type) {
+        return documents(bucket, Codec.utf8(), Codec.json(requireNonNull(type, "the class of the documents is null")));
+    }
+
+    /**
+     * Like {@link #documents(String, Class)}, for keys of any type, generic types and the application's own mapper.
+     *
+     * @param documents a codec that reads and writes JSON; {@link Codec#utf8()} passes the text through
+     */
+    public <K, V> Documents<K, V> documents(String bucket, Codec<K> keys, Codec<V> documents) {
+        return new Documents<>(
+                new AsyncDocuments<>(bucket(bucket, keys, documents).async()));
     }
 
     /**
@@ -220,7 +270,7 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /** Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. */
+        /** Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. A {@link Patch} ends after at most 50 seconds. */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;

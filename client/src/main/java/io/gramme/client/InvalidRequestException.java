@@ -4,10 +4,12 @@ package io.gramme.client;
  * Thrown if the request is invalid (4xx), for example because of a bad parameter, an excessive size or the context of
  * another key. Retrying does not help.
  *
- * <p>Also thrown if the cluster is too old for collections, clear or count. The {@linkplain Failure#type() type} is then
- * {@code older-members}, or {@code no-such-route} from a node of release 0.3.0 or older.
+ * <p>Also thrown if the cluster is too old for collections, documents, clear or count. The {@linkplain Failure#type()
+ * type} is then {@code older-members}, or {@code no-such-route} or {@code method-not-allowed} from a node of release
+ * 0.3.0 or older.
  */
-public final class InvalidRequestException extends GrammeException {
+public sealed class InvalidRequestException extends GrammeException
+        permits CounterOverflowException, DocumentTooLargeException, WrongTypeException {
     private static final long serialVersionUID = 1L;
 
     InvalidRequestException(Failure failure) {

@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -25,6 +26,7 @@ import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 
 /** A JSON codec based on Jackson. Jackson is not loaded until this class is. */
 final class JsonCodec<T> implements StructuredCodec<T> {
@@ -81,19 +83,60 @@ final class JsonCodec<T> implements StructuredCodec<T> {
         return mapper;
     }
 
+    /** Returns a codec for trees whose decimal numbers keep their digits. */
+    static Codec<JsonNode> trees() {
+        return Trees.CODEC;
+    }
+
+    /** Initialized on first use. */
+    private static final class Trees {
+        static final Codec<JsonNode> CODEC = new JsonCodec<>(
+                usual().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                        .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false),
+                JsonNode.class);
+    }
+
+    /** Returns a function that encodes a field of any type in the way that the codec encodes whole documents. */
+    static Function<Object, byte[]> fieldEncoder(Codec<?> documents) {
+        ObjectMapper mapper = documents instanceof JsonCodec<?> json ? json.mapper : USUAL;
+        return value -> {
+            ObjectWriter writer = mapper.equals(USUAL)
+                    ? mapper.writer(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                    : mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE);
+            return write(writer, value, value.getClass().getTypeName());
+        };
+    }
+
+    /**
+     * @param what the name of the text in the error message
+     * @throws IllegalArgumentException if the text is not JSON, or has a duplicate member
+     */
+    static void checkSyntax(String what, String text) {
+        try {
+            JsonNode tree = USUAL.reader()
+                    .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                    .readTree(text);
+            if (tree.isMissingNode()) {
+                throw new IOException("it is empty");
+            }
+        } catch (IOException wrong) {
+            throw new IllegalArgumentException(what + " is not valid JSON: " + words(wrong), wrong);
+        }
+    }
+
     @Override
     public byte[] encode(T value) {
         // The type arguments of a generic class decide how its fields are written, and its instance lacks them.
         boolean generic = type.hasGenericTypes() && value.getClass() == type.getRawClass();
-        return write(generic ? writer.forType(type) : writer, value);
+        return write(generic ? writer.forType(type) : writer, value, name);
     }
 
     @Override
     public byte[] encodeKey(T key) {
-        return write(keyWriter, key);
+        return write(keyWriter, key, name);
     }
 
-    private byte[] write(ObjectWriter with, T value) {
+    private static byte[] write(ObjectWriter with, Object value, String name) {
         try {
             return with.writeValueAsBytes(value);
         } catch (IOException wrong) {

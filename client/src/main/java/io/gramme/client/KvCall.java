@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,8 +42,8 @@ final class KvCall {
                 .parameter("consistent", options.consistent() ? true : null);
     }
 
-    /** @param newId the request id to use if the options have none */
-    KvCall options(WriteOptions options, String newId) {
+    /** @param newId the request id to use if the options have none; {@code null} for a patch, which needs none */
+    KvCall options(WriteOptions options, @Nullable String newId) {
         String id = options.requestId();
         return header("Idempotency-Key", id == null ? newId : id)
                 .parameter("w", options.w())
@@ -80,6 +81,13 @@ final class KvCall {
         parameter("siblings", options.rejectSiblings() ? "reject" : null);
         header("Content-Type", contentType);
         return call("PUT", value);
+    }
+
+    /** @param options supplies the TTL */
+    Call patch(EncodedPatch patch, WriteOptions options) {
+        ttl(options.ttl());
+        header("Content-Type", EncodedPatch.CONTENT_TYPE);
+        return call("PATCH", patch.json().getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param route {@link Paths#STRONG} or {@link Paths#LOCKS} */

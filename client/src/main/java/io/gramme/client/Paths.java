@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Encodes keys in request paths. Dots and all bytes that are not unreserved (RFC 3986 §2.3) are percent-encoded. */
 final class Paths {
+    static final String KV = "/v1/kv/";
     static final String ITEMS = "/v1/items/";
     static final String CLEAR = "/v1/clear/";
     static final String COUNT = "/v1/count/";
@@ -18,7 +19,7 @@ final class Paths {
 
     /** Returns the path of a plain key or an item. */
     static String value(Key key) {
-        return key.isItem() ? of(ITEMS, key) + "/" + segment(key.sort()) : of("/v1/kv/", key);
+        return key.isItem() ? of(ITEMS, key) + "/" + segment(key.sort()) : of(KV, key);
     }
 
     static String of(String prefix, Key key) {

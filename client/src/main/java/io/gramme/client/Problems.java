@@ -74,6 +74,9 @@ final class Problems {
                 switch (failure.type()) {
                     // Applications respond to a conflict by merging and writing again, which cannot resolve these.
                     case "older-members", "strong-disabled", "not-a-number" -> new InvalidRequestException(failure);
+                    case "wrong-type" -> new WrongTypeException(failure);
+                    case "counter-overflow" -> new CounterOverflowException(failure);
+                    case "document-too-large" -> new DocumentTooLargeException(failure);
                     case "too-late" -> new UnavailableException(failure);
                     case "lock-held" -> new LockHeldException(failure);
                     default -> new ConflictException(failure);

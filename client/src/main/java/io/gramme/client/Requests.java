@@ -32,6 +32,7 @@ final class Requests {
     private final Set<Attempts> underWay = ConcurrentHashMap.newKeySet();
     private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
     private final SinceVersions sinceVersions;
+    private final Senders senders;
     private volatile boolean closed;
 
     /** @param tracer {@code null} if requests are not traced */
@@ -39,6 +40,7 @@ final class Requests {
         this.settings = settings;
         this.wire = wire;
         this.sinceVersions = new SinceVersions(wire::wallMillis);
+        this.senders = new Senders(wire::newId);
         this.listener = listener;
         this.tracer = tracer;
         // Large enough to retry every request that was in flight on a failed node.
@@ -91,6 +93,13 @@ final class Requests {
     /** Returns the deadline of a request that starts now. */
     long deadline() {
         return wire.nanos() + settings.requestTimeout().toNanos();
+    }
+
+    /** Returns the deadline of a request that starts now, for a patch that was first sent at the given time. */
+    long patchDeadline(long firstSentNanos) {
+        long now = wire.nanos();
+        long window = Senders.RETRY_WINDOW.toNanos() - (now - firstSentNanos);
+        return now + Math.min(settings.requestTimeout().toNanos(), window);
     }
 
     /** Returns a future that completes after a delay, or when the client closes. Completing it cancels the timer. */
@@ -190,6 +199,10 @@ final class Requests {
 
     SinceVersions sinceVersions() {
         return sinceVersions;
+    }
+
+    Senders senders() {
+        return senders;
     }
 
     Latencies latencies() {

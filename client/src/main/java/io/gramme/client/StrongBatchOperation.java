@@ -70,7 +70,7 @@ final class StrongBatchOperation<T> implements BatchOperation {
     }
 
     @Override
-    public Key strongKey() {
+    public Key key() {
         return key;
     }
 

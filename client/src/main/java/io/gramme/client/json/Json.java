@@ -55,6 +55,14 @@ public final class Json {
         return from == to;
     }
 
+    public boolean isObject() {
+        return is('{');
+    }
+
+    public boolean isArray() {
+        return is('[');
+    }
+
     private boolean is(char first) {
         return from < to && bytes[from] == first;
     }

@@ -25,6 +25,16 @@ public final class JsonObject {
         return this;
     }
 
+    /** Adds a member whose value is already JSON text; {@code null} is omitted. */
+    public JsonObject putJson(String name, @Nullable String json) {
+        if (json != null) {
+            text.append(text.length() == 1 ? "" : ",");
+            quote(name);
+            text.append(':').append(json);
+        }
+        return this;
+    }
+
     private void quote(String plain) {
         text.append('"');
         for (int i = 0; i < plain.length(); i++) {

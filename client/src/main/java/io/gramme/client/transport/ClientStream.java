@@ -78,7 +78,7 @@ final class ClientStream implements Exchange.Carrier {
                 return SubmitResult.CLOSED;
             }
             // Long polls must not starve other requests.
-            if (isTooLong(request) || (isPoll(exchange) && polls >= mostRequests / 2)) {
+            if (isTooLong(request) || (exchange.isPoll() && polls >= mostRequests / 2)) {
                 return SubmitResult.UNFIT;
             }
             if (underWay.size() >= mostRequests) {
@@ -93,10 +93,6 @@ final class ClientStream implements Exchange.Carrier {
         }
         out.flushAsCaller();
         return SubmitResult.TAKEN;
-    }
-
-    private static boolean isPoll(Exchange exchange) {
-        return exchange.request.headers().containsKey("Prefer");
     }
 
     private boolean isTooLong(RawRequest request) {
@@ -139,11 +135,11 @@ final class ClientStream implements Exchange.Carrier {
         }
         exchange.id = lastId;
         underWay.put(lastId, exchange);
-        polls += isPoll(exchange) ? 1 : 0;
+        polls += exchange.isPoll() ? 1 : 0;
         if (quietSince == 0) {
             quietSince = System.nanoTime();
         }
-        if (!hasPulse && !isPoll(exchange)) {
+        if (!hasPulse && !exchange.isPoll()) {
             hasPulse = true;
             link.links().timers().after(LOOK_NANOS, new LivenessCheck());
         }
@@ -221,7 +217,7 @@ final class ClientStream implements Exchange.Carrier {
             exchange = underWay.remove(answer.id());
             if (exchange != null) {
                 out.onArrived(exchange.endsAt);
-                polls -= isPoll(exchange) ? 1 : 0;
+                polls -= exchange.isPoll() ? 1 : 0;
             }
             isLast = onRoom();
         }
@@ -278,7 +274,7 @@ final class ClientStream implements Exchange.Carrier {
                 return;
             }
             underWay.remove(exchange.id);
-            polls -= isPoll(exchange) ? 1 : 0;
+            polls -= exchange.isPoll() ? 1 : 0;
             out.add(new Frame.Cancel(exchange.id));
             isLast = onRoom();
         }

@@ -121,4 +121,10 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         // The cause lets callers classify the failure with TlsFault.of.
         completeExceptionally(fault.isPresent() ? failure.initCause(cause) : failure);
     }
+
+    /** Whether this is a long poll, to which a healthy node may not respond for a long time. */
+    boolean isPoll() {
+        String preference = request.headers().get("Prefer");
+        return preference != null && preference.contains("wait");
+    }
 }

@@ -138,7 +138,7 @@ final class NodeLink {
 
     /** Sends a request over HTTP even if the node offers streams. */
     void sendPlain(Exchange exchange) {
-        (exchange.request.headers().containsKey("Prefer") ? polls : http).send(exchange);
+        (exchange.isPoll() ? polls : http).send(exchange);
     }
 
     /**

@@ -1,0 +1,145 @@
+package io.gramme.client;
+
+import static java.util.Objects.requireNonNull;
+
+import io.gramme.ring.Key;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Asynchronous access to {@link Documents}. Futures complete and application code runs as for an {@link AsyncBucket}.
+ * Patches that are in flight together may be applied in any order. Immutable and thread-safe.
+ *
+ * @param <K> the key type, or the sort key type for items
+ * @param <V> the type of a document
+ */
+public final class AsyncDocuments<K, V> {
+    private final AsyncBucket<K, V> bucket;
+
+    AsyncDocuments(AsyncBucket<K, V> bucket) {
+        this.bucket = bucket;
+    }
+
+    AsyncBucket<K, V> bucket() {
+        return bucket;
+    }
+
+    AsyncDocuments<K, V> on(Executor users) {
+        return new AsyncDocuments<>(bucket.on(users));
+    }
+
+    AsyncDocuments<K, V> in(Session session) {
+        return new AsyncDocuments<>(bucket.with(new AsyncBucket.Policy<>(null, session)));
+    }
+
+    CallerThread caller() {
+        return bucket.caller();
+    }
+
+    /** See {@link Documents#items}. */
+    public <S> AsyncDocuments<S, V> items(K key, Codec<S> sortCodec) {
+        if (bucket.full(key).isItem()) {
+            throw new IllegalStateException("collections cannot be nested: call items on the whole bucket");
+        }
+        return new AsyncDocuments<>(bucket.items(key, sortCodec).single());
+    }
+
+    /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
+    public CompletableFuture<Optional<Versioned<V>>> get(K key) {
+        return get(key, ReadOptions.defaults());
+    }
+
+    /** See {@link Documents#get(Object, ReadOptions)}. */
+    public CompletableFuture<Optional<Versioned<V>>> get(K key, ReadOptions options) {
+        return bucket.get(key, options);
+    }
+
+    /** Calls {@link #patch(Object, Patch, WriteOptions)} with the bucket's default settings. */
+    public CompletableFuture<WriteResult> patch(K key, Patch patch) {
+        return patch(key, patch, WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#patch(Object, Patch, WriteOptions)}. */
+    public CompletableFuture<WriteResult> patch(K key, Patch patch, WriteOptions options) {
+        return send(key, encode(patch), Context.none(), options);
+    }
+
+    /** See {@link Documents#patch(Object, Patch, Context, WriteOptions)}. */
+    public CompletableFuture<WriteResult> patch(K key, Patch patch, Context context, WriteOptions options) {
+        return send(key, encode(patch), context, options);
+    }
+
+    /** Calls {@link #patchAndGet(Object, Patch, WriteOptions)} with the bucket's default settings. */
+    public CompletableFuture<Optional<Versioned<V>>> patchAndGet(K key, Patch patch) {
+        return patchAndGet(key, patch, WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#patchAndGet(Object, Patch, WriteOptions)}. */
+    public CompletableFuture<Optional<Versioned<V>>> patchAndGet(K key, Patch patch, WriteOptions options) {
+        return sendAndRead(key, encode(patch), options, this::document);
+    }
+
+    /** Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    public CompletableFuture<WriteResult> put(K key, V document) {
+        return put(key, document, Context.none(), WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#put(Object, Object, Context, WriteOptions)}. */
+    public CompletableFuture<WriteResult> put(K key, V document, Context context, WriteOptions options) {
+        return bucket.put(key, document, context, options);
+    }
+
+    /** Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    public CompletableFuture<WriteResult> delete(K key) {
+        return delete(key, Context.none(), WriteOptions.defaults());
+    }
+
+    /** See {@link Documents#delete(Object, Context, WriteOptions)}. */
+    public CompletableFuture<WriteResult> delete(K key, Context context, WriteOptions options) {
+        if (!requireNonNull(context, "the context is null: use Context.none() to delete the current document")
+                .isNone()) {
+            return bucket.delete(key, context, options);
+        }
+        Key full = bucket.full(key);
+        KvCall call = bucket.call(full).options(requireNonNull(options, AsyncBucket.NO_OPTIONS), bucket.newId());
+        return bucket.write("delete", full, call.parameter("force", true).delete());
+    }
+
+    EncodedPatch encode(Patch patch) {
+        return PatchBuilder.encode(patch, JsonCodec.fieldEncoder(bucket.values()));
+    }
+
+    /** Starts the request of a patch. Without a request id, {@link Attempts} adds a sender's number. */
+    KvCall call(Key key, WriteOptions options) {
+        return bucket.call(key).options(requireNonNull(options, AsyncBucket.NO_OPTIONS), null);
+    }
+
+    CompletableFuture<WriteResult> send(K key, EncodedPatch patch, Context context, WriteOptions options) {
+        Key full = bucket.full(key);
+        requireNonNull(context, "the context is null: use Context.none() to patch the current document");
+        return bucket.write(
+                "patch",
+                full,
+                call(full, options).context("Gramme-Context", context).patch(patch, options));
+    }
+
+    /** @param reading converts the response, which has no body if the patch left no document */
+    <T> CompletableFuture<T> sendAndRead(
+            K key, EncodedPatch patch, WriteOptions options, Function<FinalResponse, T> reading) {
+        Key full = bucket.full(key);
+        Call call =
+                call(full, options).header("Prefer", "return=representation").patch(patch, options);
+        return bucket.calls().ask("patch", full.bucket(), call, response -> {
+            bucket.policy().onSeen(full, Values.context(response.successful().answer()));
+            return reading.apply(response);
+        });
+    }
+
+    private Optional<Versioned<V>> document(FinalResponse response) {
+        return response.answer().body().length == 0
+                ? Optional.empty()
+                : bucket.resolved(Values.siblings(response, bucket.values()));
+    }
+}

@@ -1,0 +1,142 @@
+package io.gramme.client;
+
+import java.util.Optional;
+
+/**
+ * Synchronous, typed access to the JSON documents of a bucket with {@code siblings: merge}. The nodes merge concurrent
+ * changes field by field, so a read never returns siblings. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * Documents<String, Post> posts = gramme.documents("posts", Post.class);
+ * posts.patch("42", Patch.inc("/views", 1).add("/tags", "java"));
+ * Post post = posts.get("42").orElseThrow().value();
+ * }</pre>
+ *
+ * <p>The client retries a patch so that it counts once, for at most 50 seconds whatever the request timeout. If a patch
+ * still fails with an {@linkplain GrammeException#outcome() outcome} other than {@link Outcome#NONE}, it was applied
+ * once or not at all, and calling the method again may apply it twice. To be able to repeat a call, give it a
+ * {@linkplain WriteOptions#withRequestId request id} and repeat it within 60 seconds of the first.
+ *
+ * <p>Documents are ordinary keys: list, watch, count and clear them through a {@link Bucket} with the same name.
+ * Requests block and fail like those of a bucket. Needs release 0.4.0 on all nodes.
+ *
+ * @param <K> the key type, or the sort key type for items
+ * @param <V> the type of a document
+ */
+public final class Documents<K, V> {
+    private final AsyncDocuments<K, V> async;
+
+    Documents(AsyncDocuments<K, V> async) {
+        this.async = async;
+    }
+
+    /** Returns the asynchronous view of these documents. */
+    public AsyncDocuments<K, V> async() {
+        return async;
+    }
+
+    /** Returns a view whose reads see everything that the session has read or written. */
+    public Documents<K, V> in(Session session) {
+        return new Documents<>(async.in(session));
+    }
+
+    /**
+     * Returns the documents that are the items of one collection, by their sort keys. To read them as a range, use
+     * {@link Bucket#items}.
+     *
+     * @throws IllegalStateException if these documents are already items
+     */
+    public <S> Documents<S, V> items(K key, Codec<S> sortCodec) {
+        return new Documents<>(async.items(key, sortCodec));
+    }
+
+    /** Calls {@link #get(Object, ReadOptions)} with the bucket's default settings. */
+    public Optional<Versioned<V>> get(K key) {
+        return get(key, ReadOptions.defaults());
+    }
+
+    /** Reads a document and its causal context; empty if there is none. */
+    public Optional<Versioned<V>> get(K key, ReadOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).get(key, options));
+    }
+
+    /** Calls {@link #patch(Object, Patch, WriteOptions)} with the bucket's default settings. */
+    public WriteResult patch(K key, Patch patch) {
+        return patch(key, patch, WriteOptions.defaults());
+    }
+
+    /**
+     * Applies a patch atomically, and creates the document if there is none. The patch removes or replaces what a read
+     * would show at that moment. A TTL applies only if the patch creates the document.
+     *
+     * @throws WrongTypeException if an operation does not fit its field, or the bucket lacks {@code siblings: merge}
+     * @throws CounterOverflowException if a counter would leave its range
+     * @throws DocumentTooLargeException if the document would grow beyond its limits
+     */
+    public WriteResult patch(K key, Patch patch, WriteOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).patch(key, patch, options));
+    }
+
+    /**
+     * Applies a patch that removes or replaces only what an earlier read showed.
+     *
+     * @param context the causal context of that read
+     * @throws ConflictException if the patch would remove or replace a counter that has changed since
+     */
+    public WriteResult patch(K key, Patch patch, Context context, WriteOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).patch(key, patch, context, options));
+    }
+
+    /** Calls {@link #patchAndGet(Object, Patch, WriteOptions)} with the bucket's default settings. */
+    public Optional<Versioned<V>> patchAndGet(K key, Patch patch) {
+        return patchAndGet(key, patch, WriteOptions.defaults());
+    }
+
+    /**
+     * Applies a patch and returns the coordinator's copy of the document, which may include concurrent patches. If the
+     * codec cannot decode that copy, this method throws its exception although the patch was applied.
+     *
+     * @return empty if no document is left
+     */
+    public Optional<Versioned<V>> patchAndGet(K key, Patch patch, WriteOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).patchAndGet(key, patch, options));
+    }
+
+    /** Calls {@link #put(Object, Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    public WriteResult put(K key, V document) {
+        return put(key, document, Context.none(), WriteOptions.defaults());
+    }
+
+    /**
+     * Replaces a whole document and its expiry, including fields that the class lacks. Concurrent changes survive.
+     *
+     * @param context the causal context of an earlier read, to replace only what it showed, or {@link Context#none()}
+     *     to replace what a read would show now
+     * @throws ConflictException if a counter has changed since the read of the context
+     */
+    public WriteResult put(K key, V document, Context context, WriteOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).put(key, document, context, options));
+    }
+
+    /** Calls {@link #delete(Object, Context, WriteOptions)} without a context and with the bucket's default settings. */
+    public WriteResult delete(K key) {
+        return delete(key, Context.none(), WriteOptions.defaults());
+    }
+
+    /**
+     * Deletes a document. Concurrent changes survive.
+     *
+     * @param context the causal context of an earlier read, to delete only what it showed, or {@link Context#none()} to
+     *     delete what a read would show now
+     * @throws ConflictException if a counter has changed since the read of the context
+     */
+    public WriteResult delete(K key, Context context, WriteOptions options) {
+        CallerThread caller = async.caller();
+        return caller.await(async.on(caller).delete(key, context, options));
+    }
+}

@@ -1,0 +1,139 @@
+package io.gramme.client;
+
+import io.gramme.client.json.Json;
+import io.gramme.client.json.JsonObject;
+import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A patch in a batch. It takes a {@linkplain Senders sender} when its request is built.
+ *
+ * <p>If its result leaves the outcome open, the application cannot safely send it again. The client therefore repeats it
+ * with the same number as a request of its own, unless it would then overtake a later operation on its key.
+ */
+final class PatchBatchOperation implements BatchOperation {
+    /** The room for the member that holds the sender and its number. */
+    private static final int SEQUENCE_BYTES = 100;
+
+    private final CompletableFuture<WriteResult> future = new CompletableFuture<>();
+    private final AsyncDocuments<?, ?> documents;
+    private final Requests requests;
+    private final Key key;
+    private final EncodedPatch patch;
+    private final WriteOptions options;
+    private final String text;
+    private final int bytes;
+    private Senders.@Nullable Sender sender;
+    private @Nullable String sequence;
+    private long firstSentNanos;
+    private boolean mayRepeat;
+
+    /** @param json the members that name the operation and its key */
+    PatchBatchOperation(
+            AsyncDocuments<?, ?> documents, Key key, EncodedPatch patch, WriteOptions options, JsonObject json) {
+        this.documents = documents;
+        this.requests = documents.bucket().calls().requests();
+        this.key = key;
+        this.patch = patch;
+        this.options = options;
+        this.text = json.put("idempotencyKey", options.requestId())
+                .put("w", options.w())
+                .put("pw", options.pw())
+                .putJson("patch", patch.json())
+                .toString();
+        this.bytes = text.getBytes(StandardCharsets.UTF_8).length + SEQUENCE_BYTES;
+    }
+
+    CompletableFuture<WriteResult> future() {
+        return future;
+    }
+
+    boolean commutes() {
+        return patch.commutes();
+    }
+
+    /**
+     * Prepares the patch for its request.
+     *
+     * @param mayRepeat whether it may take effect after the later operations of that request
+     */
+    void start(long nowNanos, boolean mayRepeat) {
+        this.firstSentNanos = nowNanos;
+        this.mayRepeat = mayRepeat;
+        if (options.requestId() == null) {
+            sender = requests.senders().take(key);
+            sequence = sender.sequence();
+        }
+    }
+
+    @Override
+    public String json(boolean isRepeat) {
+        return sequence == null ? text : "{\"sequence\":\"" + sequence + "\"," + text.substring(1);
+    }
+
+    @Override
+    public int bytes() {
+        return bytes;
+    }
+
+    @Override
+    public Key key() {
+        return key;
+    }
+
+    @Override
+    public boolean onResult(Json result, FinalResponse batch) {
+        if (BatchResults.status(result) < 300) {
+            release(batch.before());
+            succeed(BatchResults.written(result));
+            return true;
+        }
+        GrammeException failure = Problems.exception(batch.node(), BatchResults.answer(result), batch.before());
+        if (mayRepeat && failure.retryable() && failure.outcome() != Outcome.NONE) {
+            repeat(failure);
+        } else {
+            fail(failure);
+        }
+        return true;
+    }
+
+    private void repeat(GrammeException first) {
+        release(first.outcome());
+        Call call =
+                documents.call(key, options).header(Senders.HEADER, sequence).patch(patch, options);
+        Calls.Retries retries = new Calls.Retries(null, requests.patchDeadline(firstSentNanos));
+        documents
+                .bucket()
+                .calls()
+                .ask("patch", key.bucket(), call, retries, Values::written)
+                .whenComplete((written, failure) -> {
+                    if (failure == null) {
+                        succeed(written);
+                    } else {
+                        // The repeat's own failure may claim that the patch had no effect.
+                        first.addSuppressed(Bucket.cause(failure));
+                        fail(first);
+                    }
+                });
+    }
+
+    private void succeed(WriteResult written) {
+        documents.bucket().policy().onSeen(key, written.context());
+        future.complete(written);
+    }
+
+    @Override
+    public void fail(Throwable failure) {
+        release(failure instanceof GrammeException known ? known.outcome() : Outcome.UNKNOWN);
+        future.completeExceptionally(failure);
+    }
+
+    private void release(Outcome unconfirmed) {
+        if (sender != null) {
+            sender.release(unconfirmed);
+            sender = null;
+        }
+    }
+}
