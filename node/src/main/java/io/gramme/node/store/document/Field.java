@@ -149,7 +149,7 @@ final class Field {
     }
 
     private static @Nullable Sibling newer(@Nullable Sibling one, @Nullable Sibling other) {
-        return one == null || (other != null && Sibling.byStamp(other, one) > 0) ? other : one;
+        return one == null || (other != null && Sibling.byStamp(one, other) < 0) ? other : one;
     }
 
     /** Adds the entries of this field and of all fields below it. An exclusion without a register is left out. */

@@ -36,7 +36,7 @@ final class PatchEffect {
     private final DocumentEditor.Edit edit;
     private final Origin origin;
     /** The other version of each changed field's entries; see {@link #swap}. */
-    private final Map<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
+    private final IdentityHashMap<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
 
     private final List<Sibling> resets = new ArrayList<>(0);
     private final Map<String, Set<String>> arrays = new HashMap<>();

@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class PatchReceipts {
             return 0;
         }
         List<Sibling> newestFirst = new ArrayList<>(receipts);
-        newestFirst.sort((one, other) -> Sibling.byStamp(other, one));
+        newestFirst.sort(Collections.reverseOrder(Sibling::byStamp));
         receipts.clear();
         int[] count = new int[2];
         long[] bytes = new long[2];
