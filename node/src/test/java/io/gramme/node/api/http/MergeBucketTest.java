@@ -50,14 +50,31 @@ class MergeBucketTest {
         http.refused(405, "method-not-allowed", "PATCH /v1/strong/posts/42 {}");
     }
 
-    @Test
-    void documentsWaitForTheFeatureLevel() {
-        SimHttp cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), 3, Map.of());
-        for (int node = 0; node < 3; node++) {
+    /** Returns a cluster at level 3 whose nodes support the next level. */
+    private static SimHttp upgradedButNotFinalized(int nodes) {
+        SimHttp cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), nodes, Map.of());
+        for (int node = 0; node < nodes; node++) {
             cluster.nodes().stop(node);
             cluster.nodes().speaks(node, FeatureLevel.SPOKEN);
         }
-        cluster.startNodes(0, 1, 2);
+        cluster.startNodes(IntStream.range(0, nodes).toArray());
+        return cluster;
+    }
+
+    @Test
+    void everyNodeAcceptsAPatchRightAfterTheUpgradeIsFinalized() {
+        SimHttp cluster = upgradedButNotFinalized(8);
+        new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");
+        DocumentClient.of(cluster, 0).withBucket();
+
+        assertThat(patchAtEveryNode(cluster, 8))
+                .extracting(patch -> patch.response().toString())
+                .containsOnly("204 ");
+    }
+
+    @Test
+    void documentsWaitForTheFeatureLevel() {
+        SimHttp cluster = upgradedButNotFinalized(3);
         DocumentClient client = DocumentClient.of(cluster, 0);
 
         for (String method : List.of("PUT", "PATCH")) {

@@ -69,11 +69,12 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
 
     /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
     private @Nullable RequestFailure unfitForPatch(WriteRequest request, Route route) {
-        if (!CollectionLevel.isReached(route.ring())) {
-            return CollectionLevel.notReached(route.ring(), "documents");
+        if (shard.ports.buckets().settings(request.key().bucket()).siblings() == BucketSettings.Siblings.MERGE) {
+            // The setting proves that the cluster has reached the level, even if the new ring has not arrived here.
+            return null;
         }
-        return shard.ports.buckets().settings(request.key().bucket()).siblings() == BucketSettings.Siblings.MERGE
-                ? null
+        return !CollectionLevel.isReached(route.ring())
+                ? CollectionLevel.notReached(route.ring(), "documents")
                 : Failures.refused(
                         Reason.WRONG_TYPE,
                         "only a bucket with the setting siblings=merge accepts patches; set it with gramme bucket set, or use PUT",
