@@ -52,10 +52,14 @@ final class PatchParser {
     }
 
     private static CharBuffer decode(ValueBytes utf8) throws InvalidPatchException {
+        ByteBuffer bytes = ByteBuffer.wrap(utf8.array(), utf8.offset(), utf8.length());
+        // Windows PowerShell saves files as UTF-16 with a byte order mark.
+        char first = utf8.length() < 2 ? 0 : bytes.getChar(utf8.offset());
+        boolean utf16 = first == BYTE_ORDER_MARK || Character.reverseBytes(first) == BYTE_ORDER_MARK;
         try {
-            return StandardCharsets.UTF_8
+            return (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(utf8.array(), utf8.offset(), utf8.length()));
+                    .decode(bytes);
         } catch (CharacterCodingException e) {
             throw new InvalidPatchException("the body is not JSON in UTF-8; a merge bucket holds only JSON documents");
         }
