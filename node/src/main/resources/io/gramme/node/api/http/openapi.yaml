@@ -764,7 +764,8 @@ paths:
         request at any node with `next` as `cursor`. You can retry a failed step, or start again without a cursor.
 
         A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives,
-        unless the bucket is last-writer-wins and the delete is later.
+        unless the bucket is last-writer-wins and the delete is later. A document whose counter changes meanwhile is
+        skipped, and is not counted in `deleted`.
         The access token needs both the read and the write permission.
       parameters:
         - $ref: "#/components/parameters/keyPrefix"

@@ -76,10 +76,12 @@ public final class ValueResponses {
         }
     }
 
-    /** Responds with a single sibling, whose context covers only its own dot. */
+    /** Responds with a single sibling, whose context covers only its own dot, or else its whole document. */
     void sibling(HttpExchange exchange, Key key, LiveView view, Sibling sibling) {
         exchange.put(Headers.SIBLINGS, Integer.toString(view.siblings().size()));
-        context(exchange, key, LiveView.contextOf(sibling));
+        // A document's dot is a hash of its JSON, which identifies no version.
+        boolean isVersion = view.context().covers(sibling.dot());
+        context(exchange, key, isVersion ? LiveView.contextOf(sibling) : view.context());
         exchange.put(HttpHeaders.ETAG, '"' + SiblingTag.encode(sibling.dot()) + '"');
         exchange.put(HttpHeaders.LAST_MODIFIED, dates.text(sibling.content().lastModifiedMillis()));
         raw(exchange, sibling);

@@ -71,7 +71,8 @@ public final class Sweep {
 
     /**
      * Deletes up to the request's limit of keys. The request must ask for values: each key is deleted with the context
-     * of its listed versions, so that a concurrent write survives if the bucket keeps siblings.
+     * of its listed versions, so that a concurrent write survives if the bucket keeps siblings. A document whose
+     * counter has changed since it was listed refuses that context, and survives whole.
      */
     public static void clear(
             Ports ports, ListRequest request, WriteRequest.Options options, Consumer<SweepResult> onResult) {
@@ -186,10 +187,10 @@ public final class Sweep {
             inFlight++;
             ports.coordinator().execute(write, result -> {
                 inFlight--;
-                if (result instanceof RequestFailure failed) {
-                    failure = failure == null ? failed : failure;
-                } else {
+                if (!(result instanceof RequestFailure failed)) {
                     add(listed);
+                } else if (failed.reason() != Reason.CONFLICT) {
+                    failure = failure == null ? failed : failure;
                 }
                 advance();
             });
