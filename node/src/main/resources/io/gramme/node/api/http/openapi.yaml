@@ -41,7 +41,8 @@ info:
 
     Reads on the data port return `Cache-Control: no-cache`, so a cache may store them but must revalidate with
     `If-None-Match` each time. Reads on the admin port return `no-store`. `OPTIONS` returns `Allow`, and for a key or item
-    `Accept-Patch`. An unsupported header that would change the meaning of a write is rejected with `unsupported-header`, which names the header.
+    `Accept-Patch`. An unsupported header that would change the meaning of a write is rejected with `unsupported-header`,
+    which names the header.
 
     If a node has a certificate, both ports use HTTPS and reject plain HTTP with 400 (`https-required`). If it requires
     client certificates, it rejects a request without one with 401, except for the health checks, the version and this
@@ -177,7 +178,6 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/patchTtl"
         - $ref: "#/components/parameters/patchReturnbody"
-        - $ref: "#/components/parameters/siblings"
         - $ref: "#/components/parameters/context"
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
@@ -382,7 +382,6 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/patchTtl"
         - $ref: "#/components/parameters/patchReturnbody"
-        - $ref: "#/components/parameters/siblings"
         - $ref: "#/components/parameters/context"
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
