@@ -68,8 +68,11 @@ final class DoubledPatches {
         for (List<Sibling> copies : groups) {
             copies.forEach(copy -> receipts.add(copy.dot()));
             findRemoved(copies, held);
-            for (Increment increment : PatchReceipts.of(copies.get(0)).increments()) {
-                deduct(increment.amount(), copies, shares.getOrDefault(increment.path(), List.of()), resets);
+            List<Increment> increments = PatchReceipts.of(copies.get(0)).increments();
+            for (int i = 0; i < increments.size(); i++) {
+                List<Dot> positions = counterparts(copies, i);
+                Increment increment = increments.get(i);
+                deduct(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
             }
         }
     }
@@ -77,25 +80,30 @@ final class DoubledPatches {
     /** The copies number their registers and elements alike, so each has a counterpart at the same distance. */
     private void findRemoved(List<Sibling> copies, Set<Dot> held) {
         for (int i = 1; i <= PatchReceipts.of(copies.get(0)).writes(); i++) {
-            List<Dot> counterparts = new ArrayList<>(copies.size());
-            for (Sibling copy : copies) {
-                counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + i));
-            }
+            List<Dot> counterparts = counterparts(copies, i);
             if (!held.containsAll(counterparts)) {
                 removed.addAll(counterparts);
             }
         }
     }
 
+    private static List<Dot> counterparts(List<Sibling> copies, int distance) {
+        List<Dot> counterparts = new ArrayList<>(copies.size());
+        for (Sibling copy : copies) {
+            counterparts.add(new Dot(copy.dot().actor(), copy.dot().counter() + distance));
+        }
+        return counterparts;
+    }
+
     /** A share that contains a copy of an increment. */
     private record Holder(Dot series, long expiryMillis) {}
 
     /** Counts the copy that expires first, or none if a copy was removed. */
-    private void deduct(long amount, List<Sibling> copies, List<Sibling> shares, Map<Dot, Sibling> resets) {
+    private void deduct(long amount, List<Dot> copies, List<Sibling> shares, Map<Dot, Sibling> resets) {
         List<Holder> holders = new ArrayList<>();
-        for (Sibling copy : copies) {
+        for (Dot copy : copies) {
             for (Sibling sibling : shares) {
-                if (sibling.entry() instanceof Share share && contains(sibling, share, copy.dot(), resets)) {
+                if (sibling.entry() instanceof Share share && contains(sibling, share, copy, resets)) {
                     long expiry = sibling.content().expiryMillis();
                     holders.add(new Holder(Document.seriesOf(sibling, share), expiry == 0 ? Long.MAX_VALUE : expiry));
                 }

@@ -81,7 +81,9 @@ final class PatchEffect {
         }
         patch.removals().forEach(this::remove);
         patch.additions().forEach(this::add);
-        patch.increments().forEach(this::increment);
+        for (int i = 0; i < patch.increments().size(); i++) {
+            increment(patch.increments().get(i), origin.receipt.counter() + i);
+        }
         if (refused == null && grownAt != null) {
             checkSize(grownAt);
         }
@@ -147,7 +149,8 @@ final class PatchEffect {
         return sibling.entry() instanceof Element element && element.json().equals(json);
     }
 
-    private void increment(Increment increment) {
+    /** @param position a dot counter of this patch that none of its other increments has; it names a new series */
+    private void increment(Increment increment, long position) {
         Field counter = open(increment.path(), Kind.COUNTER, "increment");
         long amount = increment.amount();
         long before = document.count(counter);
@@ -162,7 +165,7 @@ final class PatchEffect {
                             + "; counters and amounts must be between -2^59 and 2^59");
         }
         grownAt = counter.isAbsent() ? increment.path() : grownAt;
-        Share share = new Share(increment.path(), origin.receipt.counter(), amount, 0);
+        Share share = new Share(increment.path(), position, amount, 0);
         List<Sibling> entries = entries(counter);
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).entry() instanceof Share own && mayContinue(entries.get(i), own)) {

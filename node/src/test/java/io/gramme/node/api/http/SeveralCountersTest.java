@@ -1,0 +1,40 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Counters that one patch has created are independent afterwards. */
+class SeveralCountersTest {
+    private static final String POST = "/v1/kv/posts/42";
+    private static final String BOTH = "{'inc':{'/views':7,'/likes':3}}";
+
+    private final SimHttp cluster = SimHttp.start(3);
+
+    @Test
+    void removingOneLeavesTheOtherUnchanged() {
+        node(0).withBucket().patch(204, POST, BOTH);
+
+        node(1).patch(204, POST, "{'merge':{'likes':null}}");
+
+        assertThat(node(2).read(POST)).isEqualTo("{'views':7}");
+    }
+
+    @Test
+    void aPatchThatTwoOwnersAppliedCountsOnceInEach() {
+        node(0).withBucket();
+        cluster.nodes().stop(1);
+        cluster.nodes().stop(2);
+        node(0).patch(204, POST + "?w=1", BOTH, "Idempotency-Key", "repeated");
+        cluster.nodes().stop(0);
+        cluster.startNodes(1, 2);
+        node(1).patch(204, POST, BOTH, "Idempotency-Key", "repeated");
+        cluster.startNodes(0);
+
+        assertThat(node(2).read(POST + "?r=3")).isEqualTo("{'likes':3,'views':7}");
+    }
+
+    private DocumentClient node(int node) {
+        return DocumentClient.of(cluster, node);
+    }
+}
