@@ -2025,7 +2025,7 @@ components:
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
     patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document; later patches keep the expiry time."}
-    patchReturnbody: {name: returnbody, in: query, schema: {type: boolean}, description: Returns the document. An access token then needs the read permission too.}
+    patchReturnbody: {name: returnbody, in: query, schema: {type: boolean}, description: "Returns the document, or 204 if the patch leaves none. An access token then needs the read permission too."}
     patchPrefer: {name: Prefer, in: header, schema: {type: string}, description: "`return=representation` has the effect of `returnbody=true`."}
     meta: {name: Gramme-Meta-Name, in: header, schema: {type: string}, description: "`Gramme-Meta-*` headers are stored with the value as metadata, up to 8 KiB in total."}
     pr: {name: pr, in: query, schema: {type: integer}, description: The number of the R responses that must come from owners.}
