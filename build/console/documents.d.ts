@@ -93,6 +93,16 @@ interface TokenDocument {
   state: string;
 }
 
+interface EntriesDocument {
+  registers: number;
+  elements: number;
+  shares: number;
+  resets: number;
+  receipts: number;
+  doubledPatches: number;
+  plainValues: number;
+}
+
 interface ReplicaDocument {
   node: string;
   role: string;
@@ -106,6 +116,7 @@ interface ReplicaDocument {
     heldAs?: "vote" | "copy";
     version?: string;
     ballot?: string;
+    document?: EntriesDocument;
     siblings: {tag: string; size?: number; tombstone?: boolean}[];
   };
   hint?: {keptFor: string[]};

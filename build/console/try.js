@@ -5,6 +5,7 @@ import {join} from "node:path";
 import {chromium} from "playwright-core";
 import {Cluster, TRACE} from "./cluster.js";
 import {collectionSteps} from "./try-collections.js";
+import {documentSteps} from "./try-documents.js";
 import {strongSteps} from "./try-strong.js";
 import {watch} from "./watch.js";
 
@@ -199,6 +200,7 @@ const steps = [
   ],
   ...collectionSteps({page, cluster, open, see, press, picture}),
   ...strongSteps({page, cluster, open, see, press, picture}),
+  ...documentSteps({page, cluster, open, see, press, picture}),
   [
     "a bucket's settings are changed and appear in the audit log",
     async () => {

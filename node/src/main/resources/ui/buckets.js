@@ -57,6 +57,7 @@ const CHOICES = [
       ["", "default: keep"],
       ["keep", "keep: nothing is lost"],
       ["lww", "lww: the last writer wins"],
+      ["merge", "merge: JSON documents"],
     ],
   ],
   [
@@ -169,7 +170,7 @@ function editor(bucket) {
     (fields) => save(bucket, fields),
     {class: "card", key: path, ref: arrive},
     h("h2", null, "Settings of ", name(path)),
-    h("p", {class: "quiet"}, "An empty field uses the default."),
+    h("p", {class: "quiet"}, "An empty field uses the default. Once it is set, Siblings cannot be changed."),
     h("div", {class: "fields"}, settings(bucket)),
     h(
       "p",

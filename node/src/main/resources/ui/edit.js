@@ -16,7 +16,7 @@ const BOM = "\ufeff";
  */
 
 /** @param {string} json */
-const compacted = (json) => json.replace(/("(?:[^"\\]|\\.)*")|\s+/gsu, "$1");
+export const compacted = (json) => json.replace(/("(?:[^"\\]|\\.)*")|\s+/gsu, "$1");
 
 /**
  * Checks text that is about to be stored.

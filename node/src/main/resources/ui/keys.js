@@ -2,6 +2,7 @@
 import {h} from "./lib/preact.module.js";
 import {cliCommand, hasDots, hashOf, parse} from "./address.js";
 import {everywhere, json} from "./api.js";
+import {entriesText, patchForm} from "./documents.js";
 import {draftOf} from "./edit.js";
 import {oneBucket, oneCollection, strongBucket} from "./lists.js";
 import {
@@ -21,7 +22,7 @@ import {
   visit,
 } from "./parts.js";
 import {mayIn, redraw, shared} from "./state.js";
-import {list, nothing, read, remove, write, writeEdited} from "./stored.js";
+import {list, nothing, read, remove, write, writeDocument, writeEdited} from "./stored.js";
 import {availability, heldLock, strongReplicas} from "./strong.js";
 import {bytes, bytesOf, decoded, moment, name, nameIn, segment} from "./text.js";
 import {isLong, value} from "./value.js";
@@ -135,31 +136,37 @@ function editor(now) {
   if (draft === null) {
     return null;
   }
-  // A new origin resets the text and type. A strong key is read again after a conflict, which must keep the text.
-  const origin = now.strong ? draft.shown : now.siblings.findIndex((one) => one.draft === draft);
+  // A new origin resets the text and type. Strong keys and documents are read again while their text is edited.
+  const origin = now.strong || now.merges ? draft.shown : now.siblings.findIndex((one) => one.draft === draft);
   return form(
     "write",
-    (fields) => writeEdited(now, draft, fields.text, fields.type),
+    (fields) =>
+      now.merges ? writeDocument(now, draft, fields.text) : writeEdited(now, draft, fields.text, fields.type),
     {class: "card editor", key: `editor ${origin}`, ref: arrive},
     h(
       "label",
       {class: "field"},
-      h("span", null, now.siblings.length > 1 ? "The value that replaces all siblings" : "Value"),
+      h(
+        "span",
+        null,
+        now.siblings.length > 1 ? "The value that replaces all siblings" : now.merges ? "Document (JSON)" : "Value",
+      ),
       h("textarea", {name: "text", rows: 10, defaultValue: draft.shown, dir: "auto", spellcheck: false}),
     ),
-    choice(
-      "Type",
-      {name: "type", value: now.manner.type},
-      [...new Set([now.manner.type, "application/json", "text/plain; charset=utf-8"])].map((type) => [
-        type,
-        type || "none",
-      ]),
-    ),
+    !now.merges &&
+      choice(
+        "Type",
+        {name: "type", value: now.manner.type},
+        [...new Set([now.manner.type, "application/json", "text/plain; charset=utf-8"])].map((type) => [
+          type,
+          type || "none",
+        ]),
+      ),
     now.manner.expires &&
       h(
         "p",
         {class: "quiet"},
-        now.manner.deadline === undefined
+        now.manner.deadline === undefined && !now.merges
           ? "The bucket's TTL starts again."
           : ["It expires at ", moment(now.manner.expires), ", as before."],
       ),
@@ -188,6 +195,9 @@ function editor(now) {
  * @param {Sibling[]} siblings
  */
 function holds(replica, siblings) {
+  if (replica.record?.document) {
+    return (replica.record.siblings[0].tombstone ? "deleted; " : "") + entriesText(replica.record.document);
+  }
   const found = (replica.record?.siblings ?? []).map((one) => {
     const letter = siblings.find((sibling) => sibling.tag === one.tag)?.letter;
     return one.tombstone ? "deleted" : siblings.length === 1 && letter ? "the value" : (letter ?? "another value");
@@ -244,7 +254,7 @@ function collectionNote({bucket, key}) {
 function oneKey(now) {
   const bucket = decoded(bytesOf(now.bucket)) ?? "";
   const several = now.siblings.length > 1;
-  const what = now.sort ? "item" : "key";
+  const what = now.sort ? "item" : now.merges ? "document" : "key";
   return [
     now.hasItems && collectionNote(now),
     several &&
@@ -285,6 +295,7 @@ function oneKey(now) {
     ),
     editor(now),
     outcome("write"),
+    now.merges && now.loaded && mayIn("write", bucket) && patchForm(now),
     now.strong ? strongReplicas(now.replicas) : replicas(now.replicas, now.siblings),
     now.siblings.length > 0 &&
       mayIn("write", bucket) &&

@@ -1,7 +1,8 @@
-/** Data access for keys, items and strong keys: loads lists, and reads and writes one value. Contains no rendering. */
+/** Data access for keys, items and strong keys: loads lists, and reads, writes and patches one value. No rendering. */
 import {query, valuePath} from "./address.js";
 import {LONG, Refusal, json, send} from "./api.js";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
+import {mergePatch} from "./patch.js";
 import {may, redraw} from "./state.js";
 import {count, nameIn} from "./text.js";
 import {differing, parting, readable} from "./value.js";
@@ -10,6 +11,8 @@ const PAGE = 100;
 /** Longer values are not compared line by line. */
 const MOST_COMPARED = 4 << 20;
 const SIBLINGS = "application/vnd.gramme.siblings+json";
+const MERGE_PATCH = "application/merge-patch+json";
+const OPERATIONS = "application/vnd.gramme.patch+json";
 const LOCK = "application/vnd.gramme.lock";
 
 /**
@@ -56,6 +59,9 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {Entry[]} entries the keys or items loaded so far
  * @property {string} cursor
  * @property {boolean} hasItems whether a plain key shares its name with a collection
+ * @property {boolean} merges whether the bucket holds documents
+ * @property {string} operation the one selected in the patch form
+ * @property {{body: string, id: string} | null} unconfirmed the form's last patch, until it has succeeded
  * @property {Sibling[]} siblings
  * @property {{lines: Set<string>, place: number}} difference how the siblings differ
  * @property {string} context
@@ -75,6 +81,9 @@ export const nothing = () => ({
   entries: [],
   cursor: "",
   hasItems: false,
+  merges: false,
+  operation: "inc",
+  unconfirmed: null,
   siblings: [],
   difference: {lines: new Set(), place: 0},
   context: "",
@@ -150,7 +159,10 @@ const hasItems = ({bucket, key}) =>
  * @returns {Promise<Sibling>}
  */
 async function sibling(now, found, place) {
-  return fromResponse(await send(`${valuePath(now)}?sibling=${found.tag}`, {patience: LONG}), found, place);
+  // A document's tag changes with every patch, so a busy one is read again whole, with its context.
+  const raw = await send(valuePath(now) + (now.merges ? "" : `?sibling=${found.tag}`), {patience: LONG});
+  now.context = (now.merges && raw.headers.get("Gramme-Context")) || now.context;
+  return fromResponse(raw, found, place);
 }
 
 /**
@@ -244,13 +256,14 @@ export async function read(now) {
   }
   const replicas = explain(now);
   const items = now.sort === "" && hasItems(now);
+  now.merges ||= (await json(`v1/buckets/${now.bucket}`).catch(() => null))?.siblings === "merge";
   try {
     const answer = await send(valuePath(now), {headers: {Accept: SIBLINGS}, patience: LONG});
     const found = await answer.json();
+    now.context = found.context;
     now.siblings = await Promise.all(
       found.siblings.map((/** @type {any} */ one, /** @type {number} */ place) => sibling(now, one, place)),
     );
-    now.context = found.context;
   } catch (fault) {
     if (!(fault instanceof Refusal) || fault.type !== "key-not-found") {
       throw fault;
@@ -290,18 +303,38 @@ async function compareAndSet(now, path, ask) {
 }
 
 /**
+ * Sends a write. If it would overwrite increments that are not shown, the document is read again.
+ * @param {Sight} now
+ * @param {string} path
+ * @param {import("./api.js").Ask} ask
+ */
+async function change(now, path, ask) {
+  try {
+    return await (now.strong ? compareAndSet(now, path, ask) : send(path, ask));
+  } catch (fault) {
+    if (!now.merges || !(fault instanceof Refusal) || fault.type !== "conflict") {
+      throw fault;
+    }
+    await read(now);
+    throw new Error("Nothing was changed: another client changed a counter first. Review the document, shown above.", {
+      cause: fault,
+    });
+  }
+}
+
+/**
  * Replaces all siblings shown. A concurrent write by another client is kept as a sibling; on a strong key, it makes
  * this write fail.
  * @param {Sight} now
  * @param {Uint8Array} bytes
  * @param {Manner} manner the metadata; its absolute expiry time is preserved
+ * @param {string} [method] PATCH if the bytes are a patch
  */
-export async function write(now, bytes, {type, meta, deadline}) {
+export async function write(now, bytes, {type, meta, deadline}, method = "PUT") {
   const headers = {...meta, ...(type && {"Content-Type": type}), ...(now.context && {"Gramme-Context": now.context})};
   const path = valuePath(now) + ttlQuery(deadline, performance.now());
   const body = /** @type {BodyInit} */ (bytes);
-  const ask = {method: "PUT", headers, body, patience: LONG};
-  const answer = await (now.strong ? compareAndSet(now, path, ask) : send(path, ask));
+  const answer = await change(now, path, {method, headers, body, patience: LONG});
   const durable = Number.parseInt(answer.headers.get("Gramme-Durable") ?? "", 10);
   now.draft = null;
   await read(now);
@@ -311,6 +344,41 @@ export async function write(now, bytes, {type, meta, deadline}) {
   }
   const beside = now.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
   return `Stored, durable on ${count(durable, "node")}.${beside}`;
+}
+
+/**
+ * Sends only the fields that the user changed, so that concurrent changes to the others are kept. A new document, and a
+ * change that a merge patch cannot express, is stored whole.
+ * @param {Sight} now
+ * @param {Draft} draft
+ * @param {string} text
+ */
+export async function writeDocument(now, draft, text) {
+  const patch = now.siblings.length > 0 ? mergePatch(draft.text, text) : null;
+  if (patch === "") {
+    now.draft = null;
+    return "Nothing was changed.";
+  }
+  const manner = {type: patch ? MERGE_PATCH : "application/json", meta: {}, deadline: now.manner.deadline};
+  return write(now, new TextEncoder().encode(patch ?? text), manner, patch ? "PATCH" : "PUT");
+}
+
+/**
+ * Applies a patch. If the user repeats one that has failed, it keeps its request id, so that it counts once.
+ * @param {Sight} now
+ * @param {string} body
+ */
+export async function applyPatch(now, body) {
+  if (now.unconfirmed?.body !== body) {
+    now.unconfirmed = {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-")};
+  }
+  const headers = {"Content-Type": OPERATIONS, "Idempotency-Key": now.unconfirmed.id};
+  await send(valuePath(now), {method: "PATCH", headers, body});
+  now.unconfirmed = null;
+  return read(now).then(
+    () => "Applied.",
+    () => "Applied, but the document could not be read afterwards.",
+  );
 }
 
 /**
@@ -338,9 +406,7 @@ export async function writeEdited(now, draft, text, type) {
  * @param {Sight} now
  */
 export async function remove(now) {
-  await (now.strong
-    ? compareAndSet(now, valuePath(now), {method: "DELETE"})
-    : send(valuePath(now), {method: "DELETE", headers: {"Gramme-Context": now.context}}));
+  await change(now, valuePath(now), {method: "DELETE", headers: now.strong ? {} : {"Gramme-Context": now.context}});
   await read(now);
 }
 

@@ -1,0 +1,61 @@
+/** The parts of the keys page that only documents have: the patch form, and the entries that each replica holds. */
+import {h} from "./lib/preact.module.js";
+import {choice, field, form, outcome, section} from "./parts.js";
+import {operationPatch} from "./patch.js";
+import {redraw} from "./state.js";
+import {applyPatch} from "./stored.js";
+import {count} from "./text.js";
+
+/** @typedef {import("./stored.js").Sight} Sight */
+
+/** The label, the operand's label and its example, by operation. @type {Record<string, [string, string, string]>} */
+const OPERATIONS = {
+  inc: ["Increment a counter", "Amount", "1"],
+  add: ["Add to a set", "Element", 'java, 42 or "42"'],
+  remove: ["Remove from a set", "Element", 'java, 42 or "42"'],
+  merge: ["Merge fields", "JSON", '{"title": "Hello"}'],
+};
+
+/** @param {Sight} now */
+export function patchForm(now) {
+  const [, operand, placeholder] = OPERATIONS[now.operation];
+  const onChange = (/** @type {any} */ event) => {
+    now.operation = event.currentTarget.value;
+    redraw();
+  };
+  return section(
+    "Patch",
+    form(
+      "patch",
+      async (fields) => applyPatch(now, operationPatch(fields.operation, fields.path, fields.operand)),
+      {class: "row", key: now.place},
+      choice(
+        "Operation",
+        {name: "operation", value: now.operation, onChange},
+        Object.entries(OPERATIONS).map(([operation, [label]]) => [operation, label]),
+      ),
+      now.operation !== "merge" && field("Path", {name: "path", placeholder: "/views; empty for the root"}),
+      field(operand, {name: "operand", required: true, placeholder}),
+      h("button", {class: "main"}, "Apply"),
+    ),
+    outcome("patch"),
+  );
+}
+
+/**
+ * Describes a replica's entries, without the kinds that it has none of.
+ * @param {EntriesDocument} entries
+ */
+export function entriesText({registers, elements, shares, resets, receipts, doubledPatches, plainValues}) {
+  /** @type {[number, string, string?][]} */
+  const kinds = [
+    [registers, "register"],
+    [elements, "element"],
+    [shares, "share"],
+    [resets, "reset"],
+    [receipts, "receipt"],
+    [doubledPatches, "doubled patch", "doubled patches"],
+    [plainValues, "plain value"],
+  ];
+  return kinds.flatMap((kind) => (kind[0] > 0 ? count(...kind) : [])).join(", ");
+}
