@@ -274,3 +274,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing", job="less"})
         eval_time: 3h10m
         exp_samples: [{labels: '{alertname="GrammeNodeDead"}', value: 1}]
+
+  - name: evicted receipts raise one alert, which ends after the last eviction
+    interval: 1m
+    input_series:
+      - {series: 'gramme_document_receipts_evicted_total{job="shop", instance="n1"}', values: "0x30 1+5x10 51x60"}
+      - {series: 'gramme_document_receipts_evicted_total{job="shop", instance="n2"}', values: "0x30 1x71"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 30m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="GrammeReceiptsEvicted"}', value: 1}]
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1h, exp_samples: []}

@@ -161,6 +161,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has had partitions due for anti-entropy for two hours"
           runbook: docs/how-to/runbook.md#grammerepairbehind
+      - alert: GrammeReceiptsEvicted
+        expr: sum by (job, namespace) (increase(gramme_document_receipts_evicted_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A document has too many receipts, so a retried increment of it may count twice
+          runbook: docs/how-to/runbook.md#grammereceiptsevicted
       - alert: GrammeCertificateEnds
         expr: gramme_tls_certificate_remaining_seconds < 7 * 86400
         labels: {severity: warning}

@@ -35,6 +35,7 @@ final class Dashboard {
         Dashboard board = new Dashboard();
         board.served();
         board.fast();
+        board.documents();
         board.strong();
         board.behind();
         board.runningOut();
@@ -171,6 +172,22 @@ final class Dashboard {
                 "Share of time in garbage collection",
                 "percentunit",
                 new Curve("{{instance}}", rate(Families.JVM_GC_SECONDS, "instance")));
+    }
+
+    private void documents() {
+        row("Documents");
+        panel(
+                Families.DOCUMENT_BATCH,
+                "Commits, recognised retries and folds",
+                "ops",
+                new Curve("commits", rate(Families.DOCUMENT_BATCH, "job")),
+                new Curve("recognised retries", rate(Families.DOCUMENT_REPEATS, "job")),
+                new Curve("folds", rate(Families.DOCUMENT_FOLDS, "job")));
+        panel(
+                Families.DOCUMENT_EVICTIONS,
+                "Evicted receipts (retries may count twice)",
+                "ops",
+                new Curve("{{instance}}", rate(Families.DOCUMENT_EVICTIONS, "instance")));
     }
 
     private void strong() {
