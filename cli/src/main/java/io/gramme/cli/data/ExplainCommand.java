@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
         name = "explain",
         description = {
             "Shows the state of a key on each replica: versions, siblings, hints and the last repair.",
+            "For a document, counts the entries of its record by kind.",
             "For a strong key or a lock, shows each owner's promise and vote.",
             "-o json prints the full report, including version vectors."
         })
@@ -76,7 +77,7 @@ public final class ExplainCommand implements Runnable {
         boolean any = false;
         for (JsonNode replica : account.path("replicas")) {
             JsonNode hint = replica.path("hint");
-            JsonNode record = replica.has("record") ? replica.path("record") : hint;
+            JsonNode record = copyOf(replica);
             replicas.row(
                     replica.path("node").asText(),
                     replica.path("role").asText(),
@@ -93,13 +94,41 @@ public final class ExplainCommand implements Runnable {
                 versions.row(
                         replica.path("node").asText(),
                         version.path("tag").asText(),
-                        version.path("dot").asText(),
+                        version.path("dot").asText("-"),
                         version.path("lastModified").asText("-"),
                         type(version),
                         version.path("size").asText("-"));
             }
         }
-        return replicas.text() + (any ? versions.text() : "");
+        return replicas.text() + (any ? versions.text() : "") + entries(account);
+    }
+
+    private static JsonNode copyOf(JsonNode replica) {
+        return replica.path(replica.has("record") ? "record" : "hint");
+    }
+
+    /** The entries of a document on each replica, or nothing for any other key. */
+    private static String entries(JsonNode account) {
+        TextTable table = new TextTable(
+                "NODE", "BYTES", "REGISTERS", "ELEMENTS", "SHARES", "RESETS", "RECEIPTS", "DOUBLED", "OLDEST RECEIPT");
+        boolean any = false;
+        for (JsonNode replica : account.path("replicas")) {
+            JsonNode document = copyOf(replica).path("document");
+            if (!document.isMissingNode()) {
+                any = true;
+                table.row(
+                        replica.path("node").asText(),
+                        copyOf(replica).path("bytes").asText(),
+                        document.path("registers").asText(),
+                        document.path("elements").asText(),
+                        document.path("shares").asText(),
+                        document.path("resets").asText(),
+                        document.path("receipts").asText(),
+                        document.path("doubledPatches").asText(),
+                        document.path("oldestReceipt").asText("-"));
+            }
+        }
+        return any ? table.text() : "";
     }
 
     /** The state of a strong key on its owners. Fallbacks play no part in it. */

@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.Space;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -85,8 +86,10 @@ public record KeyReplicaState(
      * @param versionHash the hash that replicas use to compare records
      * @param bytes the size of the encoded record, including values
      * @param durable whether it has been fsynced
+     * @param versions the siblings; for a document, only its JSON value or a tombstone
      * @param keptFor for a hint, the node indices of its owners; otherwise empty
      * @param strong {@code null} unless the key is a strong key
+     * @param document {@code null} unless the record is a document
      */
     public record Copy(
             Space space,
@@ -97,7 +100,8 @@ public record KeyReplicaState(
             CausalContext context,
             List<Version> versions,
             List<Integer> keptFor,
-            @Nullable Strong strong) {
+            @Nullable Strong strong,
+            @Nullable EntryCounts document) {
         public Copy {
             versions = List.copyOf(versions);
             keptFor = List.copyOf(keptFor);

@@ -3,7 +3,12 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ExplainRouteTest {
@@ -30,6 +35,60 @@ class ExplainRouteTest {
         assertThat(second.findValuesAsText("contentType")).containsExactly("text/plain");
         assertThat(second.findValuesAsText("size")).containsExactlyInAnyOrder("3", "4");
         assertThat(json.path("agreement").asText()).isEqualTo("same");
+    }
+
+    private void patch(int node, String target, String id, String body) {
+        Map<String, String> headers =
+                Map.of("Content-Type", "application/vnd.gramme.patch+json", "Idempotency-Key", id);
+        Response response = cluster.data(node).request("PATCH", target, headers, body.getBytes(StandardCharsets.UTF_8));
+        assertThat(response.status()).isEqualTo(204);
+    }
+
+    private List<JsonNode> records(String key) {
+        List<JsonNode> records =
+                cluster.admin(0).get("/v1/admin/explain/posts/" + key).json().findValues("record");
+        assertThat(records).hasSize(3);
+        return records;
+    }
+
+    @Test
+    void showsADocumentAsOneValueAndCountsItsEntries() {
+        cluster.data(0).send("PATCH", "/v1/buckets/posts", "{\"siblings\":\"merge\"}");
+        String tags = IntStream.range(0, 500).mapToObj(Integer::toString).collect(Collectors.joining(","));
+        patch(0, "/v1/kv/posts/1?w=3", "a", "{\"merge\":{\"t\":\"Hi\",\"u\":1},\"add\":{\"/tags\":[" + tags + "]}}");
+        patch(1, "/v1/kv/posts/1?w=3", "b", "{\"inc\":{\"/a\":1,\"/b\":1,\"/c\":1,\"/d\":1}}");
+        patch(2, "/v1/kv/posts/1?w=3", "c", "{\"merge\":{\"a\":null}}");
+        patch(2, "/v1/kv/posts/1?w=3", "d", "{\"inc\":{\"/b\":1}}");
+        patch(2, "/v1/kv/posts/1?w=3", "e", "{\"inc\":{\"/b\":1}}");
+        JsonNode read = cluster.data(0)
+                .request("GET", "/v1/kv/posts/1", Map.of("Accept", "application/vnd.gramme.siblings+json"), new byte[0])
+                .json();
+        assertThat(records("1")).allSatisfy(record -> {
+            assertThat(record.path("mode").asText()).isEqualTo("merge");
+            assertThat(record.path("siblings")).singleElement().satisfies(value -> {
+                assertThat(value.path("tag")).isEqualTo(read.findValue("tag"));
+                assertThat(value.path("size")).isEqualTo(read.findValue("size"));
+                assertThat(value.has("dot")).isFalse();
+            });
+            assertThat(record.path("document").toString())
+                    .startsWith("{\"registers\":2,\"elements\":500,\"shares\":4,\"resets\":1,\"receipts\":5,"
+                            + "\"doubledPatches\":0,\"plainValues\":0,\"oldestReceipt\":\"20");
+        });
+    }
+
+    @Test
+    void distinguishesAnExpiredDocumentFromADeletedOne() {
+        cluster.data(0).send("PATCH", "/v1/buckets/posts", "{\"siblings\":\"merge\"}");
+        patch(0, "/v1/kv/posts/expired?w=3&ttl=1s", "a", "{\"inc\":{\"\":1}}");
+        patch(0, "/v1/kv/posts/deleted?w=3", "b", "{\"inc\":{\"\":1}}");
+        cluster.data(1).send("DELETE", "/v1/kv/posts/deleted?w=3&force=true", "");
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(records("expired"))
+                .allSatisfy(
+                        record -> assertThat(record.findValuesAsText("expired")).containsExactly("true"));
+        assertThat(records("deleted"))
+                .allSatisfy(record ->
+                        assertThat(record.findValuesAsText("tombstone")).containsExactly("true"));
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.SiblingTag;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.VersionVector;
+import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -172,7 +173,15 @@ public final class ExplainRoutes implements AdminRoutes {
         json.put("bytes", copy.bytes());
         json.put("durable", copy.durable());
         KeyReplicaState.Strong strong = copy.strong();
-        json.put("mode", strong == null ? copy.mode().text() : "strong");
+        EntryCounts document = copy.document();
+        json.put(
+                "mode",
+                strong != null
+                        ? "strong"
+                        : document != null ? "merge" : copy.mode().text());
+        if (document != null) {
+            json.set("document", entries(document));
+        }
         if (strong != null) {
             json.put("ballot", text(strong.ballot()));
             json.put("heldAs", strong.isVote() ? "vote" : "copy");
@@ -192,7 +201,23 @@ public final class ExplainRoutes implements AdminRoutes {
         }
         ArrayNode siblings = json.putArray("siblings");
         copy.versions().forEach(version -> siblings.add(version(version)));
+        if (document != null) {
+            // A document's value has a hash in place of a dot, which its tag already shows.
+            siblings.forEach(value -> ((ObjectNode) value).remove("dot"));
+        }
         return json;
+    }
+
+    private static ObjectNode entries(EntryCounts counts) {
+        return Json.object()
+                .put("registers", counts.registers())
+                .put("elements", counts.elements())
+                .put("shares", counts.shares())
+                .put("resets", counts.resets())
+                .put("receipts", counts.receipts())
+                .put("doubledPatches", counts.doubledPatches())
+                .put("plainValues", counts.plainValues())
+                .put("oldestReceipt", instant(counts.oldestReceiptMillis()));
     }
 
     private ObjectNode version(Version version) {

@@ -16,12 +16,16 @@ import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.StrongState;
+import io.gramme.node.store.document.Documents;
+import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -121,10 +125,10 @@ public final class Explainer {
 
     private record Kept(StoredRecord stored, int bytes, List<Integer> keptFor) {}
 
-    private static Copy copy(ShardStore store, Space space, Key key, Kept kept) {
+    private Copy copy(ShardStore store, Space space, Key key, Kept kept) {
         KeyRecord record = kept.stored.record();
         List<Version> versions = new ArrayList<>();
-        for (Sibling sibling : record.siblings()) {
+        for (Sibling sibling : record.isDocument() ? List.of(valueOf(record)) : record.siblings()) {
             versions.add(new Version(
                     sibling.dot(),
                     sibling.hlc(),
@@ -145,7 +149,23 @@ public final class Explainer {
                 record.context(),
                 versions,
                 kept.keptFor,
-                strong(kept.stored));
+                strong(kept.stored),
+                record.isDocument() ? EntryCounts.of(record) : null);
+    }
+
+    /** Returns a document's current value, or else its expired value, or else a tombstone. */
+    private Sibling valueOf(KeyRecord record) {
+        List<Sibling> values =
+                Documents.view(record, shard.ports.clock().wallMillis()).siblings();
+        if (values.isEmpty()) {
+            values = Documents.view(record, 0).siblings();
+        }
+        if (!values.isEmpty()) {
+            return values.get(0);
+        }
+        Sibling newest = record.siblings().stream().max(Sibling::byStamp).orElseThrow();
+        return new Sibling(
+                newest.dot(), newest.hlc(), Content.deletion(HybridClock.millis(newest.hlc())), null, List.of());
     }
 
     private static KeyReplicaState.@Nullable Strong strong(StoredRecord stored) {

@@ -11,13 +11,14 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.Space;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The wire format of a {@link KeyReplicaState}. The first byte is the format version. The parts that only a strong key
- * has are announced by flags, so the state of any other key is encoded as older releases expect.
+ * or a document has are announced by flags, so the state of any other key is encoded as older releases expect.
  */
 public final class KeyReplicaStateCodec {
     private static final int VERSION = 2;
@@ -28,6 +29,7 @@ public final class KeyReplicaStateCodec {
     private static final int DURABLE = 1;
     private static final int LWW = 2;
     private static final int STRONG = 4;
+    private static final int DOCUMENT = 8;
     private static final int PURGED = 1;
     private static final int ACCEPTOR = 2;
 
@@ -56,15 +58,22 @@ public final class KeyReplicaStateCodec {
         sink.fixed64(copy.versionHash());
         sink.varint(copy.bytes());
         KeyReplicaState.Strong strong = copy.strong();
+        EntryCounts document = copy.document();
         sink.raw((copy.durable() ? DURABLE : 0)
                 | (copy.mode() == SiblingsMode.LWW ? LWW : 0)
-                | (strong != null ? STRONG : 0));
+                | (strong != null ? STRONG : 0)
+                | (document != null ? DOCUMENT : 0));
         if (strong != null) {
             strong.ballot().write(sink);
             sink.raw(strong.isVote() ? 1 : 0)
                     .varint(strong.fence())
                     .varint(strong.receipts())
                     .varint(strong.horizon());
+        }
+        if (document != null) {
+            sink.varint(document.registers()).varint(document.elements()).varint(document.shares());
+            sink.varint(document.resets()).varint(document.receipts()).varint(document.doubledPatches());
+            sink.varint(document.plainValues()).varint(document.oldestReceiptMillis());
         }
         ContextCodec.write(copy.context(), sink);
         sink.varint(copy.keptFor().size());
@@ -113,6 +122,7 @@ public final class KeyReplicaStateCodec {
         int bytes = (int) source.varint(Integer.MAX_VALUE);
         int flags = source.raw();
         KeyReplicaState.Strong strong = (flags & STRONG) == 0 ? null : readStrong(source);
+        EntryCounts document = (flags & DOCUMENT) == 0 ? null : readDocument(source);
         CausalContext context = ContextCodec.read(source);
         List<Integer> keptFor = new ArrayList<>();
         for (int left = source.count(1); left > 0; left--) {
@@ -123,7 +133,16 @@ public final class KeyReplicaStateCodec {
             versions.add(readVersion(source));
         }
         SiblingsMode mode = (flags & LWW) != 0 ? SiblingsMode.LWW : SiblingsMode.KEEP;
-        return new Copy(space, versionHash, bytes, (flags & DURABLE) != 0, mode, context, versions, keptFor, strong);
+        return new Copy(
+                space, versionHash, bytes, (flags & DURABLE) != 0, mode, context, versions, keptFor, strong, document);
+    }
+
+    private static EntryCounts readDocument(ByteSource source) throws MalformedRecordException {
+        int[] n = new int[7];
+        for (int i = 0; i < n.length; i++) {
+            n[i] = (int) source.varint(Integer.MAX_VALUE);
+        }
+        return new EntryCounts(n[0], n[1], n[2], n[3], n[4], n[5], n[6], source.varint(Long.MAX_VALUE));
     }
 
     private static KeyReplicaState.Strong readStrong(ByteSource source) throws MalformedRecordException {
