@@ -19,8 +19,10 @@ import io.gramme.cli.data.ExplainCommand;
 import io.gramme.cli.data.ExportCommand;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.ImportCommand;
+import io.gramme.cli.data.IncCommand;
 import io.gramme.cli.data.ListCommand;
 import io.gramme.cli.data.LocateCommand;
+import io.gramme.cli.data.PatchCommand;
 import io.gramme.cli.data.PutCommand;
 import io.gramme.cli.data.RangeCommand;
 import io.gramme.cli.data.ResolveCommand;
@@ -53,6 +55,8 @@ final class Commands {
             "get",
             "put",
             "delete",
+            "inc",
+            "patch",
             "add",
             "list",
             "range",
@@ -114,6 +118,8 @@ final class Commands {
             case "get" -> new CommandLine(new GetCommand(tool));
             case "put" -> new CommandLine(new PutCommand(tool));
             case "delete" -> new CommandLine(new DeleteCommand(tool));
+            case "inc" -> new CommandLine(new IncCommand(tool));
+            case "patch" -> new CommandLine(new PatchCommand(tool));
             case "add" -> new CommandLine(new AddCommand(tool));
             case "locate" -> new CommandLine(new LocateCommand(tool));
             case "explain" -> new CommandLine(new ExplainCommand(tool));

@@ -132,6 +132,10 @@ final class Manual {
                 A change of a strong key or a lock is repeated after up to two failures, and is still applied at most once. If it
                 fails with exit code 6, its outcome is unknown, and `gramme get --strong --settle` shows the result. After any
                 other error from the cluster, nothing was changed.
+
+                `gramme inc` and `gramme patch` also repeat their request after up to two failures, for at most 40 s, and it
+                still counts once. After exit code 6, the patch may have been applied, and running the command again may apply it
+                twice. After any other error from the cluster, nothing was changed.
                 """);
         out.append("\n## Exit codes\n\n");
         table(out, "code", EXITS);

@@ -143,7 +143,9 @@ class VerifyIT {
         strong("with-strong-key").put("k", "v");
         gramme("bucket create with-ttl ttl=1h");
         gramme("bucket create with-lww siblings=lww");
-        for (String bucket : List.of("with-key", "with-item", "with-strong-key", "with-ttl", "with-lww")) {
+        gramme("bucket create with-merge siblings=merge");
+        for (String bucket :
+                List.of("with-key", "with-item", "with-strong-key", "with-ttl", "with-lww", "with-merge")) {
             Ran ran = gramme("verify --duration 1s --bucket", bucket);
             assertThat(ran.code()).as(ran.toString()).isEqualTo(4);
             assertThat(ran.err()).contains("bucket " + bucket).contains("choose another bucket");

@@ -62,9 +62,10 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         return address.substring(address.lastIndexOf('/') + 1);
     }
 
-    /** The effect of a failed write, such as {@code none} or {@code unknown}, or an empty string. */
-    String outcome() {
-        return problemField("outcome");
+    /** Whether a failed write had no effect. A server error without an outcome, such as a proxy's, reveals nothing. */
+    boolean isNotApplied() {
+        String outcome = problemField("outcome");
+        return outcome.equals("none") || (outcome.isEmpty() && status < 500);
     }
 
     private String problemField(String name) {
@@ -88,15 +89,20 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** Converts the problem document into a command failure. */
     public CommandFailure failure() {
-        return failure(false);
+        return failure(true, false);
+    }
+
+    /** The failure of one attempt of a patch. The caller reports the outcome, which depends on all attempts. */
+    CommandFailure attemptFailure() {
+        return failure(false, false);
     }
 
     /** The failure of one attempt on a strong key. The caller reports the outcome, which depends on all attempts. */
     CommandFailure strongFailure() {
-        return failure(true);
+        return failure(false, true);
     }
 
-    private CommandFailure failure(boolean strong) {
+    private CommandFailure failure(boolean withOutcome, boolean strong) {
         String type = "";
         String code = "";
         StringBuilder message = new StringBuilder();
@@ -116,7 +122,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
                         .append(node.path("reason").asText());
             }
             String outcome = problem.path("outcome").asText();
-            if (!strong && (outcome.equals("unknown") || outcome.equals("partial"))) {
+            if (withOutcome && (outcome.equals("unknown") || outcome.equals("partial"))) {
                 message.append("\nthe write may have been applied: outcome ").append(outcome);
             }
         } catch (IOException | IllegalArgumentException notProblem) {

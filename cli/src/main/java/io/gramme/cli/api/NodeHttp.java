@@ -329,7 +329,8 @@ public final class NodeHttp {
     /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
     private CliResponse patched(URI base, CliRequest ask) throws IOException {
         byte[] body = ask.body();
-        Map<String, String> headers = new TreeMap<>(ask.headers());
+        Map<String, String> headers = new TreeMap<>();
+        ask.headers().forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {
             headers.put("Authorization", "Bearer " + credentials.token());
         }

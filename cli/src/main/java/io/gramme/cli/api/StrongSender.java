@@ -85,7 +85,7 @@ public final class StrongSender {
             if (response.isGood() || AGREED.contains(response.problem())) {
                 return response;
             }
-            mayHaveBeenApplied |= !request.isSafe() && !isNotApplied(response);
+            mayHaveBeenApplied |= !request.isSafe() && !response.isNotApplied();
             boolean retryable = response.status() >= 500;
             if (!retryable && !mayHaveBeenApplied && !isTooLate(response)) {
                 return StrongSupport.require(response);
@@ -126,7 +126,7 @@ public final class StrongSender {
 
     private boolean canStartOver(CliResponse response) {
         return isTooLate(response)
-                && isNotApplied(response)
+                && response.isNotApplied()
                 && !mayHaveBeenApplied
                 && response.header("Gramme-Version") != null
                 && restarts < MAX_RESTARTS;
@@ -134,12 +134,6 @@ public final class StrongSender {
 
     private static boolean isTooLate(CliResponse response) {
         return response.problem().equals("too-late");
-    }
-
-    /** A server error without an outcome, such as a proxy's, reveals nothing about the change. */
-    private static boolean isNotApplied(CliResponse response) {
-        String outcome = response.outcome();
-        return outcome.equals("none") || (outcome.isEmpty() && response.status() < 500);
     }
 
     private CliRequest withRetryHeaders() {

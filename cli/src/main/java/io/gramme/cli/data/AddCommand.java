@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "add",
         description = {
             "Atomically adds a number to a strong key and prints the sum.",
-            "The value is a 64-bit integer in decimal, and an absent key counts as 0. Read it with get --strong."
+            "The value is a 64-bit integer in decimal, and an absent key counts as 0. Read it with get --strong.",
+            "For a counter that needs no majority of the owners, use inc."
         })
 public final class AddCommand implements Runnable {
     private final CliContext tool;

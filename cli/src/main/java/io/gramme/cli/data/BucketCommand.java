@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
@@ -31,7 +32,8 @@ public final class BucketCommand {
     private static final String DEFAULT = "-";
 
     private static final String SETTINGS =
-            "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep or lww), ttl, requireContext, maxValueBytes,"
+            "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep, lww, or merge for counters, sets and documents;"
+                    + " permanent once set), ttl, requireContext, maxValueBytes,"
                     + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms)."
                     + " An empty VALUE resets a setting.";
 
@@ -104,7 +106,7 @@ public final class BucketCommand {
                         "gramme bucket set " + bucket + " NAME=VALUE changes them");
             }
         }
-        CliResponse answer = answer(CliRequest.json("PUT", path(bucket), document));
+        CliResponse answer = change("PUT", bucket, document);
         tool.console().note((answer.status() == CREATED ? "created " : "changed ") + bucket);
         show(answer.json());
         warnOfPending(answer);
@@ -116,7 +118,7 @@ public final class BucketCommand {
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS)
                     List<String> settings) {
-        CliResponse answer = answer(CliRequest.json("PATCH", path(bucket), document(settings)));
+        CliResponse answer = change("PATCH", bucket, document(settings));
         show(answer.json());
         warnOfPending(answer);
         return ExitCodes.OK;
@@ -134,6 +136,12 @@ public final class BucketCommand {
 
     private CliResponse answer(CliRequest ask) {
         return tool.http().send(tool.bases(), ask).orFail();
+    }
+
+    private CliResponse change(String method, String bucket, ObjectNode settings) {
+        CliResponse response = tool.http().send(tool.bases(), CliRequest.json(method, path(bucket), settings));
+        boolean merge = DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE);
+        return (merge ? DocumentSupport.requireSetting(response) : response).orFail();
     }
 
     /** Warns about the nodes that still use the old settings. */

@@ -1,6 +1,7 @@
 package io.gramme.cli.data;
 
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
@@ -9,7 +10,9 @@ import io.gramme.cli.command.ArgumentBytes;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -26,6 +29,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Writes a key.",
             "Without --context or --replace, the value becomes a sibling of any existing value.",
+            "In a bucket with siblings=merge, it must be JSON, and replaces the whole document.",
             "With --strong, it replaces the existing value, and --if-absent and --if-match are exact."
         })
 public final class PutCommand implements Runnable {
@@ -109,9 +113,22 @@ public final class PutCommand implements Runnable {
             return;
         }
         WriteOptions.report(
-                tool,
-                "stored " + name,
-                name.checked(tool.http().send(tool.bases(), ask)).orFail());
+                tool, "stored " + name, name.checked(send(ask, body)).orFail());
+    }
+
+    /** A value is stored byte for byte, but a document must be UTF-8, so one that was saved as UTF-16 is converted. */
+    private CliResponse send(CliRequest put, byte[] body) {
+        CliResponse response = tool.http().send(tool.bases(), put);
+        if (!response.problem().equals("invalid-patch")
+                || TextDecoding.charset(body).equals(StandardCharsets.UTF_8)) {
+            return response;
+        }
+        try {
+            byte[] utf8 = TextDecoding.of(body).getBytes(StandardCharsets.UTF_8);
+            return tool.http().send(tool.bases(), new CliRequest(put.method(), put.path(), put.headers(), utf8));
+        } catch (IOException notText) {
+            return response;
+        }
     }
 
     private void checkOptions() {

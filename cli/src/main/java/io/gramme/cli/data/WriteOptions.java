@@ -69,12 +69,16 @@ final class WriteOptions {
             Timing.tell(tool.console(), answer);
             return;
         }
-        ObjectNode json = Json.object();
-        json.put("status", answer.status());
-        json.put("etag", answer.header("ETag"));
-        json.put("context", answer.header("Gramme-Context"));
-        json.put("durable", durable);
-        json.put("requestId", answer.header("Gramme-Request-Id"));
-        tool.console().document(json, () -> "");
+        tool.console().document(document(answer), () -> "");
+    }
+
+    /** The fields that the JSON output of every write has. */
+    static ObjectNode document(CliResponse answer) {
+        return Json.object()
+                .put("status", answer.status())
+                .put("etag", answer.header("ETag"))
+                .put("context", answer.header("Gramme-Context"))
+                .put("durable", answer.header("Gramme-Durable"))
+                .put("requestId", answer.header("Gramme-Request-Id"));
     }
 }

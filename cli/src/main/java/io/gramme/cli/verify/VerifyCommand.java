@@ -2,6 +2,7 @@ package io.gramme.cli.verify;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
@@ -156,6 +157,10 @@ public final class VerifyCommand implements Callable<Integer> {
             String setting = settings.hasNonNull("ttl") ? "a TTL" : "siblings=lww";
             throw new CommandFailure(
                     ExitCodes.CONFLICT, "bucket " + bucket + " has " + setting + ", which discards writes", remedy);
+        }
+        if (DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE)) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT, "bucket " + bucket + " has siblings=merge, which keeps no siblings", remedy);
         }
         boolean hasStrongKeys = plan.strong()
                 && client.strongBucket(bucket, Codec.bytes(), Codec.bytes())

@@ -1,0 +1,91 @@
+package io.gramme.cli.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes merge buckets, and explains why a cluster or a bucket does not serve documents. */
+public final class DocumentSupport {
+    /** The value of the bucket setting {@code siblings} that makes the bucket's values documents. */
+    public static final String MERGE = "merge";
+
+    private static final String UPGRADE = "upgrade all nodes, then run gramme cluster upgrade";
+    private static final int METHOD_NOT_ALLOWED = 405;
+
+    private DocumentSupport() {}
+
+    public static String settingsPath(String bucket) {
+        return "/v1/buckets/" + KeyName.escaped(bucket);
+    }
+
+    /** The bucket's setting {@code siblings}: empty if it is not set, and {@code null} if the node did not return it. */
+    public static @Nullable String siblings(CliContext tool, String bucket) {
+        try {
+            return siblings(tool.http()
+                    .send(tool.bases(), CliRequest.get(settingsPath(bucket)))
+                    .orFail()
+                    .json());
+        } catch (CommandFailure unknown) {
+            return null;
+        }
+    }
+
+    /** The setting {@code siblings} in a bucket's settings; empty if it is not set. */
+    public static String siblings(JsonNode settings) {
+        return settings.path("siblings").asText("");
+    }
+
+    /** How to get a merge bucket, given another bucket and its setting {@code siblings}. */
+    public static String remedy(String bucket, String siblings) {
+        return siblings.isEmpty()
+                ? "to make it one, permanently: gramme bucket set " + ShellQuoting.quoted(bucket) + " siblings=merge"
+                : "use another bucket, because siblings=" + siblings + " is permanent";
+    }
+
+    /** Throws the failure of a patch that was not applied. */
+    public static void requireApplied(CliContext tool, KeyName name, CliResponse response) {
+        String problem = response.problem();
+        if (response.status() == METHOD_NOT_ALLOWED || problem.equals("no-such-route")) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    NodeHttp.trimmed(response.from()) + " does not support documents: it runs an older release, or"
+                            + " this is not its data port",
+                    UPGRADE);
+        }
+        if (problem.equals("wrong-type")) {
+            String siblings = siblings(tool, name.bucket());
+            if (siblings != null && !siblings.equals(MERGE)) {
+                throw new CommandFailure(
+                        ExitCodes.CONFLICT,
+                        name.bucket() + " is not a merge bucket, so its values cannot be patched",
+                        remedy(name.bucket(), siblings));
+            }
+        }
+        requireLevel(response).orFail();
+    }
+
+    /** Returns the response to setting {@code siblings=merge}, or throws if the cluster does not support that value. */
+    public static CliResponse requireSetting(CliResponse response) {
+        // Nodes of release 0.3.0 and older send no code for this error.
+        if (response.problem().equals("invalid-parameter")
+                && response.json().path("detail").asText().startsWith("siblings is \"merge\", expected")) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    NodeHttp.trimmed(response.from()) + " does not support siblings=merge: it runs an older release",
+                    UPGRADE);
+        }
+        return requireLevel(response);
+    }
+
+    /** The status of this refusal, 409, must not be mistaken for a conflict. */
+    private static CliResponse requireLevel(CliResponse response) {
+        if (response.problem().equals("older-members")) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "documents need feature level 4, which the cluster has not reached", UPGRADE);
+        }
+        return response;
+    }
+}

@@ -1,0 +1,208 @@
+package io.gramme.cli.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
+import io.gramme.common.text.FileErrors;
+import io.gramme.common.text.TextDecoding;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Changes fields, sets and counters of a document in a merge bucket. */
+@Command(
+        name = "patch",
+        description = {
+            "Changes fields, sets and counters of a JSON document, and prints the result.",
+            "The bucket needs siblings=merge. The patch creates the document if necessary, and is applied atomically, in"
+                    + " this order: --merge, --remove, --add, --inc. The last three may be repeated.",
+            "A PATH is a JSON Pointer, such as /stats/views, or empty for the whole document. In a name, write ~1 for /"
+                    + " and ~0 for ~. A name that contains = or ends in : needs a PATCH in JSON.",
+            "Example: gramme patch posts/42 --merge '{\"title\":\"Hi\"}' --add /tags=java --inc /views=1"
+        })
+public final class PatchCommand implements Runnable {
+    private static final List<String> OPERATIONS = List.of("merge", "remove", "add", "inc");
+    private static final String STDIN = "-";
+
+    private final CliContext tool;
+
+    @Parameters(index = "0", paramLabel = "B/K", description = "Bucket and key.")
+    String key = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATCH",
+            description = "All operations as JSON, instead of options, such as"
+                    + " {\"add\":{\"/tags\":[\"java\"]},\"inc\":{\"/views\":1}}; - reads stdin.")
+    @Nullable
+    String operations;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Reads the PATCH from a file.")
+    @Nullable
+    Path file;
+
+    @Option(
+            names = "--merge",
+            paramLabel = "JSON",
+            description =
+                    "Sets fields with a JSON Merge Patch (RFC 7396), in which null removes a field; - reads stdin.")
+    @Nullable
+    String merge;
+
+    @Option(names = "--merge-file", paramLabel = "FILE", description = "Reads the JSON of --merge from a file.")
+    @Nullable
+    Path mergeFile;
+
+    @Option(
+            names = "--add",
+            paramLabel = "PATH=TEXT",
+            description = "Adds a string to a set. For a number, boolean or null, write PATH:=JSON, as in /ids:=7.")
+    List<String> additions = new ArrayList<>();
+
+    @Option(
+            names = "--remove",
+            paramLabel = "PATH=TEXT",
+            description = "Removes a string from a set, or with PATH:=JSON any other element.")
+    List<String> removals = new ArrayList<>();
+
+    @Option(names = "--inc", paramLabel = "PATH=N", description = "Adds a number, which may be negative, to a counter.")
+    List<String> increments = new ArrayList<>();
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description = "Encoded context from an earlier read (see get -v). The patch removes and replaces only what"
+                    + " that read returned.")
+    @Nullable
+    String context;
+
+    @Mixin
+    SortOption sort = new SortOption();
+
+    @Mixin
+    PatchWrite write = new PatchWrite();
+
+    public PatchCommand(CliContext tool) {
+        this.tool = tool;
+    }
+
+    @Override
+    public void run() {
+        KeyName name = sort.name(key);
+        String patch = operations == null && file == null ? fromOptions() : fromJson();
+        PatchWrite.Applied applied = write.send(tool, name, patch, context);
+        CliResponse response = applied.response();
+        String value = new String(response.body(), StandardCharsets.UTF_8);
+        ObjectNode document = WriteOptions.document(response);
+        if (!value.isEmpty()) {
+            document.putRawValue("value", new RawValue(value));
+        }
+        tool.console().document(document, () -> value.isEmpty() ? "" : value + "\n");
+        if (value.isEmpty() && applied.readable()) {
+            tool.console().note("patched " + name + ": nothing remains of the document");
+        }
+        removals.forEach(argument -> warnOfOtherType(argument, response));
+    }
+
+    /** Removing the string "7" leaves the number 7, which the user may well have meant. */
+    private void warnOfOtherType(String removal, CliResponse response) {
+        String[] parts = removal.split("=", 2);
+        if (parts[0].endsWith(":")) {
+            return;
+        }
+        for (JsonNode element : response.json().at(parts[0])) {
+            if (element.isValueNode()
+                    && !element.isTextual()
+                    && element.toString().equals(parts[1])) {
+                tool.console()
+                        .warn("the set still contains " + element + ", which is not a string; remove it with"
+                                + ShellQuoting.option("--remove", parts[0] + ":=" + element));
+                return;
+            }
+        }
+    }
+
+    private String fromOptions() {
+        if (merge != null && mergeFile != null) {
+            throw new CommandFailure(ExitCodes.USAGE, "pass only one of --merge and --merge-file");
+        }
+        PatchBuilder patch = new PatchBuilder();
+        removals.forEach(argument -> patch.element("remove", argument));
+        additions.forEach(argument -> patch.element("add", argument));
+        increments.forEach(patch::inc);
+        if (merge != null || mergeFile != null) {
+            Input input = Input.of("--merge", merge, mergeFile);
+            patch.merge(input.source(), input.text());
+        }
+        if (patch.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "there is nothing to change; give --merge, --add, --remove, --inc or a PATCH",
+                    "gramme patch --help");
+        }
+        return patch.json();
+    }
+
+    private String fromJson() {
+        boolean hasOptions =
+                merge != null || mergeFile != null || additions.size() + removals.size() + increments.size() > 0;
+        if (hasOptions || (operations != null && file != null)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "give only one of PATCH, --file, and the options --merge, --add, --remove and --inc",
+                    hasOptions ? "repeat an option for several values, as in --add /tags=a --add /tags=b" : null);
+        }
+        Input input = Input.of("PATCH", operations, file);
+        JsonNode parsed = PatchBuilder.parse(input.source(), input.text());
+        parsed.fieldNames().forEachRemaining(member -> {
+            if (!OPERATIONS.contains(member)) {
+                throw new CommandFailure(
+                        ExitCodes.USAGE,
+                        input.source() + " has the unknown operation '" + member + "'; the operations are "
+                                + String.join(", ", OPERATIONS),
+                        "to set fields, pass this JSON with " + (file == null ? "--merge" : "--merge-file"));
+            }
+        });
+        return PatchBuilder.requireUnicode(input.text());
+    }
+
+    /**
+     * JSON from an argument, a file or stdin.
+     *
+     * @param source names its origin in error messages
+     */
+    private record Input(String source, String text) {
+        static Input of(String argumentName, @Nullable String argument, @Nullable Path file) {
+            if (argument != null && !argument.equals(STDIN)) {
+                return new Input(argumentName, argument);
+            }
+            Path from = file == null || file.toString().equals(STDIN) ? null : file;
+            String source = from == null ? "stdin" : from.toString();
+            try {
+                return new Input(
+                        source, TextDecoding.of(from == null ? System.in.readAllBytes() : Files.readAllBytes(from)));
+            } catch (IOException unreadable) {
+                throw new CommandFailure(
+                        ExitCodes.ERROR, "cannot read the patch: " + FileErrors.words(source, unreadable));
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.gramme.cli.data;
+
+import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PatchSender;
+import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.command.AmountConverters;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options and the request that inc and patch share. */
+final class PatchWrite {
+    private static final int FORBIDDEN = 403;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = AmountConverters.Time.class,
+            description = "Time to live, such as 30s or 10m. Applies only if this command creates the document.")
+    @Nullable
+    String ttl;
+
+    @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
+    @Nullable
+    Integer w;
+
+    @Option(names = "--pw", paramLabel = "N", description = "Number of those replicas that must be owners.")
+    @Nullable
+    Integer pw;
+
+    /**
+     * The response to a patch that was applied.
+     *
+     * @param readable whether the token may read the document. If so, the response's body is the document, or empty if
+     *     no document remains.
+     */
+    record Applied(CliResponse response, boolean readable) {}
+
+    /** Applies a patch, or throws its failure. */
+    Applied send(CliContext tool, KeyName name, String patch, @Nullable String context) {
+        CliResponse response = send(tool, name, patch, context, true);
+        boolean readable = response.status() != FORBIDDEN;
+        if (!readable) {
+            response = send(tool, name, patch, context, false);
+        }
+        DocumentSupport.requireApplied(tool, name, response);
+        if (!readable) {
+            tool.console().note("patched " + name + "; the access token may not read the result");
+        }
+        tool.console().detail("durable on " + response.header("Gramme-Durable"));
+        tool.console().detail("context " + response.header("Gramme-Context"));
+        Timing.tell(tool.console(), response);
+        return new Applied(response, readable);
+    }
+
+    private CliResponse send(
+            CliContext tool, KeyName name, String patch, @Nullable String context, boolean returnBody) {
+        WriteOptions write = new WriteOptions();
+        write.context = context;
+        Map<String, String> headers = write.headers(tool);
+        headers.put("Content-Type", PatchSender.CONTENT_TYPE);
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("returnbody", returnBody ? "true" : null)
+                .add("w", w)
+                .add("pw", pw)
+                .add("ttl", ttl)
+                .add("timeout", tool.timeout);
+        CliRequest request =
+                new CliRequest("PATCH", name.valuePath() + query, headers, patch.getBytes(StandardCharsets.UTF_8));
+        return PatchSender.send(tool.http(), tool.bases(), name, request);
+    }
+}
