@@ -111,6 +111,12 @@ class RealCliIT {
 
     @Test
     @Order(4)
+    void documentsSurviveExportAndImport() throws IOException {
+        new DocumentTransfer("127.0.0.1:" + nodes.basePort(), folder).run();
+    }
+
+    @Test
+    @Order(4)
     void aBundleHoldsWhatNodesTellAndNothingOfUsers() throws IOException {
         run("put", "marked-bucket/marked-key", "marked-value", "--token", "marked-token");
         run("get", "marked-bucket/marked-key", "--token", "marked-token");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ArgumentBytes;
@@ -70,6 +71,9 @@ public final class ExportCommand implements Callable<Integer> {
     /** Whether the list includes items. Older nodes reject that parameter, and the cursors that depend on it. */
     private boolean withItems;
 
+    /** Whether the bucket is known to be a merge bucket. */
+    private boolean hasDocuments;
+
     public ExportCommand(CliContext tool) {
         this.tool = tool;
     }
@@ -82,7 +86,7 @@ public final class ExportCommand implements Callable<Integer> {
                     "--no-items exports only plain keys and --strong only strong keys; pass one of them");
         }
         if (file == null || file.toString().equals("-")) {
-            withItems = includesItems();
+            inspectBucket();
             return finished(export(tool.console().out(), null));
         }
         Path folder = file.toAbsolutePath().getParent();
@@ -94,7 +98,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (kept == null && Files.exists(file) && !tool.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
-        withItems = includesItems();
+        inspectBucket();
         if (kept != null && Boolean.parseBoolean(kept.getProperty("withItems")) != withItems) {
             tool.console()
                     .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
@@ -108,6 +112,11 @@ public final class ExportCommand implements Callable<Integer> {
             progress.end();
             return finished(done);
         }
+    }
+
+    private void inspectBucket() {
+        withItems = includesItems();
+        hasDocuments = !onlyStrong && DocumentSupport.MERGE.equals(DocumentSupport.siblings(tool, bucket));
     }
 
     private boolean includesItems() {
@@ -281,6 +290,9 @@ public final class ExportCommand implements Callable<Integer> {
             document.put(ImportLine.TYPE, ImportLine.STRONG);
         } else if (JsonNames.has(document, "sort")) {
             document.put(ImportLine.TYPE, ImportLine.ITEM);
+        }
+        if (hasDocuments && !strong) {
+            document.put(ImportLine.DOCUMENT, true);
         }
         document.path("siblings").forEach(sibling -> ((ObjectNode) sibling).remove("tag"));
         return document;

@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Imports keys and items from an NDJSON file in the format of gramme export, preserving siblings.",
             "Existing values are kept as siblings, unless --skip-existing is given. Duplicate values" + " are skipped.",
-            "A strong key that has a different value stops the import, unless --skip-existing or --replace is given.",
+            "A strong key or a document that has a different value stops the import, unless --skip-existing or"
+                    + " --replace is given.",
             "To resume an import, run the same command again."
         })
 public final class ImportCommand implements Callable<Integer> {
@@ -48,7 +49,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
     boolean skipExisting;
 
-    @Option(names = "--replace", description = "Overwrites strong keys that have a different value.")
+    @Option(names = "--replace", description = "Overwrites strong keys and documents that have a different value.")
     boolean replace;
 
     @Option(names = "--strong", description = "Stores all lines as strong keys. Items and siblings are errors.")
@@ -78,7 +79,6 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         rejectBoth(strong && plain, "--strong and --plain");
         rejectBoth(strong && w != null, "--strong and --w");
-        rejectBoth(replace && plain, "--replace, which applies only to strong keys, and --plain");
         rejectBoth(replace && skipExisting, "--replace and --skip-existing");
         boolean piped = file.toString().equals("-");
         if (!piped && !Files.exists(file)) {

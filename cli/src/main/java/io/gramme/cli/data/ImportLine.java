@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * rejected, because an empty or altered value would look like a correct one once stored.
  *
  * @param implicitItem whether the line has a sort key but no type, and thus may not be meant as an item
+ * @param document whether the line was exported from a merge bucket
  */
-record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) {
+record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, boolean document) {
     /**
      * An exported item has {@code "type":"item"}, and a strong key {@code "type":"strong"}. Release 0.3.0 rejects this
      * field, whereas it would ignore the sort key and import a collection as siblings of one plain key.
@@ -38,6 +39,9 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) 
 
     static final String ITEM = "item";
     static final String STRONG = "strong";
+
+    /** A line from a merge bucket has {@code "document":true}, which release 0.3.0 ignores. */
+    static final String DOCUMENT = "document";
 
     /** Whether lines are stored as the kind of key that they name, or are converted. */
     enum Conversion {
@@ -87,6 +91,10 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) 
         if (strong || (JsonNames.has(document, "sort") && typed)) {
             ((ObjectNode) document).remove(TYPE);
         }
+        boolean merges = document.path(DOCUMENT).booleanValue();
+        if (merges) {
+            ((ObjectNode) document).remove(DOCUMENT);
+        }
         List<ImportValue> values = new ArrayList<>();
         if (document.has("siblings")) {
             known(document, OF_KEY, unknown);
@@ -107,7 +115,7 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) 
         String into = bucket == null ? namePart(document, "bucket") : bucket;
         String sort = JsonNames.has(document, "sort") ? namePart(document, "sort") : null;
         return new ImportLine(
-                new KeyName(into, namePart(document, "key"), sort, strong), values, sort != null && !typed);
+                new KeyName(into, namePart(document, "key"), sort, strong), values, sort != null && !typed, merges);
     }
 
     /**
@@ -125,7 +133,8 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem) 
             throw new IllegalArgumentException(
                     "a strong key holds one value, but the line has " + values.size() + " siblings; keep one of them");
         }
-        return new ImportLine(new KeyName(name.bucket(), name.key(), name.sort(), strong), values, implicitItem);
+        return new ImportLine(
+                new KeyName(name.bucket(), name.key(), name.sort(), strong), values, implicitItem, document);
     }
 
     private static JsonNode document(String line) {

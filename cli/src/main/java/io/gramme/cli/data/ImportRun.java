@@ -27,7 +27,7 @@ final class ImportRun {
      *
      * @param run identifies the import across resumptions; request ids are derived from it
      * @param bucket overrides the lines' buckets, unless {@code null}
-     * @param replace whether to overwrite strong keys that have another value
+     * @param replace whether to overwrite strong keys and documents that have another value
      * @param outstanding the maximum number of lines in flight
      */
     record Settings(

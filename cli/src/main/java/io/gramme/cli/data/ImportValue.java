@@ -3,6 +3,7 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
+import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -11,6 +12,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -100,6 +102,18 @@ record ImportValue(
     private static boolean same(String one, String other) {
         try {
             return Json.read(one).equals(Json.read(other));
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    /** Whether a stored document is this value, apart from whitespace, escapes and the order of members. */
+    boolean isSameDocument(JsonNode sibling) {
+        // Unlike equals, this tells 1.1 from 1.10.
+        Comparator<JsonNode> byText = Comparator.comparing(JsonNode::toString);
+        try {
+            JsonNode value = Json.readWhole(TextDecoding.of(bytes));
+            return value.equals(byText, Json.read(StoredJson.bytes(sibling)));
         } catch (IOException notJson) {
             return false;
         }

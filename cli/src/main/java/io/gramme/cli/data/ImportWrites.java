@@ -3,11 +3,13 @@ package io.gramme.cli.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Console;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
@@ -21,19 +23,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes import lines idempotently. A key's first value is written only if the key is absent. Otherwise the key is
  * read, and only the missing values are written. A line that is imported twice, in one file or after a resumption,
- * therefore has no further effect. Transient failures are retried with the same request id. A strong key
- * cannot keep a second value, so a different one is an error unless it is to be replaced.
+ * therefore has no further effect. Transient failures are retried with the same request id. A strong key or
+ * a document cannot keep a second value, so a different one is an error unless it is to be replaced.
  */
 final class ImportWrites {
     private static final int TRIES = 6;
@@ -41,6 +47,12 @@ final class ImportWrites {
     private static final int PRECONDITION = 412;
     private static final int NEEDS_CONTEXT = 428;
     private static final int SEVERAL = 300;
+
+    /** The problem types with which a merge bucket refuses a value that any other bucket accepts. */
+    private static final Set<String> NOT_A_DOCUMENT = Set.of("invalid-patch", "document-too-large");
+
+    private static final String IMPORT_FIRST =
+            "import into a new bucket and set siblings=merge afterwards, which keeps all values readable";
 
     /** The default timeout of one request. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -50,6 +62,12 @@ final class ImportWrites {
     private final ImportRun.Settings settings;
     private final List<URI> nodes;
     private final Map<String, String> common = new LinkedHashMap<>();
+    private final Console console;
+
+    /** The setting {@code siblings} of the buckets that needed it, as in {@link #siblingsSetting}. */
+    private final Map<String, CompletableFuture<Optional<String>>> bucketSettings = new ConcurrentHashMap<>();
+
+    private final Set<String> warnedBuckets = ConcurrentHashMap.newKeySet();
     private final AtomicLong turn = new AtomicLong();
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
@@ -58,6 +76,7 @@ final class ImportWrites {
     ImportWrites(GrammeClient client, CliContext tool, ImportRun.Settings settings, JsonNode ring) {
         this.client = client;
         this.settings = settings;
+        this.console = tool.console();
         this.timeout = tool.timeoutOr(PATIENCE);
         this.nodes = alive(tool, ring);
         String token = tool.target().token();
@@ -100,6 +119,51 @@ final class ImportWrites {
         if (live.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
+        return checkBucket(line, live.size()).thenCompose(checked -> store(line, live));
+    }
+
+    /** Rejects siblings for a merge bucket, where each would replace the last, and warns of documents for any other. */
+    private CompletableFuture<Void> checkBucket(ImportLine line, int values) {
+        if (line.name().strong() || (values == 1 && !line.document())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        String bucket = line.name().bucket();
+        return siblingsSetting(line.name()).thenAccept(setting -> {
+            if (isMerge(setting) && values > 1) {
+                throw new CommandFailure(
+                        ExitCodes.CONFLICT,
+                        "the line has " + values + " siblings, but a key in the merge bucket " + bucket
+                                + " holds one document",
+                        "keep one of them, or " + IMPORT_FIRST);
+            }
+            if (line.document() && setting.isPresent() && !isMerge(setting) && warnedBuckets.add(bucket)) {
+                console.warn(bucket + " is not a merge bucket, so the documents are stored as plain JSON values, which"
+                        + " cannot be patched");
+                console.next(DocumentSupport.remedy(bucket, setting.get()));
+            }
+        });
+    }
+
+    /** The bucket's setting {@code siblings}, or an empty string; absent if the token may not read it. */
+    private CompletableFuture<Optional<String>> siblingsSetting(KeyName name) {
+        return bucketSettings.computeIfAbsent(name.bucket(), bucket -> {
+            RawRequest read = RawRequest.of("GET", DocumentSupport.settingsPath(bucket), common);
+            return attempt(new KeyName(bucket, name.key(), null, false), read, 1)
+                    .thenApply(answer -> Optional.of(DocumentSupport.siblings(json(answer))))
+                    .exceptionally(failure -> {
+                        if (failure.getCause() instanceof CommandFailure known && known.exitCode() == ExitCodes.AUTH) {
+                            return Optional.empty();
+                        }
+                        throw new CompletionException(failure.getCause());
+                    });
+        });
+    }
+
+    private static boolean isMerge(Optional<String> setting) {
+        return setting.equals(Optional.of(DocumentSupport.MERGE));
+    }
+
+    private CompletableFuture<Void> store(ImportLine line, List<Sent> live) {
         return put(line, live.get(0), true).thenCompose(first -> {
             if (first.status() != PRECONDITION) {
                 return rest(line, live.subList(1, live.size()));
@@ -108,9 +172,24 @@ final class ImportWrites {
                 skipped.incrementAndGet();
                 return CompletableFuture.completedFuture(null);
             }
-            return missing(line, live)
-                    .thenCompose(left ->
-                            line.name().strong() && !left.isEmpty() ? replace(line, left.get(0)) : rest(line, left));
+            return read(line.name()).thenCompose(held -> complete(line, live, held));
+        });
+    }
+
+    /** Writes the values that an existing key does not have yet. */
+    private CompletableFuture<Void> complete(ImportLine line, List<Sent> wanted, List<JsonNode> held) {
+        List<Sent> inexact = without(held, wanted, (value, sibling) -> value.isHeldBy(sibling, false));
+        CompletableFuture<Boolean> inMergeBucket =
+                inexact.isEmpty() || line.name().strong()
+                        ? CompletableFuture.completedFuture(false)
+                        : siblingsSetting(line.name()).thenApply(ImportWrites::isMerge);
+        return inMergeBucket.thenCompose(document -> {
+            // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
+            List<Sent> missing = without(
+                    held, inexact, document ? ImportValue::isSameDocument : (value, one) -> value.isHeldBy(one, true));
+            skipped.addAndGet(wanted.size() - missing.size());
+            boolean holdsOneValue = document || line.name().strong();
+            return holdsOneValue && !missing.isEmpty() ? replace(line, missing.get(0)) : rest(line, missing);
         });
     }
 
@@ -118,36 +197,33 @@ final class ImportWrites {
         if (!settings.replace()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
-                    "the strong key already has a different value",
+                    (line.name().strong() ? "the strong key" : "the document") + " already has a different value",
                     "pass --replace to overwrite such keys, or --skip-existing to keep them");
         }
         return rest(line, List.of(new Sent(sent.value(), UUID.randomUUID().toString())));
     }
 
-    /** Reads the key and returns the values that it does not have yet. */
-    private CompletableFuture<List<Sent>> missing(ImportLine line, List<Sent> wanted) {
+    /** Reads the key's siblings. */
+    private CompletableFuture<List<JsonNode>> read(KeyName name) {
         Map<String, String> headers = new LinkedHashMap<>(common);
         headers.put("Accept", GetCommand.SIBLINGS);
-        RawRequest read = RawRequest.of("GET", line.name().valuePath(), headers);
-        return attempt(line.name(), read, 1).thenApply(answer -> {
+        RawRequest read = RawRequest.of("GET", name.valuePath(), headers);
+        return attempt(name, read, 1).thenApply(answer -> {
             List<JsonNode> held = new ArrayList<>();
             if (answer.status() <= SEVERAL) {
-                siblings(answer).forEach(held::add);
+                json(answer).path("siblings").forEach(held::add);
             }
-            // Match exact bytes first, then equivalent JSON, because earlier releases reformatted JSON on import.
-            List<Sent> missing = without(held, wanted, false);
-            missing = without(held, missing, true);
-            skipped.addAndGet(wanted.size() - missing.size());
-            return missing;
+            return held;
         });
     }
 
     /** Returns the wanted values that are not stored, and removes the matches from {@code held}. */
-    private static List<Sent> without(List<JsonNode> held, List<Sent> wanted, boolean spaced) {
+    private static List<Sent> without(
+            List<JsonNode> held, List<Sent> wanted, BiPredicate<ImportValue, JsonNode> matches) {
         List<Sent> missing = new ArrayList<>();
         for (Sent one : wanted) {
             JsonNode same = held.stream()
-                    .filter(sibling -> one.value().isHeldBy(sibling, spaced))
+                    .filter(sibling -> matches.test(one.value(), sibling))
                     .findFirst()
                     .orElse(null);
             if (same == null) {
@@ -159,9 +235,9 @@ final class ImportWrites {
         return missing;
     }
 
-    private static JsonNode siblings(RawAnswer answer) {
+    private static JsonNode json(RawAnswer answer) {
         try {
-            return StoredJson.read(answer.body()).path("siblings");
+            return StoredJson.read(answer.body());
         } catch (IOException notJson) {
             throw new CompletionException(
                     new CommandFailure(ExitCodes.ERROR, "a node returned a response that is not JSON"));
@@ -238,7 +314,14 @@ final class ImportWrites {
                         && request.method().equals("GET"));
         if (!expected) {
             CliResponse response = new CliResponse(node, answer.status(), answer.headers(), answer.body());
-            throw name.checked(response).failure();
+            CommandFailure refusal = name.checked(response).failure();
+            if (NOT_A_DOCUMENT.contains(response.problem())) {
+                throw new CommandFailure(
+                        refusal.exitCode(),
+                        String.valueOf(refusal.getMessage()),
+                        "correct the line, or " + IMPORT_FIRST);
+            }
+            throw refusal;
         }
         return CompletableFuture.completedFuture(answer);
     }

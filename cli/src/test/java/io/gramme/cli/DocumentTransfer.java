@@ -1,0 +1,104 @@
+package io.gramme.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.cli.InProcess.Ran;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Exports and imports documents on real nodes, and checks exact values, which the golden files mask. */
+final class DocumentTransfer {
+    private static final String FIELDS = "\"big\":9007199254740993,\"price\":1.10,\"tiny\":1E-400";
+
+    private final String endpoint;
+    private final Path folder;
+
+    DocumentTransfer(String endpoint, Path folder) {
+        this.endpoint = endpoint;
+        this.folder = folder;
+    }
+
+    void run() throws IOException {
+        ok("bucket set docs siblings=merge");
+        ok("bucket set docs-copy siblings=merge");
+        assertThat(ok("inc docs/hits 7 --ttl 5h --w 3")).isEqualTo("7\n");
+        assertThat(ok("inc docs/hits -2 --w 3")).isEqualTo("5\n");
+        ok("patch docs/post --merge '{" + FIELDS + "}' --add /to=b --add /to=a --inc /views=3");
+        ok("patch docs/post --sort item --add =x");
+        String file = folder.resolve("docs.ndjson").toString();
+        ok("export docs " + file);
+
+        assertThat(ok("import " + file + " --bucket docs-copy --w 3")).startsWith("3 values written, 0 skipped");
+        assertThat(ok("import " + file + " --bucket docs-copy")).startsWith("0 values written, 3 skipped");
+        assertThat(ok("import " + file)).startsWith("0 values written, 3 skipped");
+        checkCopy("docs-copy");
+        neverOverwritesUnlessAsked(file);
+
+        Ran early = gramme("import " + file + " --bucket docs-late --w 3");
+        assertThat(early.code()).isZero();
+        assertThat(early.err()).containsOnlyOnce("gramme bucket set docs-late siblings=merge");
+        ok("bucket set docs-late siblings=merge");
+        checkCopy("docs-late");
+        handwrittenLines();
+    }
+
+    private void checkCopy(String bucket) throws IOException {
+        assertThat(ok("get " + bucket + "/post")).isEqualTo("{" + FIELDS + ",\"to\":[\"a\",\"b\"],\"views\":3}");
+        assertThat(ok("patch " + bucket + "/post --remove /to=a --add /to=c --inc /views=1"))
+                .isEqualTo("{" + FIELDS + ",\"to\":[\"b\",\"c\"],\"views\":4}\n");
+        assertThat(ok("get " + bucket + "/post --sort item")).isEqualTo("[\"x\"]");
+        assertThat(ok("inc " + bucket + "/hits")).isEqualTo("6\n");
+        assertThat(Duration.between(expiry("docs"), expiry(bucket)).abs()).isLessThan(Duration.ofMinutes(10));
+    }
+
+    private Instant expiry(String bucket) throws IOException {
+        String read = ok("get " + bucket + "/hits -o json");
+        return Instant.parse(Json.read(read).at("/siblings/0/expires").asText());
+    }
+
+    private void neverOverwritesUnlessAsked(String file) {
+        String command = "import " + file + " --bucket docs-copy";
+        Ran refused = gramme(command);
+        assertThat(refused.code()).isEqualTo(ExitCodes.CONFLICT);
+        assertThat(refused.err()).contains("the document already has a different value", "--replace");
+        ok(command + " --skip-existing");
+        assertThat(ok("get docs-copy/hits")).isEqualTo("6");
+        ok(command + " --replace");
+        assertThat(ok("get docs-copy/hits")).isEqualTo("5");
+    }
+
+    private void handwrittenLines() throws IOException {
+        String reordered = "\"text\":\"{ \\\"b\\\": 1.10, \\\"a\\\": 2 }\"";
+        assertThat(importLine(reordered).out()).startsWith("1 values written");
+        assertThat(importLine(reordered).out()).startsWith("0 values written, 1 skipped");
+        assertThat(importLine("\"value\":{\"a\":2,\"b\":1.1}").err()).contains("a different value");
+        assertThat(importLine("\"siblings\":[{\"value\":1},{\"value\":2}]").err())
+                .contains("line 1: the line has 2 siblings");
+        assertThat(importLine("\"text\":\"words\"").err()).contains("invalid-patch", "siblings=merge afterwards");
+        assertThat(ok("get docs/typed")).isEqualTo("{\"a\":2,\"b\":1.10}");
+    }
+
+    private Ran importLine(String value) throws IOException {
+        String line = "{\"bucket\":\"docs\",\"key\":\"typed\"," + value + "}\n";
+        return gramme("import " + Files.writeString(folder.resolve("line.ndjson"), line));
+    }
+
+    private String ok(String command) {
+        Ran ran = gramme(command);
+        assertThat(ran.code()).as("%s: %s", command, ran).isZero();
+        return ran.out();
+    }
+
+    private Ran gramme(String command) {
+        List<String> words = new ArrayList<>(ShellWords.of(command));
+        words.addAll(List.of("-e", endpoint, "--timeout", "20s"));
+        return InProcess.run(words);
+    }
+}
