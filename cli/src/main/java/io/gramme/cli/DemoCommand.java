@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,13 +36,20 @@ final class DemoCommand implements Callable<Integer> {
     @Option(names = "--no-shell", description = "Exits after the tour.")
     boolean noShell;
 
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "Data port of n1 (default: 7070 or the next free block).")
+    @Nullable
+    Integer basePort;
+
     DemoCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() throws IOException {
-        int base = LocalPorts.freeBase(NODES);
+        int base = LocalPorts.choose(basePort, NODES);
         LocalCluster cluster = LocalCluster.create(Files.createTempDirectory("gramme-demo"), NODES, base);
         Thread lastResort = new Thread(cluster::killAll, "demo-end");
         Runtime.getRuntime().addShutdownHook(lastResort);
@@ -75,7 +83,8 @@ final class DemoCommand implements Callable<Integer> {
     /** Opens an interactive shell against the demo's nodes. */
     private void shell(LocalCluster cluster) throws IOException {
         tool.console()
-                .line("\nTry the cluster yourself: put, get, delete, locate, cluster status, local kill 2 ... exit");
+                .line(
+                        "\nTry the cluster yourself: put, get, delete, inc hits/home, locate, cluster status, local kill 2 ... exit");
         String endpoints = String.join(
                 ",",
                 cluster.nodes().stream().map(node -> node.data().toString()).toList());

@@ -122,12 +122,7 @@ public final class LocalCommand {
             throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MOST_NODES);
         }
         Integer fixed = basePort == null ? basePortOfEnvironment() : basePort;
-        int base = fixed == null ? LocalPorts.freeBase(nodes) : fixed;
-        int taken = LocalPorts.taken(base, nodes);
-        if (taken != 0) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR, "port " + taken + " is in use", "choose another block with --base-port");
-        }
+        int base = LocalPorts.choose(fixed, nodes);
         if (base != LocalPorts.DEFAULT_BASE && fixed == null) {
             tool.console().warn("port block " + LocalPorts.DEFAULT_BASE + " is in use; using " + base);
         }

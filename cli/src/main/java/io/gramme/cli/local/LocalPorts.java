@@ -3,6 +3,7 @@ package io.gramme.cli.local;
 import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import org.jspecify.annotations.Nullable;
 
 /** Assigns the ports of a local cluster: node i uses base + 100 * (i - 1) and the next two ports. */
 public final class LocalPorts {
@@ -23,6 +24,17 @@ public final class LocalPorts {
             }
         }
         return 0;
+    }
+
+    /** Returns the given base port if its block is free, or without one a free block. */
+    public static int choose(@Nullable Integer wanted, int nodes) {
+        int base = wanted == null ? freeBase(nodes) : wanted;
+        int taken = taken(base, nodes);
+        if (taken != 0) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "port " + taken + " is in use", "choose another block with --base-port");
+        }
+        return base;
     }
 
     /** The default base port if its block is free, or else the next free block. */

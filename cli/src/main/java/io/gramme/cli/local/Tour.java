@@ -6,6 +6,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.Credentials;
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
@@ -13,6 +14,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.GetCommand;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -49,6 +51,7 @@ public final class Tour {
         founding();
         firstWrite();
         nodeDies();
+        nodeIsDown();
         nodeReturns();
         concurrentWrites();
         contestedName();
@@ -79,8 +82,28 @@ public final class Tour {
     }
 
     private void nodeDies() throws IOException {
-        step("kill -9 of n2: reads and writes continue");
-        cluster.stop(cluster.node("2"), true);
+        step("kill -9 of n2 while clients increment a counter");
+        String settings = DocumentSupport.settingsPath(TourCounter.KEY.bucket());
+        CliResponse created = retried("1", CliRequest.json("PUT", settings, "{\"siblings\":\"merge\"}"));
+        check(created.isGood(), "PUT " + settings + " at n1: " + failure(created));
+        say(TourCounter.CLIENTS + " clients each add 1 to " + TourCounter.KEY + " " + TourCounter.EACH
+                + " times at n2, and retry at another node");
+        List<URI> nodes =
+                Stream.of("2", "1", "3").map(node -> cluster.node(node).data()).toList();
+        new TourCounter(nodes, tool.timeoutOr(SETTLING)).run(cluster, cluster.node("2"));
+        done("the count at n1 is " + checkedCount("1", 2) + ": no increment was lost, and none counted twice");
+    }
+
+    private String checkedCount(String node, int replicas) {
+        String count = text(retried(node, CliRequest.get(TourCounter.KEY.valuePath() + "?r=" + replicas)));
+        check(
+                count.equals(Integer.toString(TourCounter.TOTAL)),
+                "n" + node + " counted " + count + " instead of " + TourCounter.TOTAL);
+        return count;
+    }
+
+    private void nodeIsDown() {
+        step("n2 is down: reads and writes continue");
         String read = get("1", "greeting");
         check(read.equals("hello"), "after the kill, n1 returned '" + read + "' instead of 'hello'");
         for (int i = 0; i < WRITES; i++) {
@@ -114,6 +137,7 @@ public final class Tour {
                     text(answer).equals("value " + i),
                     "while-away-" + i + " with r=3 at n2: " + answer.status() + " " + text(answer));
         }
+        say("with the copy of n2, the count is still " + checkedCount("2", 3));
         done("all " + WRITES + " missed writes can be read at n2, from all three replicas");
     }
 

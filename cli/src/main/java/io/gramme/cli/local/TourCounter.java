@@ -1,0 +1,85 @@
+package io.gramme.cli.local;
+
+import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.PatchSender;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** The tour's clients that increment one counter, each on its own thread, and retry as {@code gramme inc} does. */
+final class TourCounter {
+    static final KeyName KEY = KeyName.of("hits/home");
+    static final int CLIENTS = 4;
+    static final int EACH = 25;
+    static final int TOTAL = CLIENTS * EACH;
+
+    private static final int BEFORE_THE_KILL = 5;
+
+    private final List<URI> nodes;
+    private final Duration timeout;
+    private final CompletableFuture<Void> underWay = new CompletableFuture<>();
+    private final CompletableFuture<Void> killed = new CompletableFuture<>();
+
+    /** @param nodes in the order in which the clients try them */
+    TourCounter(List<URI> nodes, Duration timeout) {
+        this.nodes = nodes;
+        this.timeout = timeout;
+    }
+
+    /** Runs all increments, and kills a node while they are in flight. */
+    void run(LocalCluster cluster, LocalNode victim) throws IOException {
+        CompletableFuture<Void> clients = CompletableFuture.allOf(Stream.generate(
+                        () -> CompletableFuture.runAsync(this::increment, task -> new Thread(task).start()))
+                .limit(CLIENTS)
+                .toArray(CompletableFuture<?>[]::new));
+        underWay.join();
+        try {
+            cluster.stop(victim, true);
+        } finally {
+            killed.complete(null);
+        }
+        try {
+            clients.join();
+        } catch (CompletionException failed) {
+            throw new CommandFailure(ExitCodes.ERROR, "an increment failed: " + failed.getCause());
+        }
+    }
+
+    private void increment() {
+        NodeHttp http = new NodeHttp(timeout);
+        try {
+            for (int i = 1; i <= EACH; i++) {
+                if (i == EACH) {
+                    // However fast the clients are, some increments follow the kill.
+                    killed.join();
+                }
+                PatchSender.send(http, nodes, KEY, request()).orFail();
+                if (i == BEFORE_THE_KILL) {
+                    underWay.complete(null);
+                }
+            }
+        } finally {
+            underWay.complete(null);
+        }
+    }
+
+    private static CliRequest request() {
+        Map<String, String> headers = Map.of(
+                "Content-Type",
+                PatchSender.CONTENT_TYPE,
+                "Idempotency-Key",
+                UUID.randomUUID().toString());
+        return new CliRequest("PATCH", KEY.valuePath(), headers, "{\"inc\":{\"\":1}}".getBytes(StandardCharsets.UTF_8));
+    }
+}
