@@ -123,10 +123,6 @@ final class PatchEffect {
         drop(set, sibling -> isElement(sibling, member.json()));
         boolean inArray = false;
         for (Sibling sibling : set.entries) {
-            if (sibling.entry() instanceof Exclusion exclusion
-                    && exclusion.json().equals(member.json())) {
-                return;
-            }
             inArray |= sibling.entry() instanceof Register register
                     && Kind.of(register) == Kind.SET
                     && isSeen(sibling)
@@ -134,7 +130,10 @@ final class PatchEffect {
                             .contains(member.json());
         }
         if (inArray) {
-            put(set, ++lastCounter, new Exclusion(member.path(), member.json()));
+            // An earlier exclusion is not enough, because a writer that has not seen this array may drop it.
+            Exclusion exclusion = new Exclusion(member.path(), member.json());
+            entries(set).removeIf(sibling -> exclusion.equals(sibling.entry()));
+            put(set, ++lastCounter, exclusion);
         }
     }
 
