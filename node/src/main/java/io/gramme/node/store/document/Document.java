@@ -30,8 +30,8 @@ final class Document {
     final Map<Dot, Sibling> resets = new HashMap<>();
 
     final List<Sibling> receipts = new ArrayList<>();
-    /** The dots of the plain JSON values. */
-    final List<Dot> converted = new ArrayList<>(0);
+    /** The number of registers in each plain JSON value, by its dot. */
+    final Map<Dot, Integer> converted = new HashMap<>();
     /** The plain values that are no valid documents. */
     final List<Sibling> foreign = new ArrayList<>(0);
 
@@ -82,7 +82,6 @@ final class Document {
                     List.of(),
                     Patch.parse(Patch.Format.REPLACEMENT, plain.content().value())
                             .merge());
-            converted.add(plain.dot());
         } catch (InvalidPatchException notADocument) {
             foreign.add(plain);
         }
@@ -95,6 +94,7 @@ final class Document {
         }
         DocumentEntry register = new Register(path, value instanceof Patch.Assign assign ? assign.json() : "{}");
         Content times = plain.content();
+        converted.merge(plain.dot(), 1, Integer::sum);
         root.at(path)
                 .entries
                 .add(Sibling.of(plain.dot(), plain.hlc(), register, times.lastModifiedMillis(), times.expiryMillis()));

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -154,22 +155,36 @@ public final class DocumentEditor {
         }
         evicted += PatchReceipts.evict(document);
         List<Sibling> siblings = document.fieldEntries();
-        long last = counter;
-        for (int i = 0; i < siblings.size(); i++) {
-            Sibling each = siblings.get(i);
-            if (document.converted.contains(each.dot())) {
-                // It keeps its timestamp, so that it loses against any concurrent patch.
-                siblings.set(
-                        i,
-                        new Sibling(new Dot(actor, ++last), each.hlc(), each.content(), null, List.of(), each.entry()));
-            }
-        }
+        long last = document.converted.isEmpty() ? counter : storePlainValues(siblings);
         siblings.addAll(neededResets(siblings));
         siblings.addAll(document.receipts);
         siblings.addAll(document.foreign);
         siblings.sort(Comparator.comparing(Sibling::dot));
         CausalContext own = CausalContext.through(new Dot(actor, last), hlc);
         return new KeyRecord(base.context().union(own), siblings, SiblingsMode.KEEP, base.retired());
+    }
+
+    /**
+     * Gives the remaining registers of a plain value their own dots, and returns the last dot's counter. A value that has
+     * lost no register is kept instead, because new dots would restore the fields that another owner has removed.
+     */
+    private long storePlainValues(List<Sibling> entries) {
+        document.converted.forEach((dot, registers) -> {
+            if (entries.stream().filter(each -> each.dot().equals(dot)).count() == registers) {
+                entries.removeIf(each -> each.dot().equals(dot));
+                entries.add(Objects.requireNonNull(base.sibling(dot)));
+            }
+        });
+        long last = counter;
+        for (int i = 0; i < entries.size(); i++) {
+            Sibling each = entries.get(i);
+            if (each.entry() != null && document.converted.containsKey(each.dot())) {
+                // It keeps its timestamp, so that it loses against any concurrent patch.
+                Dot dot = new Dot(actor, ++last);
+                entries.set(i, new Sibling(dot, each.hlc(), each.content(), null, List.of(), each.entry()));
+            }
+        }
+        return last;
     }
 
     /** This actor knows that its own series have no later versions, so their resets can go with their shares. */

@@ -44,7 +44,7 @@ public final class Folding {
             if (sibling.entry() instanceof Share share) {
                 Counter counter = new Counter(share.path(), sibling.content().expiryMillis());
                 shares.computeIfAbsent(counter, unused -> new ArrayList<>()).add(sibling);
-            } else if (!document.converted.contains(sibling.dot())) {
+            } else if (!document.converted.containsKey(sibling.dot())) {
                 kept.add(sibling);
             }
         }
@@ -57,10 +57,15 @@ public final class Folding {
      * @param nowMillis the wall clock, which determines only the receipts to drop
      */
     public static @Nullable KeyRecord fold(KeyRecord record, long nowMillis) {
-        return record.mayNeedFolding() ? new Folding(record).fold(nowMillis) : null;
+        return record.mayNeedFolding() ? fold(record, nowMillis, WORTHWHILE) : null;
     }
 
-    private @Nullable KeyRecord fold(long nowMillis) {
+    /** Tests use a lower threshold, so that short histories fold. */
+    static @Nullable KeyRecord fold(KeyRecord record, long nowMillis, int worthwhile) {
+        return new Folding(record).fold(nowMillis, worthwhile);
+    }
+
+    private @Nullable KeyRecord fold(long nowMillis, int worthwhile) {
         boolean settles = holdsSurplusInClosedSharesOnly();
         Set<Dot> extra = document.doubled.extraReceipts();
         // The newest receipt stays, so that no merge can leave the record without siblings.
@@ -72,7 +77,7 @@ public final class Folding {
         for (List<Sibling> ofCounter : shares.values()) {
             gain += Math.max(0, ofCounter.size() - USUAL_SHARES);
         }
-        if (gain < WORTHWHILE) {
+        if (gain < worthwhile) {
             return null;
         }
         shares.values().forEach(ofCounter -> foldCounter(ofCounter, settles));
