@@ -18,11 +18,17 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and validates one request's body. It stops at the first fault or exceeded limit. */
 final class PatchParser {
     private static final char BYTE_ORDER_MARK = 0xFEFF;
+
+    /** The parts of the parser's messages that describe its own input and settings. */
+    private static final Pattern PARSER_DETAILS = Pattern.compile(
+            "(?: \\((?:start marker at|for \\w+ starting at|not recognized as) |: enable ).*|, from `[^`]*`",
+            Pattern.DOTALL);
 
     private final JsonParser in;
     private final Format format;
@@ -67,8 +73,7 @@ final class PatchParser {
 
     private static String notJson(JsonStreamContext at, JsonProcessingException fault) {
         String pointer = at.pathAsPointer().toString();
-        // The parser's message may go on to describe its own input and settings.
-        String cause = fault.getOriginalMessage().split(" \\((?:start marker|for \\w+ starting) at |: enable ", 2)[0];
+        String cause = PARSER_DETAILS.matcher(fault.getOriginalMessage()).replaceAll("");
         return "the body is not valid JSON" + (pointer.isEmpty() ? "" : " at " + JsonText.shown(pointer)) + ": "
                 + cause;
     }
