@@ -1,0 +1,326 @@
+package io.gramme.node.store.document;
+
+import static io.gramme.node.store.document.DocumentReplica.ABSENT;
+import static io.gramme.node.store.document.DocumentReplica.edit;
+import static io.gramme.node.store.document.DocumentReplica.exchange;
+import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.parse;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.document.DocumentEditor.Applied;
+import io.gramme.node.store.document.DocumentEditor.Edit;
+import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Refused;
+import io.gramme.node.store.document.Patch.Format;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class DocumentEditorTest {
+    private static final long MAX = 1L << 59;
+
+    private final DocumentReplica.Time time = new DocumentReplica.Time();
+    private final DocumentReplica a = new DocumentReplica(0, time);
+    private final DocumentReplica b = new DocumentReplica(1, time);
+    private final DocumentReplica c = new DocumentReplica(2, time);
+
+    private static Edit operations(String json) {
+        return edit(parse(Format.OPERATIONS, json), null, null);
+    }
+
+    private static String fields(String prefix, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "'" + prefix + i + "':1")
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private String merged() {
+        exchange(a, b, c);
+        assertThat(a.get()).isEqualTo(b.get()).isEqualTo(c.get());
+        return a.get();
+    }
+
+    // Refusals
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'inc':{'/text':1}}       | cannot increment "/text", because it is a string
+            {'inc':{'/ratio':1}}      | cannot increment "/ratio"
+            {'inc':{'/s':1}}          | cannot increment "/s", because it is an array
+            {'inc':{'':1}}            | cannot increment the document, because it is an object
+            {'inc':{'/s/0':1}}        | cannot increment "/s/0", because "/s" is an array
+            {'add':{'/n':[1]}}        | cannot add to "/n", because it is an integer
+            {'remove':{'/n/x':[1]}}   | cannot remove from "/n/x", because "/n" is an integer
+            {'add':{'/x':[1]},'inc':{'/x':1}} | cannot increment "/x", because it is an array
+            """)
+    void refusesAnOperationThatDoesNotFitItsField(String patch, String detail) {
+        Refused refused = a.put("{'n':1,'ratio':0.5,'s':[1],'text':'x'}").refuse(patch);
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+        assertThat(refused.detail()).startsWith(detail);
+    }
+
+    @Test
+    void aRefusedPatchLeavesNoTraceAmongTheOthersOfItsCommit() {
+        KeyRecord base =
+                b.put("{'s':['p'],'text':'x'}").patch("{'inc':{'/n':5}}").record();
+        Patch unfit = parse(
+                Format.OPERATIONS,
+                "{'merge':{'n':null,'new':{}},'remove':{'/s':['p']},'add':{'/s':['q']},'inc':{'/m':1,'/text':1}}");
+        DocumentEditor with = new DocumentEditor(base, 7, time.millis);
+        DocumentEditor without = new DocumentEditor(base, 7, time.millis);
+
+        assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
+        assertThat(with.hasChanged()).isFalse();
+        for (DocumentEditor editor : new DocumentEditor[] {with, without}) {
+            editor.apply(operations("{'inc':{'/m':1}}"), base.hlc() + 2);
+        }
+        assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 3)).isInstanceOf(Refused.class);
+
+        assertThat(with.knows(id(1))).isFalse();
+        assertThat(with.record()).isEqualTo(without.record());
+        assertThat(DocumentReplica.view(with.record(), time.millis)).isEqualTo("{'m':1,'n':5,'s':['p'],'text':'x'}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "-1"})
+    void aCounterReachesItsBoundButNotBeyond(int sign) {
+        a.patch("{'inc':{'/n':" + sign * (MAX - 1) + "}}").patch("{'inc':{'/n':" + sign + "}}");
+
+        Refused refused = a.refuse("{'inc':{'/n':" + sign + "}}");
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
+        assertThat(refused.detail()).contains("\"/n\"", String.valueOf(sign * MAX));
+        assertThat(a.refuse("{'inc':{'/m':" + (sign > 0 ? Long.MAX_VALUE : Long.MIN_VALUE) + "}}")
+                        .obstacle())
+                .isEqualTo(Obstacle.COUNTER_OVERFLOW);
+    }
+
+    @Test
+    void concurrentIncrementsMayPassTheBoundAndCanBeUndone() {
+        a.patch("{'inc':{'':" + MAX + "}}");
+        b.patch("{'inc':{'':" + MAX + "}}");
+
+        assertThat(merged()).isEqualTo(String.valueOf(2 * MAX));
+        assertThat(a.refuse("{'inc':{'':1}}").obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
+        assertThat(a.patch("{'inc':{'':-1}}").get()).isEqualTo(String.valueOf(2 * MAX - 1));
+    }
+
+    @Test
+    void aCounterStaysExactWhenItsSharesOverflowInOppositeDirections() {
+        for (int i = 0; i < 40; i++) {
+            a.receive(b).patch("{'inc':{'':" + MAX + "}}");
+            b.receive(a).patch("{'inc':{'':" + -(MAX - 1) + "}}");
+            b.patch("{'inc':{'':-1}}");
+        }
+
+        assertThat(merged()).isEqualTo("0");
+    }
+
+    @Test
+    void anIntegerBeyond64BitsCannotBeIncremented() {
+        Refused refused = a.put("{'n':123456789012345678901234567890}").refuse("{'inc':{'/n':-1}}");
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.COUNTER_OVERFLOW);
+    }
+
+    @Test
+    void aDocumentGrowsTo4096FieldsAndElementsButNotBeyond() {
+        a.put(fields("f", 4_094)).patch("{'add':{'/s':['p','q']}}");
+
+        Refused refused = a.refuse("{'add':{'/s':['r']}}");
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(refused.detail()).contains("\"/s\"", "4097", "4096");
+        assertThat(a.refuse("{'inc':{'/new':1}}").obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        b.receive(a).patch("{'merge':{'f0':null,'f1':2,'g':1},'add':{'/s':['p']},'inc':{'/f2':1}}");
+    }
+
+    @Test
+    void aDocumentGrowsToItsByteLimitButNotBeyond() {
+        String full = "{'a':'é','b':'" + "x".repeat(83) + "'}";
+        Patch fits = parse(Format.MERGE, full);
+
+        assertThat(a.apply(new Edit(fits, null, null, 0, 100))).isInstanceOf(Applied.class);
+        Refused refused = a.refuse(new Edit(parse(Format.MERGE, "{'a':'éx'}"), null, null, 0, 100));
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        assertThat(refused.detail()).contains("\"/a\"", "101 bytes", "100");
+    }
+
+    @Test
+    void twoFullDocumentsMergeAndCanStillShrinkAndCount() {
+        a.put(fields("a", 4_096));
+        b.put(fields("b", 4_096));
+
+        assertThat(JsonTree.parse(merged())).hasSize(8_192);
+        assertThat(a.refuse("{'merge':{'new':1}}").obstacle()).isEqualTo(Obstacle.TOO_LARGE);
+        a.merge("{'b0':null}").patch("{'inc':{'/b1':1}}");
+        assertThat(a.put("{}").get()).isEqualTo("{}");
+    }
+
+    // Concurrency
+
+    @Test
+    void theLaterTimestampWinsAFieldAndDecidesItsKind() {
+        b.merge("{'kind':{'x':1},'same':'earlier'}");
+        time.millis++;
+        a.patch("{'merge':{'same':'later'},'inc':{'/kind':1}}");
+
+        assertThat(merged()).isEqualTo("{'kind':1,'same':'later'}");
+        assertThat(c.merge("{'kind':null}").get()).isEqualTo("{'same':'later'}");
+    }
+
+    @Test
+    void anAddBeatsAConcurrentRemove() {
+        a.put("{'array':['x','y']}").patch("{'add':{'/set':['x']}}");
+        merged();
+        a.patch("{'add':{'/array':['x'],'/set':['x']}}");
+        time.millis++;
+        b.patch("{'remove':{'/array':['x'],'/set':['x']}}");
+
+        assertThat(merged()).isEqualTo("{'array':['y','x'],'set':['x']}");
+    }
+
+    @Test
+    void addedElementsFollowTheArrayInAscendingOrder() {
+        a.put("['z',3,'z']").patch("{'add':{'':['b',10,true,'a',2,1.0,1,null,3]}}");
+
+        assertThat(a.get()).isEqualTo("['z',3,'z',1,1.0,2,10,'a','b',null,true]");
+    }
+
+    @Test
+    void concurrentRemovalsFromOneArrayAreBothKept() {
+        b.receive(a.put("['x','y','z']")).patch("{'remove':{'':['x']}}");
+        a.patch("{'remove':{'':['z']}}");
+
+        assertThat(merged()).isEqualTo("['y']");
+    }
+
+    @Test
+    void anElementStaysRemovedFromAnArrayWhenAnEarlierRemovalOfItIsDropped() {
+        a.put("{'s':['x']}").patch("{'remove':{'/s':['x']}}");
+        b.merge("{'s':['x','y']}");
+        c.receive(a).receive(b).patch("{'remove':{'/s':['x']}}");
+        a.merge("{'s':null}");
+
+        assertThat(merged()).isEqualTo("{'s':['y']}");
+    }
+
+    @Test
+    void aChangeInsideARemovedObjectSurvivesAlone() {
+        b.receive(a.put("{'o':{'old':1}}")).merge("{'o':{'new':2}}");
+        a.delete();
+
+        assertThat(merged()).isEqualTo("{'o':{'new':2}}");
+    }
+
+    @Test
+    void aContextLimitsWhatAPatchRemoves() {
+        CausalContext read = a.put("{'old':1}").record().context();
+        a.merge("{'new':2}");
+
+        a.apply(edit(Patch.DELETE, read, null));
+
+        assertThat(a.get()).isEqualTo("{'new':2}");
+    }
+
+    @Test
+    void removingACounterThatHasChangedSinceTheContextIsAConflict() {
+        CausalContext read = a.patch("{'inc':{'/n':5,'/m':1}}").record().context();
+        a.patch("{'inc':{'/n':3}}");
+
+        Refused refused = a.refuse(edit(Patch.DELETE, read, null));
+        a.apply(edit(parse(Format.MERGE, "{'m':null}"), read, null));
+
+        assertThat(refused.obstacle()).isEqualTo(Obstacle.CONFLICT);
+        assertThat(refused.detail()).contains("\"/n\"");
+        assertThat(a.get()).isEqualTo("{'n':8}");
+    }
+
+    @Test
+    void removingOneCounterLeavesAnotherThatTheSamePatchCreated() {
+        b.receive(a.patch("{'inc':{'/m':100,'/n':5}}")).merge("{'m':null}");
+
+        assertThat(merged()).isEqualTo("{'n':5}");
+    }
+
+    @Test
+    void oneProcessKeepsOneShareForACounter() {
+        for (int i = 0; i < 100; i++) {
+            a.patch("{'inc':{'':1}}");
+        }
+
+        assertThat(a.count(Share.class)).isEqualTo(1);
+        assertThat(a.record().siblings()).hasSize(2);
+    }
+
+    // Expiry
+
+    @Test
+    void onlyAPatchThatCreatesOrReplacesTheDocumentSetsItsExpiry() {
+        Patch increment = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
+        long start = time.millis;
+        a.apply(new Edit(increment, null, null, start + 1_000, 100));
+        b.receive(a).apply(new Edit(increment, null, null, start + 9_000, 100));
+        c.receive(b).merge("{'m':1}");
+
+        time.millis = start + 999;
+        assertThat(merged()).isEqualTo("{'m':1,'n':2}");
+        time.millis++;
+        assertThat(merged()).isEqualTo(ABSENT);
+
+        a.apply(new Edit(increment, null, null, start + 2_000, 100));
+        assertThat(merged()).isEqualTo("{'n':1}");
+        b.put("{'n':7}");
+        time.millis = start + 9_000;
+        assertThat(merged()).isEqualTo("{'n':7}");
+    }
+
+    // Values from before the bucket's setting
+
+    @Test
+    void plainJsonSiblingsAreMergedByFieldAndCanBePatched() {
+        a.putPlain("{'a':1,'n':5}");
+        b.putPlain("{ 'b': 2, 'n': 7 }");
+
+        assertThat(merged()).isEqualTo("{'a':1,'b':2,'n':7}");
+        a.patch("{'merge':{'a':null},'inc':{'/n':1}}");
+        assertThat(merged()).isEqualTo("{'b':2,'n':8}");
+    }
+
+    @Test
+    void aPlainValueThatIsNotJsonCanOnlyBeReplaced() {
+        a.putPlain("{}").putPlain("text");
+
+        assertThat(a.get()).isEqualTo("text");
+        assertThat(a.refuse("{'inc':{'/n':1}}").obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+        assertThat(a.put("{'n':1}").get()).isEqualTo("{'n':1}");
+        assertThat(a.delete().get()).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void anIncrementAtAStaleOwnerDoesNotRestoreTheFieldsOfAPlainValue() {
+        a.putPlain("{'kept':1,'n':5,'secret':2}");
+        merged();
+        a.merge("{'secret':null}");
+        b.patch("{'inc':{'/n':1}}");
+
+        assertThat(merged()).isEqualTo("{'kept':1,'n':6}");
+    }
+
+    @Test
+    void aContextFromAPlainValueStillCoversItAfterAnAdd() {
+        CausalContext read = a.putPlain("{'old':1}").record().context();
+        a.patch("{'add':{'/s':['x']}}");
+
+        a.apply(edit(Patch.DELETE, read, null));
+
+        assertThat(a.get()).isEqualTo("{'s':['x']}");
+    }
+}

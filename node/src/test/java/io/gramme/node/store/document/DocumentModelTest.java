@@ -1,0 +1,103 @@
+package io.gramme.node.store.document;
+
+import static io.gramme.node.store.causality.KeyRecord.merge;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.document.DocumentHistory.Event;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks documents against {@link ReferenceDocument} and the merge laws, over seeded histories. Use {@code
+ * -Dgramme.model.seeds=N} for a longer search, and {@code -Dgramme.model.steps=N} for shorter counterexamples.
+ */
+class DocumentModelTest {
+    private static final int SEEDS = Integer.getInteger("gramme.model.seeds", 50);
+    private static final int STEPS = Integer.getInteger("gramme.model.steps", 80);
+    private static final SipHash TREE_KEY = SipHash.withKey(1, 2);
+
+    static Stream<Set<Event>> events() {
+        return Stream.of(
+                EnumSet.of(Event.CRASH, Event.CONTEXT),
+                EnumSet.of(Event.CRASH, Event.RETRY, Event.AGEING),
+                EnumSet.of(Event.CRASH, Event.FOLD, Event.TRIM),
+                EnumSet.of(Event.CRASH, Event.RETRY, Event.FOLD),
+                EnumSet.of(Event.EXPIRY, Event.FOLD, Event.PURGE),
+                EnumSet.complementOf(EnumSet.of(Event.COLLISION, Event.EXPIRY)),
+                EnumSet.complementOf(EnumSet.of(Event.COLLISION)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("events")
+    void everyReplicaShowsWhatItHasSeenMinusWhatWasRemoved(Set<Event> events) {
+        assertThat(happenedIn(events)).containsAll(events);
+    }
+
+    @Test
+    void replicasConvergeAndFoldingKeepsTheViewWhenKindsAndExpiryTimesCollide() {
+        assertThat(happenedIn(EnumSet.allOf(Event.class))).contains(Event.COLLISION, Event.RETRY, Event.FOLD);
+    }
+
+    private static Set<Event> happenedIn(Set<Event> events) {
+        Set<Event> happened = EnumSet.noneOf(Event.class);
+        for (int seed = 0; seed < SEEDS; seed++) {
+            happened.addAll(new DocumentHistory(seed, events).run(STEPS).happened);
+        }
+        return happened;
+    }
+
+    /** A trimmed or purged record is only ever merged together with its ledger entry, so these histories have none. */
+    @Test
+    void mergeIsCommutativeAssociativeAndIdempotent() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Set<Event> events = EnumSet.complementOf(EnumSet.of(Event.TRIM, Event.PURGE));
+            List<KeyRecord> records = new DocumentHistory(seed, events).run(STEPS).records;
+            Random random = new Random(seed);
+            for (int i = 0; i < 40; i++) {
+                KeyRecord x = records.get(random.nextInt(records.size()));
+                KeyRecord y = records.get(random.nextInt(records.size()));
+                KeyRecord z = records.get(random.nextInt(records.size()));
+                KeyRecord all = merge(merge(x, y), z);
+                assertThat(merge(x, DocumentReplica.decode(RecordCodec.encode(x))))
+                        .as("seed %d", seed)
+                        .isEqualTo(x);
+                assertThat(merge(x, y)).as("seed %d", seed).isEqualTo(merge(y, x));
+                assertThat(merge(x, merge(y, z))).as("seed %d", seed).isEqualTo(all);
+                assertThat(merge(all, y)).as("seed %d", seed).isEqualTo(all);
+                assertThat(KeyRecord.mergeCounting(x, y).doubledDots())
+                        .as("seed %d", seed)
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void recordsSurviveTheCodecAndEqualVersionHashesImplyEqualRecords() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            DocumentHistory history = new DocumentHistory(seed, EnumSet.allOf(Event.class)).run(STEPS);
+            Map<Long, KeyRecord> byHash = new HashMap<>();
+            for (KeyRecord record : history.records) {
+                byte[] wire = RecordCodec.encode(record);
+                KeyRecord decoded = DocumentReplica.decode(wire);
+                assertThat(decoded).as("seed %d", seed).isEqualTo(record);
+                assertThat(RecordCodec.encode(decoded)).isEqualTo(wire);
+                assertThat((long) wire.length).isLessThanOrEqualTo(RecordCodec.sizeBound(record));
+
+                KeyRecord first = byHash.computeIfAbsent(record.versionHash(TREE_KEY), hash -> record);
+                assertThat(record.siblings()).as("seed %d", seed).isEqualTo(first.siblings());
+                assertThat(record.sameVersions(first)).isTrue();
+            }
+        }
+    }
+}

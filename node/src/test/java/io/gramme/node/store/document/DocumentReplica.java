@@ -1,0 +1,294 @@
+package io.gramme.node.store.document;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.causality.ActorIdentity;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.Coordination;
+import io.gramme.node.store.causality.CounterRangeAllocator;
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.HybridClock;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LedgerEntry;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.Marker;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ShardActorNumbers;
+import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.causality.Write;
+import io.gramme.node.store.causality.WriteOutcome;
+import io.gramme.node.store.document.DocumentEditor.Applied;
+import io.gramme.node.store.document.DocumentEditor.Edit;
+import io.gramme.node.store.document.DocumentEditor.Refused;
+import io.gramme.node.store.document.DocumentEditor.Result;
+import io.gramme.node.store.document.Patch.Format;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One owner's copy of one document, with its disk and purge ledger, but without a coordinator or a network. The JSON that
+ * its methods take and return has single quotes in place of double quotes.
+ */
+final class DocumentReplica {
+    static final String ABSENT = "(absent)";
+    static final int MAX_BYTES = 1 << 20;
+
+    private static final StoredRecord NOTHING = StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
+
+    private final Time time;
+    private final ShardActorNumbers actorNumbers = new ShardActorNumbers();
+    private ActorIdentity identity;
+    private StoredRecord stored = NOTHING;
+    private StoredRecord synced = NOTHING;
+    private @Nullable LedgerEntry ledger;
+
+    /** How far this replica's timestamps are ahead of the shared clock. */
+    long skewMillis;
+
+    /** The timestamp of the last patch. */
+    long lastStamp;
+
+    /** The receipts that this replica's patches have evicted. */
+    int evicted;
+
+    /** The wall clock of a group of replicas. No two of their timestamps are equal. */
+    static final class Time {
+        long millis = 1_800_000_000_000L;
+        private final Set<Long> issued = new HashSet<>();
+
+        private long stamp(long skewMillis, long floor) {
+            long stamp = Math.max(floor + 1, HybridClock.of(millis + skewMillis));
+            while (!issued.add(stamp)) {
+                stamp++;
+            }
+            return stamp;
+        }
+    }
+
+    DocumentReplica(int index, Time time) {
+        this.time = time;
+        this.identity = new ActorIdentity(index, 0, 0);
+        actorNumbers.refill(new CounterRangeAllocator.Granted(1, 1_000_000));
+    }
+
+    static Patch parse(Format format, String json) {
+        try {
+            return Patch.parse(format, ValueBytes.of(json.replace('\'', '"')));
+        } catch (InvalidPatchException invalid) {
+            throw new AssertionError(json, invalid);
+        }
+    }
+
+    static Edit edit(Patch patch, @Nullable CausalContext context, @Nullable PatchTag tag) {
+        return new Edit(patch, context, tag, 0, MAX_BYTES);
+    }
+
+    /** The tag of a patch with an idempotency key. */
+    static PatchTag id(long id) {
+        return new PatchTag(id, 0, 0);
+    }
+
+    static KeyRecord decode(byte[] wire) {
+        try {
+            return RecordCodec.decode(wire);
+        } catch (MalformedRecordException malformed) {
+            throw new AssertionError(malformed);
+        }
+    }
+
+    static String view(KeyRecord record, long nowMillis) {
+        LiveView view = Documents.view(record, nowMillis);
+        assertThat(view.siblings()).hasSizeLessThan(2);
+        return view.isNotFound()
+                ? ABSENT
+                : new String(view.siblings().get(0).content().value().toByteArray(), UTF_8).replace('"', '\'');
+    }
+
+    // Writes
+
+    Result apply(Edit edit) {
+        return apply(edit, false);
+    }
+
+    /** @param afterReadOfAll whether this replica has just received the records of all owners */
+    Result apply(Edit edit, boolean afterReadOfAll) {
+        StoredRecord base = new StoredRecord(stored.marker(), record());
+        Marker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
+        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), time.millis);
+        lastStamp = time.stamp(skewMillis, editor.stampFloor());
+        Result result = editor.apply(edit, lastStamp);
+        if (editor.hasChanged()) {
+            if (afterReadOfAll) {
+                editor.dropOldReceipts(time.millis);
+            }
+            KeyRecord written = editor.record();
+            boolean trims = ledger != null && ledger.kind() == LedgerEntry.Kind.TRIMMED;
+            stored = new StoredRecord(marker, trims ? ledger.trim(written) : written);
+            evicted += editor.evicted();
+        }
+        return result;
+    }
+
+    Result attempt(String operations, @Nullable PatchTag tag) {
+        return apply(edit(parse(Format.OPERATIONS, operations), null, tag));
+    }
+
+    DocumentReplica patch(String operations, @Nullable PatchTag tag) {
+        assertThat(attempt(operations, tag)).isInstanceOf(Applied.class);
+        return this;
+    }
+
+    DocumentReplica patch(String operations) {
+        return patch(operations, null);
+    }
+
+    DocumentReplica merge(String json) {
+        return applied(parse(Format.MERGE, json));
+    }
+
+    DocumentReplica put(String json) {
+        return applied(parse(Format.REPLACEMENT, json));
+    }
+
+    /** Stores a value as a bucket without the merge setting does, beside any others. */
+    DocumentReplica putPlain(String value) {
+        Content content = Content.value(ValueBytes.of(value.replace('\'', '"')), "text/plain", time.millis);
+        WriteOutcome outcome = new Coordination(identity, actorNumbers)
+                .write(
+                        stored,
+                        new Write(content, CausalContext.EMPTY, null, SiblingsMode.KEEP),
+                        time.stamp(skewMillis, record().hlc()));
+        stored = ((WriteOutcome.Accepted) outcome).stored();
+        return this;
+    }
+
+    DocumentReplica delete() {
+        return applied(Patch.DELETE);
+    }
+
+    private DocumentReplica applied(Patch patch) {
+        assertThat(apply(edit(patch, null, null))).isInstanceOf(Applied.class);
+        return this;
+    }
+
+    /** Asserts that an edit is refused and leaves the record as it was. */
+    Refused refuse(Edit edit) {
+        KeyRecord before = record();
+        Result result = apply(edit);
+        assertThat(result).isInstanceOf(Refused.class);
+        assertThat(record()).isEqualTo(before);
+        return (Refused) result;
+    }
+
+    Refused refuse(String operations) {
+        return refuse(edit(parse(Format.OPERATIONS, operations), null, null));
+    }
+
+    // Reads
+
+    /** The stored record, or the one that stands for a purged key. */
+    KeyRecord record() {
+        return isEmpty() && ledger != null && ledger.kind() == LedgerEntry.Kind.PURGED
+                ? ledger.asRecord()
+                : stored.record();
+    }
+
+    boolean isEmpty() {
+        return stored.record().siblings().isEmpty();
+    }
+
+    String get() {
+        return view(record(), time.millis);
+    }
+
+    long count(Class<? extends DocumentEntry> kind) {
+        return record().siblings().stream()
+                .filter(sibling -> kind.isInstance(sibling.entry()))
+                .count();
+    }
+
+    // Replication, as in RecordStore and PurgeReplica
+
+    DocumentReplica receive(DocumentReplica other) {
+        receive(other.record());
+        return this;
+    }
+
+    void receive(KeyRecord sent) {
+        if (sent.siblings().isEmpty()) {
+            return;
+        }
+        KeyRecord incoming = decode(RecordCodec.encode(sent));
+        if (ledger == null) {
+            stored = isEmpty() ? StoredRecord.unmarked(incoming) : stored.receive(incoming, identity);
+            return;
+        }
+        KeyRecord merged = ledger.merge(isEmpty() ? null : stored.record(), incoming);
+        if (merged != null && !merged.sameVersions(stored.record())) {
+            boolean behind = identity.isBehind(stored.record().context(), incoming.context());
+            stored = new StoredRecord(behind ? null : stored.marker(), merged);
+        }
+    }
+
+    /** Gives each replica the records of all others. */
+    static void exchange(DocumentReplica... replicas) {
+        for (DocumentReplica other : replicas) {
+            replicas[0].receive(other);
+        }
+        for (DocumentReplica other : replicas) {
+            other.receive(replicas[0]);
+        }
+    }
+
+    /** Folds the record, however little that gains. */
+    DocumentReplica fold() {
+        stored = new StoredRecord(stored.marker(), requireNonNull(Folding.fold(stored.record(), time.millis, 0)));
+        sync();
+        return this;
+    }
+
+    void trim() {
+        KeyRecord.Trimmed trimmed = requireNonNull(stored.record().trimmed());
+        Marker marker = stored.marker();
+        boolean removed = marker != null && trimmed.removed().vector().counter(marker.actor()) > 0;
+        list(new LedgerEntry(LedgerEntry.Kind.TRIMMED, trimmed.removed()));
+        stored = new StoredRecord(removed ? null : marker, trimmed.record());
+        sync();
+    }
+
+    void purge() {
+        list(LedgerEntry.purging(stored.record()));
+        stored = NOTHING;
+        sync();
+    }
+
+    private void list(LedgerEntry entry) {
+        ledger = ledger == null ? entry : entry.after(ledger);
+    }
+
+    // Faults
+
+    void sync() {
+        synced = stored;
+    }
+
+    /** Restarts, and loses everything since the last {@link #sync}. */
+    void crash() {
+        identity = identity.afterStop();
+        stored = synced;
+    }
+
+    DocumentReplica restart() {
+        sync();
+        crash();
+        return this;
+    }
+}

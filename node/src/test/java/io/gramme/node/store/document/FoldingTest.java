@@ -1,0 +1,163 @@
+package io.gramme.node.store.document;
+
+import static io.gramme.node.store.document.DocumentReplica.ABSENT;
+import static io.gramme.node.store.document.DocumentReplica.edit;
+import static io.gramme.node.store.document.DocumentReplica.exchange;
+import static io.gramme.node.store.document.DocumentReplica.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.Reset;
+import io.gramme.node.store.causality.DocumentEntry.Share;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.SipHash;
+import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import io.gramme.node.store.document.DocumentEditor.Repeated;
+import org.junit.jupiter.api.Test;
+
+class FoldingTest {
+    private static final String INCREMENT = "{'inc':{'':1}}";
+
+    private final DocumentReplica.Time time = new DocumentReplica.Time();
+    private final DocumentReplica a = new DocumentReplica(0, time);
+    private final DocumentReplica b = new DocumentReplica(1, time);
+
+    private void addShares(int count) {
+        for (int i = 0; i < count; i++) {
+            a.restart().patch(INCREMENT);
+        }
+        exchange(a, b);
+    }
+
+    private void foldBoth() {
+        exchange(a, b);
+        a.fold();
+        b.fold();
+    }
+
+    @Test
+    void startsAt32SharesBeyondTheUsualFour() {
+        addShares(35);
+        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+
+        addShares(1);
+        assertThat(Folding.fold(a.record(), time.millis)).isNotNull();
+    }
+
+    @Test
+    void closesSharesInOneRoundAndCombinesThemInTheNext() {
+        addShares(40);
+
+        foldBoth();
+        assertThat(a.count(Share.class)).isEqualTo(40);
+        foldBoth();
+
+        assertThat(a.count(Share.class)).isEqualTo(1);
+        assertThat(a.record()).isEqualTo(b.record());
+        assertThat(a.get()).isEqualTo("40");
+        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+    }
+
+    @Test
+    void closingSharesChangesTheVersionSoThatRepairSpreadsIt() {
+        addShares(2);
+        SipHash key = SipHash.withKey(1, 2);
+
+        a.fold();
+
+        assertThat(a.record().sameVersions(b.record())).isFalse();
+        assertThat(a.record().versionHash(key)).isNotEqualTo(b.record().versionHash(key));
+        assertThat(b.receive(a).record()).isEqualTo(a.record());
+    }
+
+    @Test
+    void anOwnerThatMissedTheRoundMayContinueItsShare() {
+        addShares(3);
+
+        b.fold();
+        a.patch(INCREMENT);
+        foldBoth();
+        b.fold();
+        a.patch(INCREMENT);
+
+        assertThat(a.receive(b).get()).isEqualTo("5");
+    }
+
+    @Test
+    void aRemovalAtAnOwnerThatMissedTheRoundRemovesTheCombinedShare() {
+        addShares(3);
+        foldBoth();
+
+        a.fold();
+        b.delete();
+
+        assertThat(a.receive(b).get()).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void aDelayedCopyFromBeforeTheRoundsChangesNothing() {
+        addShares(3);
+        KeyRecord delayed = a.record();
+        foldBoth();
+        foldBoth();
+        a.trim();
+        KeyRecord folded = a.record();
+
+        a.receive(delayed);
+
+        assertThat(a.record()).isEqualTo(folded);
+        assertThat(folded.context().vector().size()).isEqualTo(1);
+    }
+
+    @Test
+    void aResetIsSubtractedBeforeItIsDropped() {
+        b.receive(a.patch("{'inc':{'':5}}")).delete();
+        a.patch("{'inc':{'':3}}");
+
+        foldBoth();
+
+        assertThat(a.count(Reset.class)).isZero();
+        assertThat(a.patch(INCREMENT).get()).isEqualTo("4");
+    }
+
+    @Test
+    void aDoubledPatchIsSettledOnceItsSharesAreClosedAndKeepsOneReceipt() {
+        a.patch(INCREMENT, id(1));
+        b.patch(INCREMENT, id(1));
+
+        foldBoth();
+        assertThat(a.count(PatchReceipt.class)).isEqualTo(2);
+        foldBoth();
+
+        assertThat(a.count(PatchReceipt.class)).isEqualTo(1);
+        assertThat(a.attempt(INCREMENT, id(1))).isInstanceOf(Repeated.class);
+        assertThat(a.get()).isEqualTo("1");
+    }
+
+    @Test
+    void dropsOldReceiptsExceptTheNewest() {
+        for (int i = 0; i < 40; i++) {
+            a.patch(INCREMENT, id(i));
+        }
+
+        assertThat(Folding.fold(a.record(), time.millis + 89_999)).isNull();
+        time.millis += 90_000;
+
+        assertThat(Folding.fold(a.record(), time.millis)).isNotNull();
+        assertThat(a.fold().count(PatchReceipt.class)).isEqualTo(1);
+    }
+
+    @Test
+    void aContextThatSawOnlySomeOfTheCombinedSharesCannotRemoveThem() {
+        b.patch(INCREMENT);
+        time.millis++;
+        CausalContext read = a.patch(INCREMENT).record().context();
+        foldBoth();
+        foldBoth();
+
+        assertThat(a.refuse(edit(Patch.DELETE, read, null)).obstacle()).isEqualTo(Obstacle.CONFLICT);
+        a.apply(edit(Patch.DELETE, a.record().context(), null));
+        assertThat(a.get()).isEqualTo(ABSENT);
+    }
+}

@@ -1,0 +1,165 @@
+package io.gramme.node.store.document;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.store.document.Patch.Format;
+import io.gramme.node.store.document.ReferenceDocument.Fact;
+import io.gramme.node.store.document.ReferenceDocument.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+
+/** A seeded request, both as a {@link Patch} and as the facts that it adds to and removes from the reference. */
+final class RandomPatch {
+    private static final List<String> OBJECTS = List.of("", "", "/a", "/a/b");
+    private static final List<String> ELEMENTS = List.of("p", "q", "r");
+
+    final List<Fact> added = new ArrayList<>();
+
+    /** The paths whose fields the request removes or replaces. */
+    final List<String> cleared = new ArrayList<>();
+
+    final Patch patch;
+
+    private final List<Fact> withdrawn = new ArrayList<>();
+    private final ObjectNode body = JsonNodeFactory.instance.objectNode();
+    private final Random random;
+    private final int request;
+    private final boolean mixesKinds;
+    private final String text;
+
+    /** @param mixesKinds whether any operation may meet any path; the reference does not define the result then */
+    RandomPatch(Random random, int request, boolean mixesKinds) {
+        this.random = random;
+        this.request = request;
+        this.mixesKinds = mixesKinds;
+        int dice = random.nextInt(100);
+        if (dice < 6) {
+            cleared.add("");
+            patch = Patch.DELETE;
+            text = "DELETE";
+        } else if (dice < 10) {
+            cleared.add("");
+            assign();
+            text = "PUT " + body.get("merge");
+            patch = DocumentReplica.parse(Format.REPLACEMENT, body.get("merge").toString());
+        } else {
+            chooseOperations();
+            text = body.toString();
+            patch = DocumentReplica.parse(Format.OPERATIONS, text);
+        }
+    }
+
+    private void chooseOperations() {
+        while (body.isEmpty()) {
+            int dice = random.nextInt(100);
+            if (dice < 15) {
+                assign();
+            } else if (dice < 25) {
+                unset();
+            }
+            if (random.nextInt(100) < 15) {
+                withdrawn.add(member("remove"));
+            }
+            if (random.nextInt(100) < 20) {
+                added.add(member("add"));
+            }
+            while (random.nextInt(100) < 40) {
+                increment();
+            }
+        }
+    }
+
+    private void increment() {
+        String path = path("n");
+        int amount = random.nextInt(1_000) - 200;
+        if (!body.withObjectProperty("inc").has(path)) {
+            body.withObjectProperty("inc").put(path, amount);
+            added.add(new Fact(request, Kind.INCREMENT, path, String.valueOf(amount), 0));
+        }
+    }
+
+    private String path(String name) {
+        String object = OBJECTS.get(random.nextInt(OBJECTS.size()));
+        return object + "/" + (mixesKinds ? List.of("a", "b", "n").get(random.nextInt(3)) : name);
+    }
+
+    private ObjectNode parentOf(String path) {
+        return body.withObject("/merge" + path.substring(0, path.lastIndexOf('/')));
+    }
+
+    private static String nameOf(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    private void assign() {
+        String kind = List.of("n", "s", "t").get(random.nextInt(3));
+        String path = path(kind);
+        cleared.add(path);
+        if (kind.equals("n")) {
+            parentOf(path).put(nameOf(path), 10_000 * request);
+            added.add(new Fact(request, Kind.SCALAR, path, String.valueOf(10_000 * request), 0));
+        } else if (kind.equals("t")) {
+            parentOf(path).put(nameOf(path), "v" + request);
+            added.add(new Fact(request, Kind.SCALAR, path, "'v" + request + "'", 0));
+        } else {
+            List<String> items = new ArrayList<>(ELEMENTS);
+            Collections.shuffle(items, random);
+            ArrayNode array = parentOf(path).putArray(nameOf(path));
+            added.add(new Fact(request, Kind.ARRAY, path, "", 0));
+            for (String item : items.subList(0, random.nextInt(items.size() + 1))) {
+                added.add(new Fact(request, Kind.ITEM, path, "'" + item + "'", array.size()));
+                array.add(item);
+            }
+        }
+    }
+
+    private void unset() {
+        String path = random.nextInt(4) == 0
+                ? List.of("/a", "/a/b").get(random.nextInt(2))
+                : path(List.of("n", "n", "s", "t").get(random.nextInt(4)));
+        parentOf(path).putNull(nameOf(path));
+        cleared.add(path);
+    }
+
+    private Fact member(String operation) {
+        String path = path("s");
+        String element = ELEMENTS.get(random.nextInt(ELEMENTS.size()));
+        body.withObjectProperty(operation).putArray(path).add(element);
+        return new Fact(request, Kind.ELEMENT, path, "'" + element + "'", 0);
+    }
+
+    /** Applies the request to a coordinator's reference, for a writer that has seen the given facts. */
+    void applyTo(ReferenceDocument reference, ReferenceDocument writer, long stamp, long expiryMillis) {
+        Predicate<Fact> isWithdrawn = fact -> fact.kind() != Kind.WITHDRAWAL && isAmong(fact, withdrawn);
+        // Adding an element again supersedes its earlier adds.
+        reference.remove(
+                reference,
+                fact -> fact.kind() == Kind.ELEMENT
+                        && isAmong(
+                                fact,
+                                added.stream()
+                                        .filter(each -> each.kind() == Kind.ELEMENT)
+                                        .toList()));
+        withdrawn.forEach(
+                each -> reference.add(new Fact(request, Kind.WITHDRAWAL, each.path(), each.json(), stamp), stamp, 0));
+        reference.remove(writer, isWithdrawn.or(fact -> cleared.stream().anyMatch(fact::isUnder)));
+        reference.applied(stamp);
+        added.stream()
+                .filter(fact -> fact.kind() != Kind.ITEM || !isWithdrawn.test(fact))
+                .forEach(fact -> reference.add(fact, stamp, expiryMillis));
+    }
+
+    private static boolean isAmong(Fact fact, List<Fact> elements) {
+        return elements.stream()
+                .anyMatch(each -> each.path().equals(fact.path()) && each.json().equals(fact.json()));
+    }
+
+    @Override
+    public String toString() {
+        return "#" + request + " " + text;
+    }
+}

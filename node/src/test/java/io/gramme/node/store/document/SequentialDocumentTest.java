@@ -1,0 +1,129 @@
+package io.gramme.node.store.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.store.document.DocumentEditor.Obstacle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Without concurrency, a document must behave like an ordinary JSON tree, including its empty objects and fields that
+ * change their kind. Patches go to any of three owners, which restart and fold in between.
+ */
+class SequentialDocumentTest {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final List<String> LEAVES = List.of("null", "null", "7", "'x'", "1.5", "{}", "[]", "['q','p','q']");
+
+    /** Holds the expected document as its member "root", so that the root needs no special case. */
+    private ObjectNode expected = NODES.objectNode();
+
+    @Test
+    void patchesGiveTheSameResultsAsOnAPlainJsonTree() {
+        for (int seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+            DocumentReplica.Time time = new DocumentReplica.Time();
+            DocumentReplica[] owners = {
+                new DocumentReplica(0, time), new DocumentReplica(1, time), new DocumentReplica(2, time)
+            };
+            expected = NODES.objectNode();
+            List<String> trace = new ArrayList<>(List.of("seed " + seed));
+            for (int step = 0; step < 60; step++) {
+                DocumentReplica owner = owners[random.nextInt(3)];
+                trace.add(step(random, random.nextInt(10) == 0 ? owner.restart() : owner));
+                DocumentReplica.exchange(owners);
+                if (random.nextInt(8) == 0 && !owner.isEmpty()) {
+                    owner.fold();
+                    DocumentReplica.exchange(owners);
+                }
+                String view = owners[random.nextInt(3)].get();
+                assertThat(view.equals(DocumentReplica.ABSENT) ? null : JsonTree.parse(view))
+                        .as(trace::toString)
+                        .isEqualTo(expected.get("root"));
+            }
+        }
+    }
+
+    private String step(Random random, DocumentReplica owner) {
+        int dice = random.nextInt(20);
+        String json = value(random, 0);
+        if (dice == 0) {
+            owner.delete();
+            expected.removeAll();
+            return "DELETE";
+        } else if (dice == 1) {
+            owner.put(json);
+            expected.set("root", JsonTree.parse(json));
+            return "PUT " + json;
+        } else if (dice < 10) {
+            owner.merge(json);
+            expected.set("root", mergePatch(expected.path("root"), JsonTree.parse(json)));
+            return "merge " + json;
+        }
+        return operate(random, owner);
+    }
+
+    private static String value(Random random, int depth) {
+        if (random.nextInt(depth == 0 ? 20 : 3) < depth + 1) {
+            return LEAVES.get(random.nextInt(LEAVES.size()));
+        }
+        List<String> members = new ArrayList<>();
+        NAMES.stream()
+                .filter(name -> random.nextInt(5) < 2)
+                .forEach(name -> members.add("'" + name + "':" + value(random, depth + 1)));
+        return "{" + String.join(",", members) + "}";
+    }
+
+    /** RFC 7396, section 2. */
+    private static JsonNode mergePatch(JsonNode target, JsonNode patch) {
+        if (!patch.isObject()) {
+            return patch;
+        }
+        ObjectNode result = target instanceof ObjectNode object ? object : NODES.objectNode();
+        for (var member : patch.properties()) {
+            if (member.getValue().isNull()) {
+                result.remove(member.getKey());
+            } else {
+                result.set(member.getKey(), mergePatch(result.path(member.getKey()), member.getValue()));
+            }
+        }
+        return result;
+    }
+
+    /** Increments a counter, or removes an item from an array that was set. */
+    private String operate(Random random, DocumentReplica owner) {
+        String path = "";
+        boolean blocked = false;
+        for (int depth = random.nextInt(4); depth > 0; depth--) {
+            JsonNode parent = expected.at("/root" + path);
+            blocked |= !parent.isObject() && !parent.isMissingNode();
+            path += "/" + NAMES.get(random.nextInt(NAMES.size()));
+        }
+        JsonNode field = expected.at("/root" + path);
+        boolean increments = !field.isArray() ^ (random.nextInt(5) == 0);
+        String operations = increments ? "{'inc':{'" + path + "':3}}" : "{'remove':{'" + path + "':['q']}}";
+        if (blocked || !(field.isMissingNode() || (increments ? field.isInt() : field.isArray()))) {
+            assertThat(owner.refuse(operations).obstacle()).isEqualTo(Obstacle.WRONG_TYPE);
+            return "refused " + operations;
+        }
+        owner.patch(operations);
+        String pointer = "/root" + path;
+        int last = pointer.lastIndexOf('/');
+        if (increments) {
+            ObjectNode parent = last == 0 ? expected : expected.withObject(pointer.substring(0, last));
+            parent.put(pointer.substring(last + 1), field.asInt() + 3);
+        }
+        for (int i = field.size() - 1; i >= 0; i--) {
+            if (field.get(i).asText().equals("q")) {
+                ((ArrayNode) field).remove(i);
+            }
+        }
+        return operations;
+    }
+}
