@@ -67,21 +67,8 @@ public final class DocumentSupport {
         requireLevel(response).orFail();
     }
 
-    /** Returns the response to setting {@code siblings=merge}, or throws if the cluster does not support that value. */
-    public static CliResponse requireSetting(CliResponse response) {
-        // Nodes of release 0.3.0 and older send no code for this error.
-        if (response.problem().equals("invalid-parameter")
-                && response.json().path("detail").asText().startsWith("siblings is \"merge\", expected")) {
-            throw new CommandFailure(
-                    ExitCodes.ERROR,
-                    NodeHttp.trimmed(response.from()) + " does not support siblings=merge: it runs an older release",
-                    UPGRADE);
-        }
-        return requireLevel(response);
-    }
-
-    /** The status of this refusal, 409, must not be mistaken for a conflict. */
-    private static CliResponse requireLevel(CliResponse response) {
+    /** Returns the response, unless the feature level is too low. That status, 409, must not pass for a conflict. */
+    public static CliResponse requireLevel(CliResponse response) {
         if (response.problem().equals("older-members")) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "documents need feature level 4, which the cluster has not reached", UPGRADE);

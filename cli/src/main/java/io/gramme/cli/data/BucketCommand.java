@@ -141,7 +141,7 @@ public final class BucketCommand {
     private CliResponse change(String method, String bucket, ObjectNode settings) {
         CliResponse response = tool.http().send(tool.bases(), CliRequest.json(method, path(bucket), settings));
         boolean merge = DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE);
-        return (merge ? DocumentSupport.requireSetting(response) : response).orFail();
+        return (merge ? DocumentSupport.requireLevel(response) : response).orFail();
     }
 
     /** Warns about the nodes that still use the old settings. */
