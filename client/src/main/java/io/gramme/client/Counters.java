@@ -45,7 +45,8 @@ public final class Counters<K> {
     }
 
     /**
-     * Adds an amount, which may be negative. A missing counter starts at 0, and a TTL applies only then.
+     * Adds an amount, which may be negative. A missing counter starts at 0, and a TTL applies only then. Needs read and
+     * write permission; {@link Batch#add(Counters, Object, long)} needs only the latter.
      *
      * @return the count on the coordinator after the increment. It may include or lack concurrent increments, so two
      *     callers can get the same count; use {@link StrongBucket#add} for unique numbers.

@@ -97,7 +97,8 @@ public final class Documents<K, V> {
 
     /**
      * Applies a patch and returns the coordinator's copy of the document, which may include concurrent patches. If the
-     * codec cannot decode that copy, this method throws its exception although the patch was applied.
+     * codec cannot decode that copy, this method throws its exception although the patch was applied. Needs read and
+     * write permission.
      *
      * @return empty if no document is left
      */

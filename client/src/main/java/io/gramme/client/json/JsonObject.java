@@ -39,7 +39,8 @@ public final class JsonObject {
         text.append('"');
         for (int i = 0; i < plain.length(); i++) {
             char c = plain.charAt(i);
-            if (c < ' ') {
+            // An unpaired surrogate would become a question mark in UTF-8, and so collide with another name.
+            if (c < ' ' || Character.isSurrogate(c)) {
                 text.append(String.format("\\u%04x", (int) c));
             } else {
                 text.append(c == '"' || c == '\\' ? "\\" : "").append(c);

@@ -65,6 +65,15 @@ class StreamLivenessIT {
         assertThat(node.connections).hasValue(2);
     }
 
+    /** An increment has a {@code Prefer} header, like a long poll, but expects a prompt response. */
+    @Test
+    void replacesADeadConnectionThatCarriesOnlyAnIncrement() {
+        stream.isDead = true;
+        RawRequest increment = RawRequest.of("PATCH", "/lost", Map.of("Prefer", "return=representation"));
+        assertThat(failure(wire.send(node.address(), increment, WAIT_LIMIT)))
+                .hasMessageContaining("did not respond to pings on the connection");
+    }
+
     @Test
     void retriesOverAnotherConnectionAfterATimeoutOnADeadOne() {
         stream.isDead = true;
