@@ -6,6 +6,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -313,6 +314,30 @@ public final class RealCluster implements AutoCloseable {
                 .map(node -> node.name() + " has an older ring")
                 .findFirst()
                 .orElse("");
+    }
+
+    /**
+     * Sets {@code siblings: merge} on a bucket, so that it holds documents, counters and sets, and waits until all
+     * running nodes have the setting. Idempotent.
+     *
+     * @throws AssertionError if the cluster rejects the setting, or on timeout
+     */
+    public void enableDocuments(String bucket) {
+        String name = URLEncoder.encode(bucket, StandardCharsets.UTF_8);
+        String path = "/v1/buckets/" + name.replace("+", "%20").replace(".", "%2E");
+        byte[] setting = "{\"siblings\":\"merge\"}".getBytes(StandardCharsets.UTF_8);
+        RawRequest change = new RawRequest("PATCH", path, Map.of("Content-Type", "application/json"), setting);
+        RawAnswer answer = exchange(running().get(0), change);
+        if (answer.status() >= 300) {
+            throw new AssertionError("the bucket " + bucket + " cannot hold documents: "
+                    + new String(answer.body(), StandardCharsets.UTF_8));
+        }
+        for (RealNode node : running()) {
+            Await.until(node.name() + " lacks the setting of " + bucket, STARTING, () -> {
+                JsonNode settings = NodeStatus.json(exchange(node, RawRequest.of("GET", path, Map.of())));
+                return settings.path("siblings").asText().equals("merge") ? "" : settings.toString();
+            });
+        }
     }
 
     /** Returns the total number of pending hints on the running nodes. */

@@ -1,0 +1,132 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.WithGramme;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Tests the SDK's documents, counters and sets on real nodes. */
+@WithGramme
+class DocumentsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final String BUCKET = "sdk documents/..";
+    private static final WriteOptions DEFAULTS = WriteOptions.defaults();
+
+    private final AtomicBoolean losing = new AtomicBoolean();
+    private final LossyWire wire =
+            new LossyWire(request -> List.of("PATCH", "POST").contains(request.method()) && losing.getAndSet(false));
+
+    @AutoClose
+    private final GrammeClient client;
+
+    record Post(String title, long views, List<String> tags) {}
+
+    DocumentsIT(RealCluster cluster) {
+        cluster.enableDocuments(BUCKET);
+        client = cluster.clientBuilder()
+                .requestTimeout(PATIENCE)
+                .attemptTimeout(PATIENCE)
+                .build(wire);
+    }
+
+    @Test
+    void patchesWhoseResponsesAreLostCountOnce() {
+        Counters<String> counters = client.counters(BUCKET);
+        for (int i = 0; i < 4; i++) {
+            losing.set(true);
+            counters.add("lost", 1);
+            counters.add("lost", 10);
+
+            Batch batch = client.batch();
+            CompletableFuture<?> both =
+                    CompletableFuture.allOf(batch.add(counters, "lost", 100), batch.add(counters, "lost", 100));
+            losing.set(true);
+            batch.send().join();
+            both.join();
+        }
+        assertThat(wire.lost()).isEqualTo(8);
+        assertThat(counters.get("lost", ReadOptions.defaults().withR(3))).isEqualTo(844);
+    }
+
+    @Test
+    void aFullBatchAndConcurrentIncrementsOfOneKeyAllCount() {
+        Counters<String> counters = client.counters(BUCKET);
+        Batch batch = client.batch();
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (int i = 0; i < 1000; i++) {
+            all.add(i < 200 ? counters.async().add("hot", 1) : batch.add(counters, "hot", 1));
+        }
+        batch.send();
+        all.forEach(CompletableFuture::join);
+        assertThat(counters.get("hot")).isEqualTo(1000);
+        counters.delete("hot");
+        assertThat(counters.get("hot")).isZero();
+    }
+
+    @Test
+    void setsKeepAnyTextAndDisappearWithTheirLastElement() {
+        Sets<String, String> sets = client.sets(BUCKET).items("sets", Codec.utf8());
+        List<String> odd = List.of("", "a/b~", "\"\\\n\u0000", "🍏", "<b>%41");
+        sets.addAll("s", List.of());
+        sets.remove("s", "absent");
+        assertThat(sets.get("s")).isEmpty();
+        sets.addAll("s", odd);
+        assertThat(sets.get("s")).containsExactlyInAnyOrderElementsOf(odd);
+        sets.removeAll("s", odd);
+        assertThat(sets.get("s")).isEmpty();
+    }
+
+    @Test
+    void aDocumentCanBeReplacedPatchedAndDeleted() {
+        Documents<String, Post> posts = client.documents(BUCKET, Post.class).in(client.session());
+        posts.put("post", new Post("Old", 7, List.of("x")));
+        posts.put("post", new Post("Hi", 5, List.of("a")));
+
+        Patch patch = Patch.inc("/views", 1).add("/tags", "b").inc(Patch.path("🍏/~"), 1);
+        assertThat(posts.patchAndGet("post", patch).orElseThrow().value())
+                .isEqualTo(new Post("Hi", 6, List.of("a", "b")));
+        Batch batch = client.batch();
+        CompletableFuture<Optional<Versioned<JsonNode>>> tree = batch.get(client.documents(BUCKET), "post");
+        batch.send();
+        assertThat(tree.join().orElseThrow().value().path("🍏/~").asInt()).isEqualTo(1);
+
+        Context read = posts.get("post").orElseThrow().context();
+        posts.patch("post", Patch.add("/tags", "c"));
+        posts.delete("post", read, DEFAULTS);
+        assertThat(posts.get("post").orElseThrow().value())
+                .as("later changes survive")
+                .isEqualTo(new Post(null, 0, List.of("c")));
+        posts.delete("post");
+        assertThat(posts.get("post")).isEmpty();
+    }
+
+    @Test
+    void rejectedPatchesChangeNothingAndNameTheCause() {
+        Documents<String, JsonNode> documents = client.documents(BUCKET);
+        documents.patch("strict", Patch.set("/title", "Hi").inc("/n", 1));
+        Context read = documents.get("strict").orElseThrow().context();
+        documents.patch("strict", Patch.inc("/n", 1));
+
+        assertThatThrownBy(() -> documents.patch("strict", Patch.inc("/n", 1).inc("/title", 1)))
+                .isInstanceOf(WrongTypeException.class)
+                .hasMessageContaining("/title");
+        assertThatThrownBy(() -> documents.patch("strict", Patch.inc("/n", 1L << 59)))
+                .isInstanceOf(CounterOverflowException.class);
+        assertThatThrownBy(() -> documents.patch("strict", Patch.unset("/n"), read, DEFAULTS))
+                .isInstanceOf(ConflictException.class);
+        assertThatThrownBy(() -> client.counters("sdk-no-documents").add("k", 1))
+                .isInstanceOf(WrongTypeException.class)
+                .hasMessageContaining("merge");
+        assertThat(documents.get("strict").orElseThrow().value()).hasToString("{\"n\":2,\"title\":\"Hi\"}");
+    }
+}
