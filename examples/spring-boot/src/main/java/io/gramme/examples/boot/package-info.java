@@ -1,5 +1,5 @@
 /**
- * A Spring Boot shop that keeps prices in a cache, baskets in the HTTP session and orders in collections. Its beans are
+ * A Spring Boot shop that keeps prices in a cache, baskets in documents and orders in collections. Its beans are
  * thread-safe.
  */
 package io.gramme.examples.boot;

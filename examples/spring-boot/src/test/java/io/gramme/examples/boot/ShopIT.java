@@ -12,6 +12,7 @@ import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.trace.ReadableSpan;
+import jakarta.servlet.http.HttpSession;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -33,6 +34,10 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
 
 /** Runs two instances of the application against three nodes. examples/spring-boot-4 repeats this on Boot 4. */
@@ -50,8 +55,25 @@ class ShopIT {
     @EnableWebMvc
     static class OwnMvcConfiguration {}
 
+    /** Gives the tests access to session attributes, of which the shop itself sets too few. */
+    @RestController
+    static class Attributes {
+        @PutMapping("/attributes/{name}")
+        void put(@PathVariable String name, HttpSession session) {
+            session.setAttribute("test." + name, name);
+        }
+
+        @GetMapping("/attributes")
+        long count(HttpSession session) {
+            return Collections.list(session.getAttributeNames()).stream()
+                    .filter(name -> name.startsWith("test."))
+                    .count();
+        }
+    }
+
     @BeforeAll
     static void start(RealCluster cluster) {
+        cluster.enableDocuments("baskets");
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).collect(Collectors.joining(","));
         for (Class<?> addition : List.of(SpanRecorder.class, OwnMvcConfiguration.class)) {
@@ -83,21 +105,25 @@ class ShopIT {
     /** Runs last, so that no other test meets the killed node or the clients' memory of it. */
     @Test
     @org.junit.jupiter.api.Order(Integer.MAX_VALUE)
-    void aBasketLosesNothingToConcurrentRequestsOrAKilledNode(RealCluster cluster) throws Exception {
+    void basketAndSessionLoseNothingToConcurrentRequestsOrAKilledNode(RealCluster cluster) throws Exception {
         browser.send(0, "PUT", "/basket/apples/1");
         List<CompletableFuture<HttpResponse<String>>> puts = new ArrayList<>();
         for (int item = 0; item < 20; item++) {
             puts.add(browser.start(item % 2, "PUT", "/basket/item" + item + "/" + item));
+            puts.add(browser.start(item % 2, "PUT", "/attributes/item" + item));
         }
         for (CompletableFuture<HttpResponse<String>> put : puts) {
             assertThat(put.join().statusCode()).isEqualTo(200);
         }
         assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(21);
+        assertThat(browser.get(0, "/attributes")).isEqualTo("20");
 
         RealNode dead = cluster.node(2);
         dead.kill();
         browser.send(1, "PUT", "/basket/pears/2");
         assertThat(JSON.readTree(browser.get(0, "/basket"))).hasSize(22);
+        browser.send(1, "PUT", "/attributes/pears");
+        assertThat(browser.get(0, "/attributes")).isEqualTo("21");
     }
 
     @Test
