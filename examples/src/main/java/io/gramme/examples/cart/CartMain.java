@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command-line shop: {@code add alice book 2}, {@code remove alice book}, {@code show alice}, {@code checkout alice},
- * {@code orders alice}.
+ * {@code orders alice}. Run {@code gramme bucket set shopping-carts siblings=merge} once before.
  */
 public final class CartMain {
     private static final String NODE = System.getProperty("gramme.endpoint", "http://127.0.0.1:7070");
@@ -27,7 +27,7 @@ public final class CartMain {
     private final PrintStream out;
 
     CartMain(GrammeClient client, Clock clock, PrintStream out) {
-        this.carts = new ShoppingCarts(client, () -> UUID.randomUUID().toString());
+        this.carts = new ShoppingCarts(client);
         this.orders = new Orders(client);
         this.clock = clock;
         this.out = out;
@@ -76,7 +76,7 @@ public final class CartMain {
     /** The order is stored first, so a failure between the two writes leaves a full cart instead of losing an order. */
     private void checkout(String customer) {
         Cart cart = carts.show(customer);
-        if (cart.added().isEmpty()) {
+        if (cart.articles().isEmpty()) {
             out.println("the cart is empty");
             return;
         }

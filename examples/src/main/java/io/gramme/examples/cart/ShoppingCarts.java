@@ -1,72 +1,76 @@
 package io.gramme.examples.cart;
 
-import io.gramme.client.Bucket;
-import io.gramme.client.Codec;
+import io.gramme.client.ConflictException;
+import io.gramme.client.Documents;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.GrammeException;
-import io.gramme.client.Resolver;
+import io.gramme.client.Patch;
+import io.gramme.client.PatchBuilder;
 import io.gramme.client.Versioned;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import io.gramme.client.WriteOptions;
 
 /**
- * Stores one cart per customer in a cluster. Each change reads the cart, merges its siblings, modifies it and writes it
- * with the context of the read, so no concurrent change is lost. Thread-safe.
+ * Stores each customer's cart as a document with one counter per article. The nodes merge concurrent changes, so no
+ * addition is lost and no removed article returns. Needs {@code gramme bucket set shopping-carts siblings=merge}.
+ * Thread-safe.
  */
 public final class ShoppingCarts {
+    static final String BUCKET = "shopping-carts";
+
     private static final int TRIES = 5;
 
-    private final Bucket<String, Cart> carts;
-    private final Supplier<String> newLineNames;
+    private final Documents<String, Cart> carts;
 
-    /** @param newLineNames returns a unique name on each call */
-    public ShoppingCarts(GrammeClient client, Supplier<String> newLineNames) {
-        this.carts = client.bucket("carts", Codec.utf8(), Codec.json(Cart.class))
-                .withResolver(Resolver.merging(Cart::merge));
-        this.newLineNames = newLineNames;
+    public ShoppingCarts(GrammeClient client) {
+        this.carts = client.documents(BUCKET, Cart.class);
     }
 
     /**
      * Adds a quantity of an article to the customer's cart.
      *
-     * @return the name of the new line, which stays in the cart until it is removed
-     * @throws GrammeException if the write still fails after several attempts; the line may or may not be in the cart
+     * @throws GrammeException if the write fails despite the client's retries; it was applied once or not at all
      */
-    public String add(String customer, String article, int quantity) {
-        String name = newLineNames.get();
-        Cart.Line line = new Cart.Line(article, quantity);
-        change(customer, cart -> cart.add(name, line));
-        return name;
+    public void add(String customer, String article, int quantity) {
+        if (quantity < 1) {
+            throw new IllegalArgumentException("quantity must be at least 1, but was " + quantity + " for " + article);
+        }
+        carts.patch(customer, Patch.inc(Patch.path("articles", article), quantity));
     }
 
-    /** Removes an article from the cart. Lines that are added concurrently remain. */
+    /** Removes an article from the cart. A quantity that is added concurrently remains. */
     public void remove(String customer, String article) {
-        change(customer, cart -> cart.remove(article));
+        carts.patch(customer, Patch.unset(Patch.path("articles", article)));
     }
 
-    /** Removes the lines that were ordered, given as the result of {@link #show}. */
+    /** Removes the quantities that were ordered, and keeps what was added since. */
     public void removeOrdered(String customer, Cart ordered) {
-        change(customer, cart -> cart.without(ordered));
-    }
-
-    /** Returns the merged cart, or an empty cart for a new customer. */
-    public Cart show(String customer) {
-        return carts.get(customer).map(Versioned::value).orElseGet(Cart::empty);
-    }
-
-    /**
-     * The client retries only until the request's deadline. Retrying beyond it is safe because changes are idempotent.
-     */
-    private void change(String customer, UnaryOperator<Cart> change) {
         for (int tries = 1; ; tries++) {
             try {
-                carts.update(customer, Cart::empty, change);
+                carts.get(customer).ifPresent(now -> subtract(customer, now, ordered));
                 return;
-            } catch (GrammeException failed) {
-                if (!failed.retryable() || tries == TRIES) {
-                    throw failed;
+            } catch (ConflictException changed) {
+                if (tries == TRIES) {
+                    throw changed;
                 }
             }
         }
+    }
+
+    /** A negative increment would be simpler, but a second checkout of the same cart would leave negative quantities. */
+    private void subtract(String customer, Versioned<Cart> now, Cart ordered) {
+        PatchBuilder patch = Patch.builder();
+        ordered.articles().forEach((article, quantity) -> {
+            int left = now.value().articles().getOrDefault(article, 0) - quantity;
+            if (left > 0) {
+                patch.set(Patch.path("articles", article), left);
+            } else {
+                patch.unset(Patch.path("articles", article));
+            }
+        });
+        carts.patch(customer, patch, now.context(), WriteOptions.defaults());
+    }
+
+    /** Returns the cart, or an empty cart for a new customer. */
+    public Cart show(String customer) {
+        return carts.get(customer).map(Versioned::value).orElseGet(Cart::empty);
     }
 }

@@ -15,7 +15,6 @@ import io.gramme.client.Versioned;
 import io.gramme.client.Watch;
 import io.gramme.client.WriteOptions;
 import io.gramme.client.WriteResult;
-import io.gramme.examples.cart.Cart;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,11 +75,12 @@ public final class SdkTour {
         notes.put("alice", read.value() + ", bread", read.context());
     }
 
-    /** Updates a cart, merging any siblings first. */
-    public void update(String lineName) {
-        Bucket<String, Cart> carts =
-                gramme.bucket("cart", Codec.utf8(), Codec.json(Cart.class)).withResolver(Resolver.merging(Cart::merge));
-        carts.update("alice", Cart::empty, cart -> cart.add(lineName, new Cart.Line("book", 1)));
+    /** Records a score if it is the best so far, merging any siblings first, and returns the best. */
+    public long update(long score) {
+        Bucket<String, Long> scores =
+                gramme.bucket("scores", Codec.utf8(), Codec.decimal()).withResolver(Resolver.merging(Math::max));
+        long best = scores.update("alice", () -> 0L, old -> Math.max(old, score));
+        return best;
     }
 
     /** Writes a value with a TTL and returns whether the stored value has an expiry time. */

@@ -28,6 +28,7 @@ class OrdersIT {
     private final GrammeClient client;
 
     OrdersIT(RealCluster cluster) {
+        cluster.enableDocuments(ShoppingCarts.BUCKET);
         client = cluster.clientBuilder()
                 .requestTimeout(PATIENCE)
                 .attemptTimeout(PATIENCE)
@@ -64,6 +65,22 @@ class OrdersIT {
         assertThat(run(0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
         assertThat(run(14, "checkout carol")).containsExactly("the cart is empty");
         assertThat(run(0, "orders nobody")).isEmpty();
+    }
+
+    @Test
+    void aCheckoutKeepsLaterAdditionsAndLeavesNoNegativeQuantity() {
+        ShoppingCarts carts = new ShoppingCarts(client);
+        carts.add("erin", "book", 2);
+        carts.add("erin", "a/b~c", 1);
+        Cart ordered = carts.show("erin");
+        carts.add("erin", "book", 1);
+        carts.add("erin", "pen", 4);
+
+        carts.removeOrdered("erin", ordered);
+        assertThat(run(0, "show erin")).containsExactly("1 x book", "4 x pen");
+        carts.removeOrdered("erin", ordered);
+        assertThat(run(0, "add erin book")).containsExactly("1 x book", "4 x pen");
+        assertThat(run(0, "remove erin pen")).containsExactly("1 x book");
     }
 
     @Test

@@ -1,9 +1,8 @@
 package io.gramme.examples.cart;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
+import io.gramme.client.Outcome;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.GrammeExtension;
 import io.gramme.testkit.RealCluster;
@@ -11,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -27,15 +25,14 @@ class ShoppingCartsIT {
     @RegisterExtension
     static final GrammeExtension GRAMME = GrammeExtension.of(RealCluster.builder());
 
-    private final Map<String, Set<String>> added = new ConcurrentHashMap<>();
+    private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
+    private final Map<String, Integer> unsure = new ConcurrentHashMap<>();
     private final AtomicInteger adds = new AtomicInteger();
-    private final AtomicInteger unsure = new AtomicInteger();
-    private final AtomicInteger names = new AtomicInteger();
     private volatile boolean shopping = true;
 
     @Test
-    void neverLosesAnAddedItemUnderKillsPausesAndConcurrentClients(RealCluster cluster) {
-        CUSTOMERS.forEach(customer -> added.put(customer, ConcurrentHashMap.newKeySet()));
+    void neverLosesOrDoublesAnAddedItemUnderKillsPausesAndConcurrentClients(RealCluster cluster) {
+        cluster.enableDocuments(ShoppingCarts.BUCKET);
         List<Thread> windows = new ArrayList<>();
         for (int i = 0; i < WINDOWS; i++) {
             int number = i;
@@ -60,32 +57,34 @@ class ShoppingCartsIT {
         Await.until("windows are still open", PATIENCE, () -> windows.stream().anyMatch(Thread::isAlive) ? "one" : "");
 
         cluster.heal();
-        try (GrammeClient client = cluster.clientBuilder().build()) {
-            ShoppingCarts carts = carts(client);
+        try (GrammeClient client =
+                cluster.clientBuilder().requestTimeout(PATIENCE).build()) {
+            ShoppingCarts carts = new ShoppingCarts(client);
             for (String customer : CUSTOMERS) {
-                assertThat(carts.show(customer).added().keySet()).containsAll(added.get(customer));
+                int least = acknowledged.getOrDefault(customer, 0);
+                int most = least + unsure.getOrDefault(customer, 0);
+                Await.until("the cart of " + customer + " is wrong", PATIENCE, () -> {
+                    int total =
+                            carts.show(customer).articles().values().stream().reduce(0, Integer::sum);
+                    return total >= least && total <= most ? "" : total + " is not from " + least + " to " + most;
+                });
             }
-            carts.remove("alice", "book");
-            assertThat(carts.show("alice").articles()).doesNotContainKey("book");
         }
-        System.out.printf("%d acknowledged adds in %d carts, %d unsure, none lost%n", adds.get(), 2, unsure.get());
-    }
-
-    private ShoppingCarts carts(GrammeClient client) {
-        return new ShoppingCarts(client, () -> "line-" + names.incrementAndGet());
+        System.out.printf("acknowledged adds: %s, with an open outcome: %s%n", acknowledged, unsure);
     }
 
     /** One open window: its own client, adding to each customer's cart in turn. */
     private void shop(RealCluster cluster, int window) {
         try (GrammeClient client = cluster.clientBuilder().build()) {
-            ShoppingCarts carts = carts(client);
+            ShoppingCarts carts = new ShoppingCarts(client);
             for (int i = 0; shopping; i++) {
                 String customer = CUSTOMERS.get((i + window) % CUSTOMERS.size());
                 try {
-                    added.get(customer).add(carts.add(customer, i % 3 == 0 ? "book" : "pen", 1));
+                    carts.add(customer, i % 3 == 0 ? "book" : "pen", 1);
+                    acknowledged.merge(customer, 1, Integer::sum);
                     adds.incrementAndGet();
                 } catch (GrammeException failed) {
-                    unsure.incrementAndGet();
+                    unsure.merge(customer, failed.outcome() == Outcome.NONE ? 0 : 1, Integer::sum);
                 }
             }
         }

@@ -43,7 +43,7 @@ class SdkTourIT {
             tour.readAndWrite();
             Await.until(watch + " saw " + seen, PATIENCE, () -> seen.contains("milk, bread") ? "" : "no bread yet");
         }
-        tour.update("line-1");
+        assertThat(List.of(tour.update(7), tour.update(3))).containsExactly(7L, 7L);
         assertThat(tour.inSession()).isEqualTo("eggs");
         assertThat(tour.batch()).isGreaterThanOrEqualTo(2);
         assertThat(tour.login("eve")).isTrue();
