@@ -48,6 +48,7 @@ final class DocumentHistory {
     private final Deque<PatchTag> idleSenders = new ArrayDeque<>();
     private final List<String> trace = new ArrayList<>();
     private int requests;
+    private int folds;
 
     /** What a history may contain besides patches and replication. */
     enum Event {
@@ -79,7 +80,7 @@ final class DocumentHistory {
         }
 
         Copy copy() {
-            return new Copy(replica.record(), seen.copy());
+            return new Copy(replica.record(), seen.copy(), folds);
         }
 
         void receive(Copy copy) {
@@ -99,7 +100,7 @@ final class DocumentHistory {
     }
 
     /** A record that was sent to a replica or read by a client. */
-    private record Copy(KeyRecord record, ReferenceDocument seen) {}
+    private record Copy(KeyRecord record, ReferenceDocument seen, int folds) {}
 
     private record Attempt(
             RandomPatch request,
@@ -169,8 +170,10 @@ final class DocumentHistory {
         Copy read = null;
         if (events.contains(Event.CONTEXT) && request.patch.removes() && random.nextInt(3) == 0) {
             Owner source = anyOwner();
-            read = inFlight.isEmpty() ? source.copy() : inFlight.get(inFlight.size() - 1);
-            trace.add(inFlight.isEmpty() ? "a client reads " + source.name : "a client reads the last copy");
+            Copy last = inFlight.isEmpty() ? null : inFlight.get(inFlight.size() - 1);
+            boolean old = last != null && !isOutsideThePromise(last);
+            read = old ? last : source.copy();
+            trace.add(old ? "a client reads the last copy" : "a client reads " + source.name);
         }
         PatchTag tag = nextTag();
         Attempt attempt = new Attempt(request, read, tag, time.millis, nextExpiry());
@@ -180,6 +183,11 @@ final class DocumentHistory {
         } else if (tag != null && tag.number() > 0) {
             idleSenders.push(tag);
         }
+    }
+
+    /** Folding forgets which adds were copies of each other, so an older context removes only the copy that it covers. */
+    private boolean isOutsideThePromise(@Nullable Copy read) {
+        return read != null && read.folds < folds && happened.contains(Event.RETRY);
     }
 
     private @Nullable PatchTag nextTag() {
@@ -203,6 +211,7 @@ final class DocumentHistory {
 
     private void retry(Owner owner) {
         unanswered.removeIf(each -> time.millis - each.firstMillis > RETRY_MILLIS
+                || isOutsideThePromise(each.read)
                 || (each.expiryMillis != 0 && each.expiryMillis <= time.millis));
         if (!unanswered.isEmpty() && attempt(owner, unanswered.get(random.nextInt(unanswered.size())), false)) {
             happened.add(Event.RETRY);
@@ -307,6 +316,7 @@ final class DocumentHistory {
         } else if (events.contains(Event.TRIM) && random.nextInt(3) == 0 && agreed.trimmed() != null) {
             onSomeOwners(Event.TRIM, DocumentReplica::trim);
         } else if (events.contains(Event.FOLD)) {
+            folds++;
             onSomeOwners(Event.FOLD, replica -> {
                 String before = replica.get();
                 replica.fold();
