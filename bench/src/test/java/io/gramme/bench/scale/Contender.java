@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** A store in the scene {@code strong}: its workloads, and the measurement of one turn of a workload. */
-final class Contender<V> {
+/** A compared store: its workloads, and the measurement of one turn of a workload. */
+final class Contender {
     private static final List<Long> CLIENT = List.of(ProcessHandle.current().pid());
     /** The start of a turn, which is not counted, so that the throughput is that of a full pipeline. */
     private static final int LEAD_IN_MILLIS = 200;
@@ -21,14 +24,12 @@ final class Contender<V> {
     private static final int MAX_QUIET_WAITS = 20;
 
     final String name;
-    final Registers<V> store;
     final Tally tally;
 
     private final Run run;
     private final Supplier<List<Long>> pids;
-    private final KeyPool<V> keys;
     private final Map<String, Load.Workload> workloads = new HashMap<>();
-    private final List<Counter<V>> counters = new ArrayList<>();
+    private final List<Runnable> afterEachTurn = new ArrayList<>();
 
     /** The successes per second and the latencies of one turn. */
     record Rate(double perSecond, Phase phase) {}
@@ -39,30 +40,38 @@ final class Contender<V> {
     }
 
     /** @param pids returns the ids of the store's processes */
-    Contender(Run run, String name, Registers<V> store, Supplier<List<Long>> pids) {
+    Contender(Run run, String name, Tally tally, Supplier<List<Long>> pids) {
         this.run = run;
         this.name = name;
-        this.store = store;
+        this.tally = tally;
         this.pids = pids;
-        this.tally = new Tally(store);
-        this.keys = pool("key-");
-        keys.fill(run.number("keys"));
-        offer("read", keys::read);
-        offer("create", pool("new-")::create);
-        offer("cas", keys::compareAndSet);
-        offer("counter", counter("counter")::readAndSet);
-        offer("lock", keys::lockAndRelease);
     }
 
-    KeyPool<V> pool(String prefix) {
-        return new KeyPool<>(store, tally, new Values(run.number("value-bytes")), prefix);
+    static void checkOptions(Run run) {
+        if (run.number("keys") <= run.number("clients")) {
+            throw new IllegalArgumentException("--keys must exceed --clients, which is " + run.number("clients")
+                    + ", but is " + run.number("keys"));
+        }
+        if (!run.options.text("rate").matches("|[1-9][0-9]{0,5}")) {
+            throw new IllegalArgumentException(
+                    "--rate must be a whole number from 1 to 999999, not '" + run.options.text("rate") + "'");
+        }
     }
 
-    /** Creates a counter that {@link #verifyCounters} checks. */
-    Counter<V> counter(String key) {
-        Counter<V> counter = new Counter<>(store, tally, key);
-        counters.add(counter);
-        return counter;
+    /** Registers work that follows every turn, outside the measurement. */
+    void afterEachTurn(Runnable work) {
+        afterEachTurn.add(work);
+    }
+
+    /** Returns a workload that overwrites {@code --keys} keys in turn. */
+    Load.Workload puts(BiFunction<String, byte[], CompletableFuture<?>> put) {
+        Values values = new Values(run.number("value-bytes"));
+        AtomicLong sent = new AtomicLong();
+        int keys = run.number("keys");
+        return () -> {
+            long number = sent.getAndIncrement();
+            return tally.change(put.apply("put-" + Values.key(number % keys), values.of(number)));
+        };
     }
 
     void offer(String workload, Load.Workload operations) {
@@ -141,7 +150,7 @@ final class Contender<V> {
 
     private void conclude() {
         tally.requireNoWrongResult(name);
-        keys.fill(run.number("keys"));
+        afterEachTurn.forEach(Runnable::run);
     }
 
     private void awaitQuiet() throws InterruptedException {
@@ -156,9 +165,5 @@ final class Contender<V> {
 
     List<Long> pids() {
         return pids.get();
-    }
-
-    void verifyCounters() {
-        counters.forEach(counter -> counter.verify(name));
     }
 }

@@ -42,7 +42,7 @@ final class Failover {
     /** @param perSecond the rate of puts to all keys together */
     Failover(Registers<?> store, byte[] value, int perSecond) {
         this.store = store;
-        this.tally = new Tally(store);
+        this.tally = new Tally(store::isUnknown);
         this.value = value;
         this.perSecond = perSecond;
     }

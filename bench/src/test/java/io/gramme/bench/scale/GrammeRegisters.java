@@ -4,9 +4,7 @@ import io.gramme.client.AsyncLocks;
 import io.gramme.client.AsyncStrongBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.GrammeException;
 import io.gramme.client.Lease;
-import io.gramme.client.Outcome;
 import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.StrongValue;
 import java.time.Duration;
@@ -76,7 +74,7 @@ final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
 
     @Override
     public boolean isUnknown(Throwable failure) {
-        return failure instanceof GrammeException known && known.outcome() != Outcome.NONE;
+        return Tally.isUnknownInGramme(failure);
     }
 
     @Override

@@ -44,14 +44,26 @@ final class MeasuredCluster implements AutoCloseable {
     MeasuredCluster start() {
         nodes.startAll();
         nodes.awaitReady();
-        byte[] settings = "{\"siblings\":\"lww\"}".getBytes(StandardCharsets.UTF_8);
-        RawRequest create =
-                new RawRequest("PUT", "/v1/buckets/" + BUCKET, Map.of("Content-Type", "application/json"), settings);
+        createBucket(BUCKET, "lww");
+        return this;
+    }
+
+    /** Creates a bucket with the given value of the setting {@code siblings}, and waits until every node knows it. */
+    void createBucket(String name, String siblings) {
+        String path = "/v1/buckets/" + name;
+        byte[] settings = ("{\"siblings\":\"" + siblings + "\"}").getBytes(StandardCharsets.UTF_8);
+        RawRequest create = new RawRequest("PUT", path, Map.of("Content-Type", "application/json"), settings);
         Await.until("the bucket was not created", PATIENCE, () -> {
             RawAnswer response = nodes.exchange(first(), create);
             return response.status() / 100 == 2 ? "" : new String(response.body(), StandardCharsets.UTF_8);
         });
-        return this;
+        for (RealNode node : nodes.nodes()) {
+            Await.until(node.name() + " does not know the bucket", PATIENCE, () -> {
+                RawAnswer response = nodes.exchange(node, RawRequest.of("GET", path, Map.of()));
+                String known = new String(response.body(), StandardCharsets.UTF_8);
+                return known.contains('"' + siblings + '"') ? "" : known;
+            });
+        }
     }
 
     RealNode first() {

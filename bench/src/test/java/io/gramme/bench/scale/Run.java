@@ -43,6 +43,27 @@ final class Run implements AutoCloseable {
         return options.number(option);
     }
 
+    /** Returns the comma-separated names in an option, each of which must be known. */
+    List<String> names(String option, List<String> known) {
+        return names(option, known, "");
+    }
+
+    /** Like {@link #names(String, List)}, but {@code none} is the empty list. */
+    List<String> namesOrNone(String option, List<String> known) {
+        return options.text(option).equals("none") ? List.of() : names(option, known, "none, or ");
+    }
+
+    private List<String> names(String option, List<String> known, String alternative) {
+        List<String> names = List.of(options.text(option).split(",", -1));
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("--" + option + " does not know '" + name + "'; use " + alternative
+                        + "some of " + String.join(",", known));
+            }
+        }
+        return names;
+    }
+
     /** Estimates the disk space for one copy of the scene's keys. */
     long dataBytes() {
         return dataBytes(number("keys"));
@@ -57,6 +78,11 @@ final class Run implements AutoCloseable {
         MeasuredCluster cluster = new MeasuredCluster(build, nodes, options);
         clusters.add(cluster);
         return cluster;
+    }
+
+    /** Returns a later time of {@link System#nanoTime}. */
+    static long inSeconds(double seconds) {
+        return System.nanoTime() + (long) (seconds * 1e9);
     }
 
     static double secondsSince(long nanos) {

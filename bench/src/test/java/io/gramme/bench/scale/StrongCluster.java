@@ -7,7 +7,6 @@ import io.gramme.client.Context;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Burst;
-import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Phase;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,16 +14,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 
 /** Gramme in the scene {@code strong}, with the workloads that the other stores lack. */
 final class StrongCluster {
     /** Enough to reach each of 256 partitions with a probability above 99.99 %. */
     private static final int TAKEOVER_KEYS = 3_000;
 
-    final Contender<?> contender;
+    final RegisterWorkloads<?> registers;
+    final Contender contender;
     /** A second client, which reacts to a failed node as an application's would. */
     final GrammeRegisters withDefaultTimeouts;
 
@@ -40,23 +37,14 @@ final class StrongCluster {
         this.values = new Values(run.number("value-bytes"));
         this.withDefaultTimeouts = new GrammeRegisters(cluster.client(cluster.nodes.clientBuilder()));
         GrammeRegisters store = new GrammeRegisters(cluster.patientClient());
-        this.contender = new Contender<>(run, "Gramme", store, cluster::pids);
-        this.coldKeys = contender.pool("cold-");
+        this.registers = new RegisterWorkloads<>(run, "Gramme", store, cluster::pids);
+        this.contender = registers.contender;
+        this.coldKeys = registers.pool("cold-");
         AsyncBucket<String, byte[]> plain = cluster.bucket().async();
-        contender.offer("plain", puts((key, value) -> plain.put(key, value, Context.none())));
-        contender.offer("put", puts(store::put));
-        Counter<?> sum = contender.counter("add");
+        contender.offer("plain", contender.puts((key, value) -> plain.put(key, value, Context.none())));
+        contender.offer("put", contender.puts(store::put));
+        Counter<?> sum = registers.counter("add");
         contender.offer("add", () -> sum.increment(store.addOne(sum.key).thenApply(added -> true)));
-    }
-
-    /** Overwrites {@code --keys} keys in turn. */
-    private Load.Workload puts(BiFunction<String, byte[], CompletableFuture<?>> put) {
-        AtomicLong sent = new AtomicLong();
-        int keys = run.number("keys");
-        return () -> {
-            long number = sent.getAndIncrement();
-            return contender.tally.change(put.apply("put-" + Values.key(number % keys), values.of(number)));
-        };
     }
 
     /**

@@ -1,11 +1,8 @@
 package io.gramme.bench.scale;
 
-import io.gramme.testkit.measure.CommandOptions;
 import io.gramme.testkit.measure.NodeUsage;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -32,20 +29,9 @@ final class StrongScene {
 
     private StrongScene(Run run) {
         this.run = run;
-        this.against = run.options.text("against").equals("none") ? List.of() : names("against", BASELINES);
-        this.workloads = names("workloads", WORKLOADS);
+        this.against = run.namesOrNone("against", BASELINES);
+        this.workloads = run.names("workloads", WORKLOADS);
         this.tools = run.options.text("tools");
-    }
-
-    private List<String> names(String option, List<String> known) {
-        List<String> names = List.of(run.options.text(option).split(",", -1));
-        for (String name : names) {
-            if (!known.contains(name)) {
-                throw new IllegalArgumentException("--" + option + " does not know '" + name + "'; use "
-                        + (option.equals("against") ? "none, or " : "") + "some of " + String.join(",", known));
-            }
-        }
-        return names;
     }
 
     static void run(Run run) throws Exception {
@@ -53,19 +39,12 @@ final class StrongScene {
         scene.checkOptions();
         scene.compareStrongKeys();
         if (run.builds.size() > 1) {
-            scene.comparePlainKeys();
+            WritesScene.runAfter(run, 2 * run.number("rounds"));
         }
     }
 
     private void checkOptions() throws InterruptedException {
-        if (run.number("keys") <= run.number("clients")) {
-            throw new IllegalArgumentException("--keys must exceed --clients, which is " + run.number("clients")
-                    + ", but is " + run.number("keys"));
-        }
-        if (!run.options.text("rate").matches("|[1-9][0-9]{0,5}")) {
-            throw new IllegalArgumentException(
-                    "--rate must be a whole number from 1 to 999999, not '" + run.options.text("rate") + "'");
-        }
+        Contender.checkOptions(run);
         NodeUsage.requireDiskSpace(DISK_BYTES);
         if (against.contains("etcd")) {
             System.out.println(OtherStore.etcdVersion(tools));
@@ -95,13 +74,13 @@ final class StrongScene {
                     kill(gramme);
                 }
             }
-            gramme.contender.verifyCounters();
+            gramme.registers.verifyCounters();
         }
     }
 
     private StrongCluster warmUp(MeasuredCluster cluster, List<String> own, List<String> shared)
             throws InterruptedException {
-        long end = inSeconds(run.number("warm"));
+        long end = Run.inSeconds(run.number("warm"));
         StrongCluster gramme = new StrongCluster(run, cluster);
         if (own.contains("cold")) {
             gramme.createColdKeys(run.number("rounds") + 1);
@@ -117,10 +96,6 @@ final class StrongScene {
             gramme.warmUpOnColdKeys();
         }
         return gramme;
-    }
-
-    private static long inSeconds(double seconds) {
-        return System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1));
     }
 
     /** Without the baseline {@code plain}, this measures the workloads alone. */
@@ -142,9 +117,9 @@ final class StrongScene {
     private void compareWithCassandra(StrongCluster gramme, List<String> names) throws Exception {
         try (OtherStore cassandra = OtherStore.startCassandra("batch");
                 Registers<?> store = cassandra.connect(Registers.class, "CassandraRegisters")) {
-            long end = inSeconds(run.number("warm"));
-            Contender<?> other = new Contender<>(run, "Cassandra", store, cassandra::pids);
-            other.warmUp(names, end);
+            long end = Run.inSeconds(run.number("warm"));
+            RegisterWorkloads<?> other = new RegisterWorkloads<>(run, "Cassandra", store, cassandra::pids);
+            other.contender.warmUp(names, end);
             alternate(gramme.contender, other, names);
         }
     }
@@ -153,10 +128,10 @@ final class StrongScene {
         try (OtherStore etcd = OtherStore.startEtcd(tools);
                 Registers<?> store = etcd.connect(Registers.class, "EtcdRegisters")) {
             // Only its client has a JIT compiler.
-            long end = inSeconds(run.number("warm") / 4.0);
-            Contender<?> other = new Contender<>(run, "etcd", store, etcd::pids);
+            long end = Run.inSeconds(run.number("warm") / 4.0);
+            RegisterWorkloads<?> other = new RegisterWorkloads<>(run, "etcd", store, etcd::pids);
             if (!names.isEmpty()) {
-                other.warmUp(names, end);
+                other.contender.warmUp(names, end);
                 alternate(gramme.contender, other, names);
             }
             for (int round = 0; round < run.number("kills") && workloads.contains("kill"); round++) {
@@ -167,8 +142,9 @@ final class StrongScene {
         }
     }
 
-    private void alternate(Contender<?> gramme, Contender<?> other, List<String> names)
+    private void alternate(Contender gramme, RegisterWorkloads<?> registers, List<String> names)
             throws IOException, InterruptedException {
+        Contender other = registers.contender;
         for (int round = 0; round < run.number("rounds"); round++) {
             for (String name : names) {
                 String row = name + ", Gramme against " + other.name;
@@ -177,7 +153,7 @@ final class StrongScene {
                 run.report.add("ratio", row, rate / baseline);
             }
         }
-        other.verifyCounters();
+        registers.verifyCounters();
     }
 
     private double kill(StrongCluster gramme) throws IOException, InterruptedException {
@@ -186,19 +162,5 @@ final class StrongScene {
 
     private Failover failover(Registers<?> store) {
         return new Failover(store, new Values(run.number("value-bytes")).of(0), run.number("probes"));
-    }
-
-    /** Plays the scene {@code writes} on two new clusters, so that both have the same data and the same warm-up. */
-    private void comparePlainKeys() throws IOException, InterruptedException {
-        List<String> arguments = new ArrayList<>(List.of("--rounds", Integer.toString(2 * run.number("rounds"))));
-        arguments.addAll(List.of("--keys", Integer.toString(Math.max(WritesScene.MIN_KEYS, 10 * run.number("keys")))));
-        arguments.addAll(List.of("--puts", Integer.toString(10 * run.number("millis"))));
-        for (String option : List.of("warm", "value-bytes", "shards", "jvm", "build", "beside")) {
-            arguments.addAll(List.of("--" + option, run.options.text(option)));
-        }
-        String defaults = "nodes=3 keys= puts= rounds= warm= value-bytes= shards= jvm= build= beside=";
-        try (Run plain = new Run(new CommandOptions(defaults, arguments))) {
-            WritesScene.run(plain);
-        }
     }
 }

@@ -1,9 +1,12 @@
 package io.gramme.bench.scale;
 
+import io.gramme.client.GrammeException;
+import io.gramme.client.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** Counts the outcomes of the operations on one store, and keeps the first wrong result. Thread-safe. */
 final class Tally {
@@ -12,11 +15,17 @@ final class Tally {
     /** The failures of changes that may have been applied. */
     final LongAdder unknown = new LongAdder();
 
-    private final Registers<?> store;
+    private final Predicate<Throwable> mayHaveApplied;
     private final AtomicReference<String> wrong = new AtomicReference<>();
 
-    Tally(Registers<?> store) {
-        this.store = store;
+    /** @param mayHaveApplied whether a change that failed for this reason may have been applied */
+    Tally(Predicate<Throwable> mayHaveApplied) {
+        this.mayHaveApplied = mayHaveApplied;
+    }
+
+    /** Returns whether a change that Gramme's SDK failed for this reason may have been applied. */
+    static boolean isUnknownInGramme(Throwable failure) {
+        return failure instanceof GrammeException known && known.outcome() != Outcome.NONE;
     }
 
     /** Counts an operation. A result of false, from a comparison that another client won, is neither kind of outcome. */
@@ -41,7 +50,7 @@ final class Tally {
 
     boolean isUnknown(Throwable failure) {
         return failure != null
-                && store.isUnknown(failure instanceof CompletionException ? failure.getCause() : failure);
+                && mayHaveApplied.test(failure instanceof CompletionException ? failure.getCause() : failure);
     }
 
     /** Records a wrong result, and returns an exception that fails its operation. */

@@ -3,7 +3,9 @@ package io.gramme.bench.scale;
 import io.gramme.client.AsyncBucket;
 import io.gramme.client.Context;
 import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.measure.CommandOptions;
 import io.gramme.testkit.measure.NodeUsage;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class WritesScene {
     /** With fewer keys, two overwrites of one key could be in flight together, and either could win. */
-    static final int MIN_KEYS = 5_000;
+    private static final int MIN_KEYS = 5_000;
 
     private static final int VERIFIED_KEYS = 2_000;
     /** Room for the inserted keys and for overwritten values that are not compacted yet. */
@@ -77,6 +79,23 @@ final class WritesScene {
             }
         }
         all.forEach(WritesScene::conclude);
+    }
+
+    /**
+     * Plays this scene after another, with sizes derived from that one's options. It starts two new clusters, so that
+     * both have the same data and the same warm-up, and prints a table of its own.
+     */
+    static void runAfter(Run other, int rounds) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("--rounds", Integer.toString(rounds)));
+        arguments.addAll(List.of("--keys", Integer.toString(Math.max(MIN_KEYS, 10 * other.number("keys")))));
+        arguments.addAll(List.of("--puts", Integer.toString(10 * other.number("millis"))));
+        for (String option : List.of("warm", "value-bytes", "shards", "jvm", "build", "beside")) {
+            arguments.addAll(List.of("--" + option, other.options.text(option)));
+        }
+        String defaults = "nodes=3 keys= puts= rounds= warm= value-bytes= shards= jvm= build= beside=";
+        try (Run run = new Run(new CommandOptions(defaults, arguments))) {
+            run(run);
+        }
     }
 
     private static void compare(Run run, List<WritesScene> all, Kind kind, int round) throws InterruptedException {
