@@ -29,7 +29,8 @@ public final class ScaleMain {
                     "keys=1000000 deleted=200000 value-bytes=100 warm=60 rounds=8 seconds=1",
                     RangesScene::run),
             new Scene("latest", "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8", LatestScene::run),
-            new Scene("strong", StrongScene.DEFAULTS, StrongScene::run));
+            new Scene("strong", StrongScene.DEFAULTS, StrongScene::run),
+            new Scene("documents", DocumentsScene.DEFAULTS, DocumentsScene::run));
 
     private ScaleMain() {}
 
