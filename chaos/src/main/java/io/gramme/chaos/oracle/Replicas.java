@@ -15,6 +15,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,9 @@ public final class Replicas {
             for (int i = 0; i < one.siblings().size(); i++) {
                 Sibling mine = one.siblings().get(i);
                 Sibling theirs = other.siblings().get(i);
-                if (!mine.content().isSameOrEmptied(theirs.content()) || mine.hlc() != theirs.hlc()) {
+                if (!mine.content().isSameOrEmptied(theirs.content())
+                        || mine.hlc() != theirs.hlc()
+                        || !Objects.equals(mine.entry(), theirs.entry())) {
                     return false;
                 }
             }

@@ -81,7 +81,19 @@ public enum CoverageEvent {
     RESTORE_MARKED("a disk with strong keys was restored from a marked snapshot"),
     RESTORE_UNMARKED("a disk with strong keys was set back, and only its peers could notice"),
     STRONG_MAJORITIES_SURVIVED("nodes were lost for good, and all partitions of strong keys kept a majority"),
-    STRONG_HISTORY_CUT("a majority of a partition's disks was lost, and its strong keys' histories were cut");
+    STRONG_HISTORY_CUT("a majority of a partition's disks was lost, and its strong keys' histories were cut"),
+    PATCH_UNKNOWN("an attempt to change a document had an unknown outcome"),
+    PATCH_REPEATED("a retried patch was recognised by its receipt"),
+    PATCH_DOUBLED("two coordinators applied one patch, and their records met"),
+    PATCHES_SHARED_A_COMMIT("several patches shared one commit"),
+    SHARE_RESET("a removal reset another actor's share of a counter"),
+    COUNTER_CONFLICT("a removal was refused because its context missed an increment"),
+    RECEIPT_RELEASED("a patch released its sender's earlier receipt"),
+    RECEIPT_AGED("an old receipt was dropped"),
+    SHARE_CLOSED("folding closed a share"),
+    SHARES_COMBINED("folding combined the closed shares of a counter"),
+    PATCH_RACED_A_ROUND("a document was used while its owners folded or purged it"),
+    PATCH_COPY_STRAYED("a copy of a doubled patch was on no owner when its receipts became old");
 
     private final String text;
 
@@ -92,6 +104,11 @@ public enum CoverageEvent {
     /** The events that only strong keys cause. */
     public static EnumSet<CoverageEvent> ofStrongKeys() {
         return EnumSet.range(STRONG_CHANGED, STRONG_HISTORY_CUT);
+    }
+
+    /** The events that only documents cause. */
+    public static EnumSet<CoverageEvent> ofDocuments() {
+        return EnumSet.range(PATCH_UNKNOWN, PATCH_COPY_STRAYED);
     }
 
     /** A one-sentence description without a full stop. */

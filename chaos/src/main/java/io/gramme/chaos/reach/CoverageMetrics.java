@@ -5,6 +5,7 @@ import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.AntiEntropyMetrics;
 import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.metrics.MembershipMetrics;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
@@ -60,11 +61,15 @@ final class CoverageMetrics {
     }
 
     private static CoordinatorMetrics coordinator(CoverageCounts reached) {
-        StrongMetrics strong = strong(reached);
         return new CoordinatorMetrics() {
             @Override
+            public DocumentMetrics documents() {
+                return CoverageMetrics.documents(reached);
+            }
+
+            @Override
             public StrongMetrics strong() {
-                return strong;
+                return CoverageMetrics.strong(reached);
             }
 
             @Override
@@ -112,6 +117,22 @@ final class CoverageMetrics {
             @Override
             public void markerEnded() {
                 reached.count(CoverageEvent.MARKER_ENDED);
+            }
+        };
+    }
+
+    private static DocumentMetrics documents(CoverageCounts reached) {
+        return new DocumentMetrics() {
+            @Override
+            public void committed(int patches, int evicted) {
+                if (patches > 1) {
+                    reached.count(CoverageEvent.PATCHES_SHARED_A_COMMIT);
+                }
+            }
+
+            @Override
+            public void repeated() {
+                reached.count(CoverageEvent.PATCH_REPEATED);
             }
         };
     }

@@ -33,6 +33,10 @@ public enum Action {
     CONSUME_QUEUE(false),
     /** A client's turn on a strong key or a lock. */
     STRONG(false),
+    /** A client's turn on a document. */
+    DOCUMENT(false),
+    /** Many concurrent patches of one document. */
+    DOCUMENT_BURST(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -93,6 +97,15 @@ public enum Action {
     /** Whether this is a client operation on many keys. */
     boolean isBulk() {
         return this == RANGE || this == LIST || this == LIST_CROWD || this == CLEAR || this == CONSUME_QUEUE;
+    }
+
+    boolean isOnDocuments() {
+        return this == DOCUMENT || this == DOCUMENT_BURST;
+    }
+
+    /** Whether this is a client operation on one plain key or item. */
+    boolean isOnPlainKey() {
+        return !fault && !isBulk() && this != STRONG && !isOnDocuments();
     }
 
     /** Whether this is anything other than a client operation. */

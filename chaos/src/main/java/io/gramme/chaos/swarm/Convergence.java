@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +40,17 @@ final class Convergence {
 
     private final Cluster cluster;
     private final Oracle oracle;
-    private final StrongTraffic strong;
+    private final Supplier<List<Key>> otherKeys;
     private final Replicas replicas;
     private final Faults machines;
     private final String dead;
     private final Duration bound;
 
-    Convergence(Cluster cluster, Oracle oracle, StrongTraffic strong, Faults machines, int crippled) {
+    /** @param otherKeys the keys that the oracle does not track */
+    Convergence(Cluster cluster, Oracle oracle, Supplier<List<Key>> otherKeys, Faults machines, int crippled) {
         this.cluster = cluster;
         this.oracle = oracle;
-        this.strong = strong;
+        this.otherKeys = otherKeys;
         this.machines = machines;
         this.replicas = new Replicas(cluster, this::waitsForTheDead);
         String interval = cluster.shape().flags().getOrDefault(REPAIR_INTERVAL, "600s");
@@ -108,7 +110,7 @@ final class Convergence {
 
     private List<Key> keys() {
         List<Key> keys = new ArrayList<>(oracle.keys());
-        keys.addAll(strong.keys());
+        keys.addAll(otherKeys.get());
         return keys;
     }
 

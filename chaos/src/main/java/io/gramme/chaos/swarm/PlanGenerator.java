@@ -47,6 +47,7 @@ final class PlanGenerator {
     private int ringChangeEvery;
     private boolean undisturbed;
     private boolean forStrongKeys;
+    private boolean forDocuments;
     private RetentionPeriods ages = RetentionPeriods.AGELESS;
     private @Nullable Tempo tempo;
     private long now;
@@ -83,6 +84,13 @@ final class PlanGenerator {
         return drawing;
     }
 
+    /** For the scenario of documents: purge rounds in four of five seeds, and no collections of plain keys. */
+    static PlanGenerator forDocuments(long seed, int operations) {
+        PlanGenerator drawing = new PlanGenerator(seed, operations);
+        drawing.forDocuments = true;
+        return drawing;
+    }
+
     SwarmPlan plan() {
         victim = random.nextInt(forStrongKeys ? 2 : 4) == 0 ? random.nextInt(machines) : -1;
         int crippled = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
@@ -109,7 +117,7 @@ final class PlanGenerator {
         }
         drawSteps(tempo == null ? slower(drawn) : tempo);
         shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
-        SwarmPlan.Data data = tempo == null ? addCollections(shape) : SwarmPlan.Data.PLAIN;
+        SwarmPlan.Data data = tempo == null && !forDocuments ? addCollections(shape) : SwarmPlan.Data.PLAIN;
         shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
         steps.sort(null);
         boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
@@ -232,7 +240,7 @@ final class PlanGenerator {
     private void choosePurges() {
         Randomness purges = random.fork("purges");
         int draw = purges.nextInt(20);
-        if (draw < 8) {
+        if (draw < (forDocuments ? 16 : 8)) {
             Duration after = Duration.ofSeconds(1 + purges.nextInt(8));
             boolean forgets = draw < 3 && tempo == null;
             ages = ages.purging(after, forgets ? SwarmPlan.SHORT_MEMORY : SwarmPlan.LONG_MEMORY);
@@ -248,7 +256,7 @@ final class PlanGenerator {
 
     private void chooseClients() {
         for (Action action : Action.values()) {
-            if (!action.isFault() && !action.isBulk() && action != Action.STRONG && random.nextInt(3) > 0) {
+            if (action.isOnPlainKey() && random.nextInt(3) > 0) {
                 clientWeights.putIfAbsent(action, 1 + random.nextInt(8));
             }
         }

@@ -51,7 +51,12 @@ public record SwarmPlan(
 
     /** Generates a plan with the given number of client operations, interleaved with faults. */
     public static SwarmPlan draw(long seed, int operations) {
-        return StrongSteps.sometimesBeside(new PlanGenerator(seed, operations).plan());
+        return DocumentSteps.sometimesBeside(StrongSteps.sometimesBeside(new PlanGenerator(seed, operations).plan()));
+    }
+
+    /** Like {@link #draw}, but most operations are on documents. */
+    public static SwarmPlan drawDocuments(long seed, int operations) {
+        return DocumentSteps.mostly(PlanGenerator.forDocuments(seed, operations).plan());
     }
 
     /** Like {@link #draw}, but most operations are on strong keys. */
@@ -148,8 +153,6 @@ public record SwarmPlan(
 
     /** The number of client operations on single plain keys and items. */
     public long operations() {
-        return steps.stream()
-                .filter(step -> !step.action().isFault() && !step.action().isBulk() && step.action() != Action.STRONG)
-                .count();
+        return steps.stream().filter(step -> step.action().isOnPlainKey()).count();
     }
 }

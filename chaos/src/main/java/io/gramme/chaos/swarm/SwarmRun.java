@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.FinalCheck;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.RecordTap;
@@ -18,6 +19,7 @@ import io.gramme.history.HistoryWriter;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -26,6 +28,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RecoveryPhase}. */
 final class SwarmRun {
@@ -57,6 +61,7 @@ final class SwarmRun {
     private final Workload workload;
     private final CollectionChecks collections;
     private final StrongTraffic strong;
+    private final DocumentTraffic documents;
     private final CoverageCollector watch;
     private int dead;
     private int addedSteps;
@@ -75,7 +80,6 @@ final class SwarmRun {
         this.oracle = new Oracle(
                 Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()), loop::nowNanos);
         this.cluster = Cluster.founded(simulation, plan.shape(), founded, metrics);
-        this.cluster.tap(watch.tap(new RecordTap(oracle), cluster));
         for (int i = 0; i < plan.spares(); i++) {
             cluster.addMachine(metrics);
         }
@@ -88,6 +92,9 @@ final class SwarmRun {
                 cluster,
                 plan,
                 new StrongClients.Observers(oracle::problem, watch, workload.open()::put, outputs.history));
+        this.documents = new DocumentTraffic(
+                cluster, plan, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
+        this.cluster.tap(watch.tap(documents.tap(new RecordTap(oracle)), cluster));
     }
 
     /** Returns the violations, one line each. */
@@ -120,6 +127,9 @@ final class SwarmRun {
             phase = "checking the strong keys";
             strong.checkHealed();
         }
+        if (oracle.isContent()) {
+            restDocuments();
+        }
         if (oracle.isContent() && !plan.hasOneTime() && !plan.losesNodes()) {
             expire();
         }
@@ -132,6 +142,17 @@ final class SwarmRun {
         }
         strong.checkHistory();
         return oracle.problems();
+    }
+
+    /** Patches the documents once more, and then leaves them idle until they must have been folded or purged. */
+    private void restDocuments() {
+        phase = "leaving the documents idle";
+        documents.checkHealed();
+        if (documents.awaitsShrinking()) {
+            cluster.run(Duration.ofMillis(PatchReceipts.KEEP_MILLIS));
+            converge();
+            documents.checkShrunk();
+        }
     }
 
     /** Steps some or all clocks forward for long enough that nodes would empty the values that seem expired. */
@@ -204,6 +225,7 @@ final class SwarmRun {
     }
 
     private void safety() {
+        documents.begin();
         long origin = loop.nowNanos();
         int done = 0;
         strong.begin();
@@ -226,6 +248,8 @@ final class SwarmRun {
                 operators.enableStrongKeys(step.randomness());
             } else if (step.action() == Action.STRONG) {
                 strong.apply(step);
+            } else if (step.action().isOnDocuments()) {
+                documents.apply(step);
             } else if (step.action().isFault()) {
                 rings.beforeFault(step.machine());
                 collections.beforeFault(step);
@@ -290,6 +314,7 @@ final class SwarmRun {
     private void heal() {
         phase = "healing";
         workload.stopWalks();
+        documents.stop();
         faults.heal(plan.crippled());
         if (!awaitCore()) {
             return;
@@ -431,7 +456,9 @@ final class SwarmRun {
     /** Waits for equal copies and checks them. If a node is waiting for the dead machine, the check is deferred. */
     private void converge() {
         phase = "converging";
-        Convergence convergence = new Convergence(cluster, oracle, strong, faults, dead);
+        Supplier<List<Key>> otherKeys = () ->
+                Stream.concat(strong.keys().stream(), documents.keys().stream()).toList();
+        Convergence convergence = new Convergence(cluster, oracle, otherKeys, faults, dead);
         collections.awaitFills(faults);
         boolean reached = convergence.reach();
         if (reached && plan.purges()) {
@@ -441,8 +468,9 @@ final class SwarmRun {
         if (reached && !convergence.someWaitForTheDead()) {
             Replicas replicas = new Replicas(cluster);
             oracle.keys().forEach(key -> replicas.show(key, oracle));
-            boolean someLost = plan.victim() >= 0 || dead >= 0;
-            FinalCheck check = new FinalCheck(oracle, someLost ? 2 : 1);
+            int durableNeeded = plan.victim() >= 0 || dead >= 0 ? 2 : 1;
+            documents.checkConverged(convergence, durableNeeded);
+            FinalCheck check = new FinalCheck(oracle, durableNeeded);
             oracle.keys().forEach(key -> check.check(key, convergence.agreed(key), "after convergence"));
             collections.auditAll();
             collections.compareWithStore(convergence, dead < 0);

@@ -25,6 +25,9 @@ public final class SwarmScenario implements HistoryScenario {
     /** The name of the variant in which most operations are on strong keys. */
     public static final String STRONG = "strong";
 
+    /** The name of the variant in which most operations are on documents. */
+    public static final String DOCUMENTS = "documents";
+
     private static final int MOST_SHRINKING_RUNS = 400;
     private static final List<CoverageEvent> RING_FIGURES = List.of(
             CoverageEvent.PLAN_DECIDED,
@@ -52,10 +55,11 @@ public final class SwarmScenario implements HistoryScenario {
         this(founded, streams ? STREAMS : NAME, optional(streams));
     }
 
-    /** Some events of strong keys are regular only in their own scenario. */
+    /** Some events of strong keys and documents are regular only in their own scenarios. */
     private static Set<CoverageEvent> optional(boolean streams) {
         Set<CoverageEvent> optional =
                 EnumSet.of(CoverageEvent.RESTORE_UNMARKED, CoverageEvent.STRONG_MAJORITIES_SURVIVED);
+        optional.addAll(EnumSet.range(CoverageEvent.RECEIPT_AGED, CoverageEvent.PATCH_COPY_STRAYED));
         if (!streams) {
             optional.addAll(List.of(CoverageEvent.STREAM_ANSWERED, CoverageEvent.STREAM_CALL_LOST));
         }
@@ -73,9 +77,17 @@ public final class SwarmScenario implements HistoryScenario {
         return new SwarmScenario(founded, STRONG, EnumSet.complementOf(CoverageEvent.ofStrongKeys()));
     }
 
+    /** Returns the variant for documents, which requires only their coverage events. */
+    public static SwarmScenario documents(BootstrappedDisks founded) {
+        Set<CoverageEvent> optional = EnumSet.complementOf(CoverageEvent.ofDocuments());
+        optional.add(CoverageEvent.PATCH_COPY_STRAYED);
+        return new SwarmScenario(founded, DOCUMENTS, optional);
+    }
+
     private SwarmPlan draw(long seed, int operations) {
         return switch (name) {
             case STRONG -> SwarmPlan.drawStrong(seed, operations);
+            case DOCUMENTS -> SwarmPlan.drawDocuments(seed, operations);
             case STREAMS -> SwarmPlan.draw(seed, operations).overStreams();
             default -> SwarmPlan.draw(seed, operations);
         };

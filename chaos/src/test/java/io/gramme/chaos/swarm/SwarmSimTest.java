@@ -22,6 +22,8 @@ class SwarmSimTest {
     private static final long LAST_QUICK_STRONG_SEED = 12;
     private static final long LAST_SLOW_STRONG_SEED = 100;
 
+    private static final long LAST_QUICK_DOCUMENT_SEED = 12;
+    private static final long LAST_SLOW_DOCUMENT_SEED = 100;
     private static final int OPERATIONS = 500;
 
     private static final BootstrappedDisks DISKS = new BootstrappedDisks();
@@ -55,6 +57,17 @@ class SwarmSimTest {
     @Tag("slow")
     void strongKeysAreLinearizableOnFurtherSeeds() {
         assertSeedsPass(SwarmScenario.strong(DISKS), LAST_QUICK_STRONG_SEED + 1, LAST_SLOW_STRONG_SEED);
+    }
+
+    @Test
+    void documentsKeepEachChangeOnceOnTheFirstSeeds() {
+        assertSeedsPass(SwarmScenario.documents(DISKS), 1, LAST_QUICK_DOCUMENT_SEED);
+    }
+
+    @Test
+    @Tag("slow")
+    void documentsKeepEachChangeOnceOnFurtherSeeds() {
+        assertSeedsPass(SwarmScenario.documents(DISKS), LAST_QUICK_DOCUMENT_SEED + 1, LAST_SLOW_DOCUMENT_SEED);
     }
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {

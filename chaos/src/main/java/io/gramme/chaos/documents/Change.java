@@ -1,0 +1,125 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One patch, put or delete of a document, and what the responses to its attempts have revealed. */
+final class Change {
+    final int number;
+    final Key key;
+    final List<Fact> facts = new ArrayList<>();
+    final List<Removal> removals = new ArrayList<>(0);
+    final List<WriteResult.Written> acks = new ArrayList<>(1);
+
+    /** The read whose context the change carries. */
+    final @Nullable View base;
+
+    /** The wall clock when it began. */
+    final long wallMillis;
+
+    final long beganNanos;
+
+    /** The time of the first acknowledgement by a majority of the owners. */
+    long onMajorityNanos = Long.MAX_VALUE;
+
+    /** The latest expiry that it can have inherited. */
+    long latestExpiryMillis = Long.MAX_VALUE;
+
+    /** Whether it contains an operation that must be refused. */
+    boolean unfit;
+
+    /** Whether one of its copies was on no owner when the receipts of the others became old. */
+    boolean strayed;
+
+    /** Whether the nodes' clocks jumped or disagreed while it could be retried, so that its receipt seemed old. */
+    boolean clocksWereOff;
+
+    int attempts;
+    int refusals;
+    int forwards;
+
+    /** The time at which the client stopped sending it. */
+    long endedNanos = Long.MAX_VALUE;
+
+    /**
+     * The part of a document that a change removes or overwrites.
+     *
+     * @param path a JSON pointer, which includes everything below it
+     * @param element the only element that is removed, or {@code null} for the whole field
+     */
+    record Removal(String path, @Nullable String element) {
+        boolean includes(Fact fact) {
+            if (element != null) {
+                return fact.path.equals(path) && fact.json.equals(element);
+            }
+            return fact.path.startsWith(path)
+                    && (fact.path.length() == path.length() || fact.path.charAt(path.length()) == '/');
+        }
+    }
+
+    Change(int number, Key key, @Nullable View base, long wallMillis, long beganNanos) {
+        this.number = number;
+        this.key = key;
+        this.base = base;
+        this.wallMillis = wallMillis;
+        this.beganNanos = beganNanos;
+    }
+
+    /** Identifies its requests in forwarded messages. */
+    String requestId() {
+        return "change-" + number;
+    }
+
+    boolean removes(Fact fact) {
+        return fact.change.number != number && removals.stream().anyMatch(removal -> removal.includes(fact));
+    }
+
+    /** Whether several coordinators may have received it. */
+    boolean wasRepeated() {
+        return attempts > 1 || forwards > 1;
+    }
+
+    /** Whether it is outside the promise that a retried change is applied once. */
+    boolean mayApplyTwice() {
+        return wasRepeated() && (strayed || clocksWereOff);
+    }
+
+    boolean sets(String path) {
+        return facts.stream().anyMatch(fact -> fact.kind == Fact.Kind.FIELD && fact.path.equals(path));
+    }
+
+    /** Whether every attempt was reported as not applied, and no further one will be sent. */
+    boolean isRefused() {
+        return endedNanos != Long.MAX_VALUE && refusals == attempts;
+    }
+
+    /** Whether an attempt may still be in flight, also one that a forwarding node has abandoned. */
+    boolean isOpen() {
+        return endedNanos == Long.MAX_VALUE || refusals + acks.size() < attempts || forwards > 1;
+    }
+
+    /** Whether some coordinator may have had the fact when it applied this change. */
+    boolean mayHaveSeen(Fact fact) {
+        if (base == null) {
+            return isOpen() || attempts > 1 || fact.change.beganNanos <= endedNanos;
+        }
+        // A context also covers values that a concurrent write hides.
+        boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.beganNanos <= base.endedNanos();
+        return mayBeHidden || base.shows(fact);
+    }
+
+    @Override
+    public String toString() {
+        return String.format(
+                "change %d (at %.3f s; %d attempts, %d refused, %d forwards, acknowledged as %s)",
+                number,
+                beganNanos / 1e9,
+                attempts,
+                refusals,
+                forwards,
+                acks.stream().map(WriteResult.Written::dot).toList());
+    }
+}

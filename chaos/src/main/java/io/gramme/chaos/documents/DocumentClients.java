@@ -1,0 +1,320 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.cluster.Call;
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentHistory.Occasion;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.Preconditions;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.document.Documents;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests for documents, and passes every response to the oracle of its key. */
+public final class DocumentClients {
+    /** The merge bucket. */
+    public static final String BUCKET = "documents";
+
+    private static final byte[] BUCKET_BYTES = BUCKET.getBytes(StandardCharsets.UTF_8);
+    private static final int MAJORITY = 2;
+
+    private final Cluster cluster;
+    private final Conditions conditions;
+    private final Observers observers;
+    private final ClockWatch clocks;
+    private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
+    private final Map<String, Change> changes = new HashMap<>();
+
+    /** A stack, which all keys share. */
+    private final Deque<Sender> idleSenders = new ArrayDeque<>();
+
+    private int senders;
+    private boolean stopped;
+
+    /**
+     * The conditions of a run that determine which guarantees apply.
+     *
+     * @param oneTime whether no clock is stepped
+     * @param stableOwners whether the owners never change, and never lose an acknowledged write
+     * @param strictQuorums whether, in addition, there are no fallbacks
+     */
+    public record Conditions(boolean oneTime, boolean stableOwners, boolean strictQuorums) {}
+
+    /** @param calls receives each call and its machine, to check that it gets one response in time */
+    public record Observers(Consumer<String> problems, CoverageCollector watch, BiConsumer<Call<?>, Integer> calls) {}
+
+    /** @param number the number of its next patch */
+    private record Sender(String name, long number) {}
+
+    public DocumentClients(Cluster cluster, Conditions conditions, Observers observers) {
+        this.cluster = cluster;
+        this.conditions = conditions;
+        this.observers = observers;
+        this.clocks = new ClockWatch(cluster);
+    }
+
+    /** Whether a key is in the merge bucket. */
+    public static boolean isDocument(Key key) {
+        return Arrays.equals(key.bucket(), BUCKET_BYTES);
+    }
+
+    /** Whether a node has the setting of the merge bucket. */
+    public static boolean knowsBucket(RunningNode node) {
+        return node.node().bucketViews(0).settings(BUCKET_BYTES).siblings() == BucketSettings.Siblings.MERGE;
+    }
+
+    /** Creates the merge bucket on a node. */
+    public static void createBucket(RunningNode node) {
+        BucketSettings merge =
+                new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
+        node.node().control().execute(() -> node.node().bucketEditor(0).replace(BUCKET_BYTES, merge, edited -> {}));
+    }
+
+    /** The keys that were used, in the order of their first use. */
+    public List<Key> keys() {
+        return List.copyOf(histories.keySet());
+    }
+
+    /** Ends all retries. */
+    public void stop() {
+        stopped = true;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    ClockWatch clocks() {
+        return clocks;
+    }
+
+    DocumentHistory history(Key key) {
+        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, conditions, observers.problems));
+    }
+
+    @Nullable
+    Change change(String requestId) {
+        return changes.get(requestId);
+    }
+
+    /** Starts to build a change. Some machine must be running. */
+    PatchBuilder newChange(Key key, @Nullable View base) {
+        Change change = new Change(changes.size() + 1, key, base, wallMillis(), nowNanos());
+        changes.put(change.requestId(), change);
+        clocks.watch(change);
+        return new PatchBuilder(change);
+    }
+
+    void write(PatchBuilder patch, long expiryMillis, ChangeCall.Style style, Randomness random) {
+        Change change = patch.change;
+        Sender sender = style.retry() == ChangeCall.Retry.SEQUENCE && !patch.replaces() ? takeSender() : null;
+        RequestId id = null;
+        if (sender != null) {
+            id = Mutation.Patch.sequenceId(sender.name, sender.number);
+        } else if (style.retry() != ChangeCall.Retry.NEVER) {
+            id = new RequestId(random.nextLong(), random.nextLong());
+        }
+        Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
+        View base = change.base;
+        WriteRequest request = new WriteRequest(
+                change.key,
+                patch.mutation(expiryMillis, sender != null),
+                base == null ? null : base.context(),
+                id,
+                new WriteRequest.Options(w, null, Preconditions.NONE, random.nextInt(12) == 0),
+                Cluster.BUDGET_MILLIS,
+                change.requestId());
+        history(change.key).begin(change, expiryMillis);
+        new ChangeCall(this, change, request, style, random).start(certain -> {
+            if (!certain) {
+                count(CoverageEvent.PATCH_UNKNOWN);
+            } else if (sender != null) {
+                idleSenders.push(new Sender(sender.name, sender.number + 1));
+            }
+        });
+    }
+
+    private Sender takeSender() {
+        return idleSenders.isEmpty() ? new Sender("s" + ++senders, 1) : idleSenders.pop();
+    }
+
+    /** Sends one attempt. A machine that is down refuses the connection. */
+    void send(int machine, WriteRequest request, Consumer<WriteResult> onResult) {
+        if (isUsable(machine)) {
+            observers.calls.accept(cluster.node(machine).write(request, onResult), machine);
+        } else {
+            onResult.accept(RequestFailure.of(Reason.STARTING, Outcome.NONE, "connection refused"));
+        }
+    }
+
+    private boolean isUsable(int machine) {
+        return cluster.machine(machine).isRunning() && knowsBucket(cluster.node(machine));
+    }
+
+    void onResult(Change change, WriteResult result) {
+        if (result instanceof WriteResult.Written written) {
+            change.acks.add(written);
+            if (written.achieved().owners() >= MAJORITY) {
+                change.onMajorityNanos = Math.min(change.onMajorityNanos, nowNanos());
+            }
+            LiveView body = written.view();
+            if (body != null) {
+                check(change.key, body, new Occasion("the response to " + change, other -> false, 0));
+            }
+        } else if (result instanceof RequestFailure failure) {
+            change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
+            checkRefusal(change, failure);
+        }
+        history(change.key).onProgress(change);
+    }
+
+    private void checkRefusal(Change change, RequestFailure failure) {
+        boolean justified = switch (failure.reason()) {
+            case WRONG_TYPE -> change.unfit;
+            case CONFLICT -> change.base != null;
+            case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
+            default -> true;
+        };
+        if (!justified) {
+            problem(change.key + ": " + change + " is valid, but was refused: " + failure.detail());
+        } else if (failure.reason() == Reason.CONFLICT) {
+            count(CoverageEvent.COUNTER_CONFLICT);
+        }
+    }
+
+    /** @param then is not called if the read fails */
+    void read(Key key, Randomness random, Consumer<View> then) {
+        int machine = anyMachine(random);
+        if (!isUsable(machine)) {
+            return;
+        }
+        RunningNode node = cluster.node(machine);
+        long began = nowNanos();
+        long wall = node.wallMillis();
+        Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
+        ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read");
+        Call<ReadResult> call = node.read(request, result -> {
+            long expired = conditions.oneTime ? wall : 0;
+            if (result instanceof ReadResult.Found found) {
+                then.accept(check(key, found.view(), occasion(node, began, found.achieved(), expired)));
+            } else if (result instanceof ReadResult.NotFound none) {
+                LiveView empty =
+                        new LiveView(List.of(), Objects.requireNonNullElse(none.context(), CausalContext.EMPTY));
+                then.accept(check(key, empty, occasion(node, began, none.achieved(), expired)));
+            }
+        });
+        observers.calls.accept(call, machine);
+    }
+
+    private Occasion occasion(RunningNode node, long beganNanos, AchievedQuorum achieved, long expiredMillis) {
+        boolean fresh = conditions.stableOwners && achieved.owners() >= MAJORITY;
+        return new Occasion(
+                "a read on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
+                change -> fresh && change.onMajorityNanos < beganNanos,
+                expiredMillis);
+    }
+
+    /**
+     * Checks the record on which a key's owners agree.
+     *
+     * @param durableNeeded the durable copies that a change needs to survive the run's disk losses
+     */
+    public void checkConverged(Key key, @Nullable KeyRecord record, int durableNeeded) {
+        long wall = wallMillis();
+        Predicate<Change> safe =
+                change -> change.acks.stream().anyMatch(ack -> ack.achieved().durable() >= durableNeeded);
+        LiveView view = record == null ? new LiveView(List.of(), CausalContext.EMPTY) : Documents.view(record, wall);
+        check(key, view, new Occasion("after convergence", safe, wall));
+    }
+
+    private View check(Key key, LiveView live, Occasion occasion) {
+        if (live.siblings().size() > 1) {
+            problem(occasion.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
+        }
+        View view = View.of(live, wallMillis(), nowNanos());
+        history(key).check(view, occasion);
+        return view;
+    }
+
+    int anyMachine(Randomness random) {
+        return random.nextInt(
+                random.nextInt(4) == 0
+                        ? cluster.machines().size()
+                        : cluster.shape().nodes());
+    }
+
+    /** Returns the running machine that comes first in the key's replica set, or else the first machine. */
+    int firstOwner(Key key) {
+        int first = 0;
+        int firstSlot = Integer.MAX_VALUE;
+        for (int i = 0; i < cluster.machines().size(); i++) {
+            Ring ring = cluster.machine(i).isRunning() ? cluster.node(i).ring() : null;
+            int slot = ring == null
+                    ? -1
+                    : ring.lookup(key)
+                            .slotOf(cluster.node(i).node().views(0).current().selfIndex());
+            if (slot >= 0 && slot < firstSlot) {
+                first = i;
+                firstSlot = slot;
+            }
+        }
+        return first;
+    }
+
+    /** Whether some running node has the merge bucket. */
+    public boolean canStart() {
+        return cluster.running().stream().anyMatch(DocumentClients::knowsBucket);
+    }
+
+    private long wallMillis() {
+        List<RunningNode> running = cluster.running();
+        return running.isEmpty()
+                ? cluster.machine(0).clock().wallMillis()
+                : running.get(0).wallMillis();
+    }
+
+    long nowNanos() {
+        return cluster.simulation().loop().nowNanos();
+    }
+
+    void after(long millis, Runnable task) {
+        cluster.simulation().loop().schedule(millis * 1_000_000, "client", task);
+    }
+
+    void count(CoverageEvent event) {
+        observers.watch.count(event);
+    }
+
+    void problem(String text) {
+        observers.problems.accept(text);
+    }
+}

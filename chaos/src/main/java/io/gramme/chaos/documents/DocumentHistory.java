@@ -1,0 +1,173 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The oracle of one document. It knows only the requests and the responses, and checks every view against them: a fact
+ * counts at most once, never if its change was refused, and never again after its removal. It is missing from a view
+ * that includes its change only if it may have expired, or if a removal may have seen it.
+ */
+final class DocumentHistory {
+    /** Expiry times are multiples of this, so that the expiry that a fact inherits is predictable. */
+    static final long EXPIRY_STEP_MILLIS = 10_000;
+
+    private static final long CLOCK_DRIFT_MILLIS = 2_000;
+
+    private final Key key;
+    private final DocumentClients.Conditions conditions;
+    private final Consumer<String> problems;
+    private final List<Change> changes = new ArrayList<>();
+    private final List<Change> removers = new ArrayList<>();
+    private final Map<String, Fact> facts = new HashMap<>();
+    private long latestExpiryMillis;
+
+    /**
+     * The circumstances of a view.
+     *
+     * @param included the changes that it must include, whatever its context covers
+     * @param expiredMillis a time that the clock of the node that rendered it had reached
+     */
+    record Occasion(Object name, Predicate<Change> included, long expiredMillis) {}
+
+    DocumentHistory(Key key, DocumentClients.Conditions conditions, Consumer<String> problems) {
+        this.key = key;
+        this.conditions = conditions;
+        this.problems = problems;
+    }
+
+    /** @param expiryMillis its expiry, which either all changes of a key have or none */
+    void begin(Change change, long expiryMillis) {
+        latestExpiryMillis = Math.max(latestExpiryMillis, expiryMillis);
+        if (!change.removals.isEmpty()) {
+            removers.add(change);
+            for (Fact fact : facts.values()) {
+                if (change.removes(fact) && hasSeen(change, fact)) {
+                    fact.removers.add(change);
+                }
+            }
+        }
+        changes.add(change);
+        change.facts.forEach(fact -> facts.put(fact.name(), fact));
+    }
+
+    private boolean hasSeen(Change change, Fact fact) {
+        View base = change.base;
+        return base != null
+                ? base.shows(fact)
+                : conditions.strictQuorums() && fact.change.onMajorityNanos < change.beganNanos;
+    }
+
+    /** Notes that a change has received a response, or that its client has given up. */
+    void onProgress(Change change) {
+        if (!change.isOpen()) {
+            change.latestExpiryMillis = latestExpiryMillis;
+        }
+        if (change.unfit && !change.acks.isEmpty()) {
+            problems.accept(key + ": " + change + " increments a string, but was acknowledged");
+        }
+        for (Fact fact : change.facts) {
+            if (change.isRefused() && fact.seen && fact.kind != Fact.Kind.COMMON_ELEMENT) {
+                problems.accept(key + ": a read showed " + fact + ", which was refused later");
+            }
+        }
+    }
+
+    /** Returns the fact with this name, or {@code null}. */
+    @Nullable
+    Fact fact(String name) {
+        return facts.get(name);
+    }
+
+    void check(View view, Occasion occasion) {
+        Set<Change> shown = new HashSet<>();
+        view.counts().forEach((name, count) -> {
+            Fact fact = facts.get(name);
+            if (fact == null) {
+                report(occasion, name + ", which no client has written");
+            } else if (count > 1 && !(fact.kind == Fact.Kind.INCREMENT && fact.change.mayApplyTwice())) {
+                report(occasion, fact + " " + count + " times");
+            } else if (fact.kind != Fact.Kind.COMMON_ELEMENT) {
+                shown.add(fact.change);
+                checkShown(fact, view, occasion);
+            }
+        });
+        for (Change change : changes) {
+            boolean covered = view.covers(change);
+            if (covered || shown.contains(change) || occasion.included.test(change)) {
+                for (Fact fact : change.facts) {
+                    if (!view.shows(fact)
+                            && !(fact.kind == Fact.Kind.FIELD && view.paths().contains(fact.path))) {
+                        checkMissing(fact, view, occasion, covered);
+                    }
+                }
+            }
+        }
+    }
+
+    private void checkShown(Fact fact, View view, Occasion occasion) {
+        fact.seen = true;
+        Change change = fact.change;
+        if (change.unfit || change.isRefused()) {
+            report(occasion, fact + ", which was refused");
+        }
+        if (latestExpiryMillis != 0
+                && occasion.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
+            report(occasion, fact + ", which has expired");
+        }
+        if (change.mayApplyTwice()) {
+            return;
+        }
+        for (Change remover : fact.removers) {
+            if (view.covers(remover) || occasion.included.test(remover)) {
+                report(occasion, fact + ", which " + remover + " has removed");
+            }
+        }
+        CausalContext removedIn = fact.removedIn;
+        if (removedIn != null && view.context().covers(removedIn)) {
+            report(occasion, fact + " again, which was removed in " + removedIn);
+        }
+    }
+
+    private void checkMissing(Fact fact, View view, Occasion occasion, boolean covered) {
+        if (mayHaveExpired(fact, view)) {
+            return;
+        }
+        // Overwriting a field leaves a value in it, so it cannot explain a missing field.
+        fact.mayBeRemoved = fact.mayBeRemoved
+                || removers.stream()
+                        .anyMatch(remover -> remover.removes(fact)
+                                && !remover.isRefused()
+                                && !remover.sets(fact.path)
+                                && remover.mayHaveSeen(fact));
+        if (!fact.mayBeRemoved) {
+            problems.accept(occasion.name + ": " + key + " lacks " + fact + ", which no client has removed");
+        } else if (covered && fact.removedIn == null) {
+            fact.removedIn = view.context();
+        }
+    }
+
+    private boolean mayHaveExpired(Fact fact, View view) {
+        return latestExpiryMillis != 0
+                && (!conditions.oneTime()
+                        || view.wallMillis() + CLOCK_DRIFT_MILLIS
+                                >= nextExpiry(fact.change.wallMillis - CLOCK_DRIFT_MILLIS));
+    }
+
+    static long nextExpiry(long wallMillis) {
+        return (wallMillis / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS;
+    }
+
+    private void report(Occasion occasion, String finding) {
+        problems.accept(occasion.name + ": " + key + " shows " + finding);
+    }
+}

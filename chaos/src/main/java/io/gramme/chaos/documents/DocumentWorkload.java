@@ -1,0 +1,239 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.documents.ChangeCall.Retry;
+import io.gramme.chaos.documents.ChangeCall.Style;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the reads and changes of documents: a hot key, a plain key, an item, an expiring key, a set and counters. */
+public final class DocumentWorkload {
+    private static final Key HOT = Key.of(DocumentClients.BUCKET, "hot");
+    private static final Key EXPIRING = Key.of(DocumentClients.BUCKET, "expiring");
+    private static final Key ROOT_SET = Key.of(DocumentClients.BUCKET, "set");
+    private static final Key PLAIN = Key.of(DocumentClients.BUCKET, "d");
+    private static final List<Key> OBJECTS = List.of(HOT, PLAIN, PLAIN.item("a/%"), EXPIRING);
+    private static final List<String> PARENTS = List.of("", "/a", "/a/b");
+    private static final String COMMON = "common";
+
+    /** More than the receipts that make a record worth a read from all owners, or a fold. */
+    private static final int BURST = 40;
+
+    private final DocumentClients clients;
+    private final int counters;
+    private final int removalPercent;
+    private final boolean replacesHotKey;
+    private final List<Retry> retries = new ArrayList<>(List.of(Retry.values()));
+
+    /** The number of increments so far, by key and counter. */
+    private final Map<String, Integer> increments = new HashMap<>();
+
+    /** The numbers of the changes that have added elements, by key and set. */
+    private final Map<String, List<Integer>> elements = new HashMap<>();
+
+    private int rootIncrements;
+
+    /** @param random chooses the mix of operations */
+    public DocumentWorkload(DocumentClients clients, Randomness random) {
+        this.clients = clients;
+        this.counters = 1 + random.nextInt(12);
+        this.removalPercent = 4 + random.nextInt(30);
+        this.replacesHotKey = random.nextInt(3) == 0;
+        retries.addAll(Collections.nCopies(2, random.nextInt(2) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY));
+    }
+
+    /** Begins one client's turn, or occasionally those of several clients on one key. */
+    public void step(Randomness random) {
+        int draw = random.nextInt(10);
+        Key key = draw == 0 ? ROOT_SET : draw == 1 ? rootCounter() : draw < 5 ? HOT : pick(OBJECTS, random);
+        for (int turns = random.nextInt(20) == 0 ? 2 + random.nextInt(6) : 1; turns > 0; turns--) {
+            turn(key, random.fork("turn " + turns));
+        }
+    }
+
+    /** Sends many patches to the hot key within a moment, most of which leave a receipt that no sender releases. */
+    public void burst(Randomness random) {
+        for (int i = 0; i < BURST; i++) {
+            Randomness own = random.fork("patch " + i);
+            Retry retry = own.nextInt(8) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY;
+            clients.after(random.nextInt(20), () -> {
+                PatchBuilder patch = clients.newChange(HOT, null);
+                grow(patch, own);
+                send(patch, retry, own);
+            });
+        }
+    }
+
+    /** Increments all of a document's current counters, or removes something, to overlap a purge or a fold of it. */
+    void race(Key key, Randomness random) {
+        if (!OBJECTS.contains(key) || random.nextInt(4) == 0) {
+            turn(key, random);
+            return;
+        }
+        PatchBuilder patch = clients.newChange(key, null);
+        if (random.nextInt(4) == 0) {
+            patch.unset(counter(key, random.nextInt(counters), 0));
+        } else {
+            IntStream.range(0, counters).forEach(counter -> increment(patch, counter));
+        }
+        send(patch, Retry.SEQUENCE, random);
+    }
+
+    /** Increments a counter of each object. Returns a supplier of the keys that lack an acknowledgement. */
+    public Supplier<List<Key>> probe(Randomness random) {
+        List<Change> probes = new ArrayList<>();
+        for (Key key : OBJECTS) {
+            PatchBuilder patch = clients.newChange(key, null);
+            increment(patch, 0);
+            probes.add(patch.change);
+            clients.write(patch, expiry(patch), new Style(Retry.SEQUENCE, 0, 1, false, true), random);
+        }
+        return () -> probes.stream()
+                .filter(probe -> probe.acks.isEmpty())
+                .map(probe -> probe.key)
+                .toList();
+    }
+
+    private void turn(Key key, Randomness random) {
+        if (random.nextInt(5) == 0) {
+            clients.read(key, random, view -> {});
+        } else if (random.nextInt(100) >= removalPercent) {
+            PatchBuilder patch = clients.newChange(key, null);
+            grow(patch, random);
+            send(patch, pick(retries, random), random);
+        } else if (random.nextInt(2) == 0) {
+            shrink(key, null, random);
+        } else {
+            int pause = random.nextInt(4) == 0 ? random.nextInt(2_000) : 0;
+            clients.read(key, random, view -> clients.after(pause, () -> shrink(key, view, random)));
+        }
+    }
+
+    private void grow(PatchBuilder patch, Randomness random) {
+        Key key = patch.change.key;
+        if (key.equals(ROOT_SET)) {
+            add(patch, "", random);
+        } else if (!OBJECTS.contains(key)) {
+            growRootCounter(patch);
+        } else {
+            int parts = random.nextInt(2) == 0 ? 1 : 1 + random.nextInt(7);
+            if ((parts & 1) != 0) {
+                increment(patch, random.nextInt(counters));
+            }
+            if ((parts & 2) != 0) {
+                add(patch, pick(PARENTS, random) + "/tags", random);
+            }
+            if ((parts & 4) != 0 && random.nextInt(2) == 0) {
+                patch.set(pick(PARENTS, random) + "/field");
+            } else if (parts == 4) {
+                increment(patch, 0);
+                patch.spoil();
+            }
+        }
+    }
+
+    private void shrink(Key key, @Nullable View base, Randomness random) {
+        PatchBuilder patch =
+                clients.newChange(key, base == null || base.context().isEmpty() ? null : base);
+        boolean mayReplace = replacesHotKey || !key.equals(HOT);
+        int draw = random.nextInt(mayReplace ? 12 : 9);
+        if (key.equals(ROOT_SET) && draw < 11) {
+            remove(patch, "", random);
+        } else if (!OBJECTS.contains(key) || draw > 9) {
+            patch.replace();
+        } else if (draw == 9) {
+            patch.set("/field");
+            patch.replace();
+        } else {
+            shrinkObject(patch, draw, random);
+        }
+        send(patch, pick(retries, random), random);
+    }
+
+    private void shrinkObject(PatchBuilder patch, int draw, Randomness random) {
+        String counter = counter(patch.change.key, random.nextInt(counters), random.nextInt(4) / 3);
+        String parent = pick(PARENTS, random);
+        switch (draw) {
+            case 0, 1 -> patch.unset(counter);
+            case 2 -> patch.setToZero(counter);
+            case 3 -> patch.unset(pick(List.of(parent + "/field", parent + "/tags", "/a/b"), random));
+            case 4 -> patch.set(parent + "/field");
+            default -> remove(patch, parent + "/tags", random);
+        }
+        if (random.nextInt(4) == 0) {
+            increment(patch, random.nextInt(counters));
+        }
+    }
+
+    /** Returns the path of a counter, which moves on whenever its digits are used up. */
+    private String counter(Key key, int counter, int generationsBack) {
+        int generation = increments.getOrDefault(key + " " + counter, 0) / Fact.DIGITS;
+        return PARENTS.get(counter % PARENTS.size()) + "/n" + counter + "-" + Math.max(0, generation - generationsBack);
+    }
+
+    private void increment(PatchBuilder patch, int counter) {
+        String path = counter(patch.change.key, counter, 0);
+        int before = increments.merge(patch.change.key + " " + counter, 1, Integer::sum) - 1;
+        patch.increment(path, (counter % 4 == 3 ? -1 : 1) * amount(before));
+    }
+
+    private Key rootCounter() {
+        return Key.of(DocumentClients.BUCKET, "counter" + rootIncrements / Fact.DIGITS);
+    }
+
+    /** A counter whose digits are used up is incremented by zero. */
+    private void growRootCounter(PatchBuilder patch) {
+        if (patch.change.key.equals(rootCounter())) {
+            patch.increment("", amount(rootIncrements++));
+        } else {
+            patch.increment("", 0);
+            patch.change.facts.clear();
+        }
+    }
+
+    private static long amount(int incrementsBefore) {
+        return 1L << (2 * (incrementsBefore % Fact.DIGITS));
+    }
+
+    private void add(PatchBuilder patch, String path, Randomness random) {
+        if (random.nextInt(5) == 0) {
+            patch.add(path, COMMON, Fact.Kind.COMMON_ELEMENT);
+        } else {
+            patch.add(path, "e" + patch.change.number, Fact.Kind.ELEMENT);
+            added(patch, path).add(patch.change.number);
+        }
+    }
+
+    /** Removes one of the last few elements, which the remover may not have seen. */
+    private void remove(PatchBuilder patch, String path, Randomness random) {
+        List<Integer> added = added(patch, path);
+        if (added.isEmpty() || random.nextInt(12) == 0) {
+            patch.remove(path, COMMON);
+        } else {
+            patch.remove(path, "e" + added.get(added.size() - 1 - random.nextInt(Math.min(added.size(), 4))));
+        }
+    }
+
+    private List<Integer> added(PatchBuilder patch, String path) {
+        return elements.computeIfAbsent(patch.change.key + " " + path, unused -> new ArrayList<>());
+    }
+
+    private void send(PatchBuilder patch, Retry retry, Randomness random) {
+        clients.write(patch, expiry(patch), Style.draw(retry, random), random);
+    }
+
+    private static long expiry(PatchBuilder patch) {
+        return patch.change.key.equals(EXPIRING) ? DocumentHistory.nextExpiry(patch.change.wallMillis + 1_000) : 0;
+    }
+
+    private static <T> T pick(List<T> choices, Randomness random) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,101 @@
+package io.gramme.chaos.documents;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch;
+
+/** Builds the body of a change, and records its facts and removals. Paths need no escaping. */
+final class PatchBuilder {
+    final Change change;
+    private final ObjectNode body = JsonNodeFactory.instance.objectNode();
+    private boolean replaces;
+
+    PatchBuilder(Change change) {
+        this.change = change;
+    }
+
+    void increment(String path, long amount) {
+        body.withObjectProperty("inc").put(path, amount);
+        change.facts.add(new Fact(change, Fact.Kind.INCREMENT, path, Long.toString(amount)));
+    }
+
+    void add(String path, String element, Fact.Kind kind) {
+        body.withObjectProperty("add").withArrayProperty(path).add(element);
+        change.facts.add(new Fact(change, kind, path, quoted(element)));
+    }
+
+    void remove(String path, String element) {
+        body.withObjectProperty("remove").withArrayProperty(path).add(element);
+        change.removals.add(new Change.Removal(path, quoted(element)));
+    }
+
+    /** Sets a field to a unique string. */
+    void set(String path) {
+        String value = "v" + change.number;
+        merge(path, body.textNode(value));
+        change.facts.add(new Fact(change, Fact.Kind.FIELD, path, quoted(value)));
+    }
+
+    void setToZero(String path) {
+        merge(path, body.numberNode(0));
+    }
+
+    void unset(String path) {
+        merge(path, body.nullNode());
+    }
+
+    private void merge(String path, JsonNode value) {
+        int slash = path.lastIndexOf('/');
+        body.withObject("/merge" + path.substring(0, slash)).set(path.substring(slash + 1), value);
+        change.removals.add(new Change.Removal(path, null));
+    }
+
+    /** Adds operations for which the whole patch must be refused. */
+    void spoil() {
+        body.withObjectProperty("merge").put("text", "x");
+        body.withObjectProperty("inc").put("/text", 1);
+        change.unfit = true;
+    }
+
+    /** Makes the change a put of the fields that it sets, or a delete if there are none. */
+    void replace() {
+        replaces = true;
+        change.removals.add(new Change.Removal("", null));
+    }
+
+    /** Whether the change is a put or a delete, which no sender can number. */
+    boolean replaces() {
+        return replaces;
+    }
+
+    Mutation mutation(long expiryMillis, boolean sequenced) {
+        JsonNode merge = body.get("merge");
+        if (replaces && merge == null) {
+            return new Mutation.Delete(change.wallMillis, change.base == null);
+        }
+        if (replaces) {
+            Content json = Content.value(ValueBytes.of(merge.toString()), "application/json", change.wallMillis);
+            return Mutation.of(json.expiringAt(expiryMillis), false);
+        }
+        boolean plain = merge != null && body.size() == 1;
+        try {
+            return Mutation.Patch.of(
+                    plain ? Patch.Format.MERGE : Patch.Format.OPERATIONS,
+                    ValueBytes.of((plain ? merge : body).toString()),
+                    change.wallMillis,
+                    expiryMillis,
+                    sequenced);
+        } catch (InvalidPatchException invalid) {
+            throw new IllegalStateException("the workload built the invalid patch " + body, invalid);
+        }
+    }
+
+    private static String quoted(String text) {
+        return '"' + text + '"';
+    }
+}

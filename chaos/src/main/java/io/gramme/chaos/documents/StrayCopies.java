@@ -1,0 +1,109 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.Element;
+import io.gramme.node.store.causality.DocumentEntry.Increment;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.Register;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.document.PatchReceipts;
+import io.gramme.ring.Key;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the changes that fall outside the promise to apply a retried patch once: those with a copy that no current owner
+ * has, although all are running and the receipts of its other copies may be dropped. Such a copy survives only as a
+ * hint, on a former owner or in a backup.
+ */
+final class StrayCopies {
+    private static final int OWNERS = 3;
+
+    /** The age of a change from which its receipts may be dropped, less a margin for clock drift. */
+    private static final long DROPPABLE_NANOS = (PatchReceipts.KEEP_MILLIS - 2_000) * 1_000_000;
+
+    private final Replicas replicas;
+    private final DocumentClients clients;
+    private final Map<Key, Set<Dot>> seen = new HashMap<>();
+
+    /** The dot of one entry of each copy, by actor. */
+    private final Map<Change, Map<Long, Dot>> copies = new HashMap<>();
+
+    private final Map<Key, Set<Change>> repeated = new HashMap<>();
+
+    StrayCopies(Replicas replicas, DocumentClients clients) {
+        this.replicas = replicas;
+        this.clients = clients;
+    }
+
+    /** Notes the copies in a record that a node has sent. */
+    void see(Key key, KeyRecord record) {
+        Set<Dot> known = seen.computeIfAbsent(key, unused -> new HashSet<>());
+        for (Sibling sibling : record.siblings()) {
+            Fact fact = known.add(sibling.dot()) ? clients.history(key).fact(factName(sibling.entry())) : null;
+            if (fact != null && fact.kind != Fact.Kind.COMMON_ELEMENT) {
+                Map<Long, Dot> dots = copies.computeIfAbsent(fact.change, unused -> new HashMap<>());
+                dots.putIfAbsent(sibling.dot().actor(), sibling.dot());
+                if (fact.change.wasRepeated()) {
+                    repeated.computeIfAbsent(key, unused -> new LinkedHashSet<>())
+                            .add(fact.change);
+                }
+            }
+        }
+    }
+
+    private static String factName(@Nullable DocumentEntry entry) {
+        if (entry instanceof Register register) {
+            return name(register.path(), register.json());
+        } else if (entry instanceof Element element) {
+            return name(element.path(), element.json());
+        } else if (entry instanceof PatchReceipt receipt
+                && !receipt.increments().isEmpty()) {
+            Increment first = receipt.increments().get(0);
+            return name(first.path(), Long.toString(first.amount()));
+        }
+        return "";
+    }
+
+    private static String name(List<String> path, String json) {
+        return Fact.name(path.isEmpty() ? "" : "/" + String.join("/", path), json);
+    }
+
+    /** Examines a key at a moment at which its receipts may have been dropped. */
+    void look(Key key) {
+        List<Change> old = repeated.getOrDefault(key, Set.of()).stream()
+                .filter(change -> !change.strayed && clients.nowNanos() - change.beganNanos >= DROPPABLE_NANOS)
+                .toList();
+        Collection<Replicas.Copy> owners =
+                old.isEmpty() ? List.of() : replicas.of(key).values();
+        if (owners.size() < OWNERS) {
+            return;
+        }
+        CausalContext held = owners.stream()
+                .map(Replicas.Copy::record)
+                .filter(Objects::nonNull)
+                .map(KeyRecord::context)
+                .reduce(CausalContext.EMPTY, CausalContext::union);
+        for (Change change : old) {
+            Collection<Dot> dots = copies.getOrDefault(change, Map.of()).values();
+            if (dots.size() > 1
+                    && dots.stream().anyMatch(held::covers)
+                    && !dots.stream().allMatch(held::covers)) {
+                change.strayed = true;
+                clients.count(CoverageEvent.PATCH_COPY_STRAYED);
+            }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.MessageTap;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.documents.DocumentTap;
+import io.gramme.chaos.documents.DocumentWorkload;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** The documents of a run, through all its phases. Does nothing if the plan has none. */
+final class DocumentTraffic {
+    private static final int REPLICAS = 3;
+    private static final int PROBES = 10;
+
+    /** Each owner may have a share of each counter, and so may one earlier process. */
+    private static final int USUAL_SHARES = 4;
+
+    private static final int MOST_SURPLUS = 32;
+
+    private final Cluster cluster;
+    private final SwarmPlan plan;
+    private final boolean enabled;
+    private final DocumentClients.Observers observers;
+    private final DocumentClients clients;
+    private final DocumentWorkload workload;
+    private final Randomness random;
+
+    DocumentTraffic(Cluster cluster, SwarmPlan plan, DocumentClients.Observers observers) {
+        boolean stableOwners = plan.victim() < 0 && !plan.isLazy() && !plan.changesRing();
+        this.cluster = cluster;
+        this.plan = plan;
+        this.enabled = plan.steps().stream().map(Step::action).anyMatch(Action::isOnDocuments);
+        this.observers = observers;
+        this.random = cluster.simulation().fork("document traffic");
+        this.clients = new DocumentClients(
+                cluster,
+                new DocumentClients.Conditions(
+                        plan.hasOneTime(),
+                        stableOwners,
+                        stableOwners && plan.shape().nodes() == REPLICAS),
+                observers);
+        this.workload = new DocumentWorkload(clients, random.fork("mix"));
+    }
+
+    MessageTap tap(MessageTap next) {
+        return enabled ? new DocumentTap(cluster, clients, workload, next) : next;
+    }
+
+    /** Creates the merge bucket, unless the cluster has yet to be upgraded. */
+    void begin() {
+        if (enabled && createBucket()) {
+            cluster.run(Duration.ofMillis(100));
+        }
+    }
+
+    private boolean createBucket() {
+        for (RunningNode node : cluster.running()) {
+            Ring ring = node.ring();
+            if (node.serves() && ring != null && ring.level().number() == FeatureLevel.NEWEST) {
+                DocumentClients.createBucket(node);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void apply(Step step) {
+        if (!clients.canStart()) {
+            createBucket();
+        } else if (step.action() == Action.DOCUMENT_BURST) {
+            workload.burst(step.randomness());
+        } else {
+            workload.step(step.randomness());
+        }
+    }
+
+    void stop() {
+        clients.stop();
+    }
+
+    List<Key> keys() {
+        return clients.keys();
+    }
+
+    /** @param durableNeeded the durable copies that a change needs to survive the run's disk losses */
+    void checkConverged(Convergence convergence, int durableNeeded) {
+        keys().forEach(key -> clients.checkConverged(key, convergence.agreed(key), durableNeeded));
+    }
+
+    /** Checks that a converged cluster, in which all members are running, accepts patches. */
+    void checkHealed() {
+        List<Key> failed = List.of();
+        for (int i = 0; i < PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
+            Supplier<List<Key>> unacknowledged = workload.probe(random);
+            cluster.runUntil(
+                    Duration.ofMillis(Cluster.BUDGET_MILLIS),
+                    () -> unacknowledged.get().isEmpty());
+            failed = unacknowledged.get();
+        }
+        if (!failed.isEmpty()) {
+            observers.problems().accept("a healed cluster acknowledges no patch of " + failed);
+        }
+    }
+
+    /** Selects one in five of the runs that can await folds and purges. After a clock step, they may take an hour. */
+    boolean awaitsShrinking() {
+        return !keys().isEmpty()
+                && plan.purges()
+                && plan.hasOneTime()
+                && random.fork("rest").nextInt(5) == 0;
+    }
+
+    /** Checks that the documents, whose receipts are all old by now, were purged or keep little metadata. */
+    void checkShrunk() {
+        Replicas replicas = new Replicas(cluster);
+        for (Key key : keys()) {
+            replicas.of(key).forEach((machine, copy) -> {
+                KeyRecord record = copy.record();
+                if (record != null
+                        && record.liveAt(cluster.running().get(0).wallMillis()).isNotFound()) {
+                    observers.problems().accept(machine + " has not purged " + key + ": " + copy);
+                } else if (record != null && surplus(record) > MOST_SURPLUS) {
+                    observers
+                            .problems()
+                            .accept(machine + " has not folded " + key + ", which has " + surplus(record)
+                                    + " surplus entries");
+                }
+            });
+        }
+    }
+
+    private static int surplus(KeyRecord record) {
+        Map<List<String>, Integer> shares = new HashMap<>();
+        int surplus = 0;
+        for (Sibling sibling : record.siblings()) {
+            DocumentEntry entry = sibling.entry();
+            boolean extra = entry instanceof DocumentEntry.Share share
+                    ? shares.merge(share.path(), 1, Integer::sum) > USUAL_SHARES
+                    : entry instanceof DocumentEntry.Reset || entry instanceof DocumentEntry.PatchReceipt;
+            surplus += extra ? 1 : 0;
+        }
+        return surplus;
+    }
+}
