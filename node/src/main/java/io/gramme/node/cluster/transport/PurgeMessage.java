@@ -15,8 +15,8 @@ public sealed interface PurgeMessage extends Message {
     /**
      * A record to purge, or one whose clock is to be trimmed.
      *
-     * @param versionHash the expected 64-bit keyed hash of its causal state
-     * @param trim only remove the actors without a live dot from its clock
+     * @param versionHash the expected 64-bit keyed hash of its causal state, or the digest of a document to fold
+     * @param trim only remove the actors without a live dot from its clock, or fold the document
      */
     record PurgeItem(Key key, long versionHash, boolean trim) {}
 

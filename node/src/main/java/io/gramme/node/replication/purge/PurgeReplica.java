@@ -17,7 +17,6 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Marker;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
-import io.gramme.node.store.document.Folding;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
@@ -51,6 +50,7 @@ final class PurgeReplica {
     private final PurgeLedger ledger;
     private final IntPredicate unsettled;
     private final PurgeHistory past;
+    private final Folds folds;
     private RecordStore records;
     private Runnable onFolded = () -> {};
     private BiPredicate<Key, StoredRecord> mayPurgeStrong = (key, stored) -> false;
@@ -72,6 +72,7 @@ final class PurgeReplica {
         this.past = past;
         this.unsettled = unsettled;
         this.clock = clock;
+        this.folds = new Folds(clock);
         this.ledger = ledger;
         this.records = records;
     }
@@ -101,6 +102,10 @@ final class PurgeReplica {
         if (outcome instanceof Unreadable) {
             return Holding.NOT_NOW;
         }
+        Holding ofFold = folds.judge(records, item);
+        if (ofFold != null) {
+            return ofFold;
+        }
         if (!(outcome instanceof HeaderFound found) || found.header().versionHash() != item.versionHash()) {
             return ledger.lists(item.key(), item.versionHash()) ? Holding.LISTED : Holding.OTHER;
         }
@@ -117,9 +122,7 @@ final class PurgeReplica {
             return mayPurgeStrong.test(item.key(), held.stored()) ? Holding.SAME : Holding.OTHER;
         }
         KeyRecord record = held.stored().record();
-        boolean agrees = item.trim()
-                ? PurgeRules.isTrimmable(record, clock.wallMillis())
-                : PurgeRules.isDead(record, clock.wallMillis());
+        boolean agrees = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
         return agrees ? Holding.SAME : Holding.OTHER;
     }
 
@@ -167,12 +170,12 @@ final class PurgeReplica {
             return list(item, LedgerEntry.purging(stored.record()), null, onDurable);
         }
         // Folding and trimming take separate rounds: an owner that misses the fold needs the vector to drop the shares.
-        KeyRecord folded = Folding.fold(stored.record(), clock.wallMillis());
+        StoredRecord folded = folds.folded(records, item);
         if (folded != null) {
-            return storeFolded(item.key(), new StoredRecord(stored.marker(), folded), onDurable);
+            return storeFolded(item.key(), folded, onDurable);
         }
         Trimmed trimmed =
-                PurgeRules.hasLongVector(stored.record()) ? stored.record().trimmed() : null;
+                PurgeRules.isTrimmable(stored.record()) ? stored.record().trimmed() : null;
         if (trimmed == null) {
             return false;
         }

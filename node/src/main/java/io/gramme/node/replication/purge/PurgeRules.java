@@ -3,11 +3,10 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
-import io.gramme.node.store.document.Folding;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
 
-/** Selects purge candidates: records with no live version, records whose version vector is too long, and documents to fold. Pure. */
+/** Selects purge candidates: records with no live version, and records whose version vector is too long. Pure. */
 final class PurgeRules {
     /** The due time of a record with a version that never expires. */
     static final long NEVER = Long.MAX_VALUE;
@@ -41,12 +40,8 @@ final class PurgeRules {
         return record.liveAt(nowMillis).isNotFound();
     }
 
-    /** Whether the version vector exceeds the limit and can be shortened, or the document can be folded. */
-    static boolean isTrimmable(KeyRecord record, long nowMillis) {
-        return hasLongVector(record) || Folding.fold(record, nowMillis) != null;
-    }
-
-    static boolean hasLongVector(KeyRecord record) {
+    /** Whether the version vector exceeds the limit and can be shortened. */
+    static boolean isTrimmable(KeyRecord record) {
         return record.context().vector().size() > Header.LONG_CLOCK_ENTRIES && record.trimmed() != null;
     }
 

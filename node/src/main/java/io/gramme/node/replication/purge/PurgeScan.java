@@ -4,6 +4,7 @@ import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.document.Folding;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
@@ -73,7 +74,7 @@ final class PurgeScan {
         Header header = cursor.header();
         boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
         if (tombstone) {
-            add(cursor.key(), header, false);
+            add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
             return 0;
         }
         if (!(records.lookup(Space.LIVE, cursor.key()) instanceof RecordStore.Held held)) {
@@ -82,9 +83,11 @@ final class PurgeScan {
         KeyRecord record = held.stored().record();
         long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
         if (due <= nowMillis) {
-            add(cursor.key(), header, false);
-        } else if (PurgeRules.isTrimmable(record, nowMillis)) {
-            add(cursor.key(), header, true);
+            add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
+        } else if (Folding.fold(record, nowMillis) != null) {
+            add(new PurgeItem(cursor.key(), Folding.digest(record, nowMillis), true), header);
+        } else if (PurgeRules.isTrimmable(record)) {
+            add(new PurgeItem(cursor.key(), header.versionHash(), true), header);
         } else {
             // A document's young receipts can be dropped once they are old.
             long aged = HybridClock.millis(record.hlc()) + PatchReceipts.KEEP_MILLIS;
@@ -94,13 +97,13 @@ final class PurgeScan {
         return 1;
     }
 
-    private void add(Key key, Header header, boolean trim) {
-        if (!allMembersUp && PurgeRules.needsAllMembers(header, trim)) {
+    private void add(PurgeItem item, Header header) {
+        if (!allMembersUp && PurgeRules.needsAllMembers(header, item.trim())) {
             deferred++;
             return;
         }
-        found.add(new PurgeItem(key, header.versionHash(), trim));
-        foundBytes += key.fieldBytes() + 16;
+        found.add(item);
+        foundBytes += item.key().fieldBytes() + 16;
     }
 
     private boolean isFull() {

@@ -1,10 +1,14 @@
 package io.gramme.node.store.document;
 
+import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
+import io.gramme.node.store.causality.DocumentEntry.Reset;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.SipHash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,12 +18,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shrinks a document's metadata without changing its value. It is safe only if all owners hold this version of the
- * record and no other node holds anything that they lack, as a purge round establishes.
+ * Shrinks a document's metadata without changing its value. It is safe only if the records of all owners have the same
+ * {@link #digest} and no other node holds anything that they lack, as a purge round establishes.
  *
  * <p>Every actor has then seen which shares are closed, so their totals are final and their resets are no longer
  * needed. The closed shares of a counter become one, under the dot of the newest. Folding issues no dot, so owners that
- * fold the same version get the same share, and a concurrent removal, which has seen that dot, removes it. The open
+ * fold the same shares get the same share, and a concurrent removal, which has seen that dot, removes it. The open
  * shares are closed for the next round.
  */
 public final class Folding {
@@ -28,6 +32,9 @@ public final class Folding {
 
     /** Each owner adds a share again as soon as it coordinates an increment. */
     private static final int USUAL_SHARES = 4;
+
+    /** A fixed, non-secret key, because every node must compute the same digest. */
+    private static final SipHash DIGEST_HASH = SipHash.withKey(0x4772616d6d650005L, 0x666f6c6444696773L);
 
     private final KeyRecord record;
     private final Document document;
@@ -58,6 +65,32 @@ public final class Folding {
      */
     public static @Nullable KeyRecord fold(KeyRecord record, long nowMillis) {
         return record.mayNeedFolding() ? fold(record, nowMillis, WORTHWHILE) : null;
+    }
+
+    /**
+     * Returns a hash of everything that folding would combine or drop. It leaves out the open shares and young receipts,
+     * so that owners can agree on it while patches continue.
+     */
+    public static long digest(KeyRecord record, long nowMillis) {
+        return new Folding(record).digest(nowMillis);
+    }
+
+    private long digest(long nowMillis) {
+        ByteSink sink = new ByteSink(1024).raw(holdsSurplusInClosedSharesOnly() ? 1 : 0);
+        for (Sibling sibling : record.siblings()) {
+            DocumentEntry entry = sibling.entry();
+            if (entry instanceof Share share && document.isClosed(sibling, share)) {
+                sink.varint(share.revision()).fixed64(document.net(sibling, share));
+            } else if (document.doubled.isDoubled(sibling) || document.doubled.isRemoved(sibling)) {
+                sink.raw(0);
+            } else if (!(entry instanceof Reset
+                    || (entry instanceof PatchReceipt && PatchReceipts.isOld(sibling, nowMillis)))) {
+                continue;
+            }
+            sink.fixed64(sibling.dot().actor()).varint(sibling.dot().counter());
+        }
+        byte[] bytes = sink.toByteArray();
+        return DIGEST_HASH.of(bytes, 0, bytes.length);
     }
 
     /** Tests use a lower threshold, so that short histories fold. */

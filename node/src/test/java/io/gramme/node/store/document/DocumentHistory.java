@@ -49,6 +49,11 @@ final class DocumentHistory {
     private final List<String> trace = new ArrayList<>();
     private int requests;
     private int folds;
+    private long proposedDigest;
+    /** The owners that have confirmed the proposed digest, or, once all have, that have not applied it yet. */
+    private final List<Owner> agreed = new ArrayList<>();
+
+    private boolean applying;
 
     /** What a history may contain besides patches and replication. */
     enum Event {
@@ -58,6 +63,8 @@ final class DocumentHistory {
         EXPIRY,
         AGEING,
         FOLD,
+        /** A fold whose steps alternate with patches, and whose owners hold different versions. */
+        BUSY_FOLD,
         TRIM,
         PURGE,
         /** Kinds and expiry times collide. The reference does not apply. */
@@ -140,7 +147,9 @@ final class DocumentHistory {
         time.millis += 1 + random.nextInt(500);
         int dice = random.nextInt(100);
         Owner owner = anyOwner();
-        if (dice < 36) {
+        if (events.contains(Event.BUSY_FOLD) && random.nextBoolean()) {
+            stepOfBusyFold(owner);
+        } else if (dice < 36) {
             request(owner, false);
         } else if (dice < 48) {
             retry(owner);
@@ -303,17 +312,17 @@ final class DocumentHistory {
         if (events.contains(Event.PURGE) && owners.get(0).replica.get().equals(DocumentReplica.ABSENT)) {
             time.millis += random.nextInt(2) * PatchReceipts.KEEP_MILLIS;
         }
-        KeyRecord agreed = owners.get(0).replica.record();
-        if (agreed.siblings().isEmpty()
-                || !owners.stream().allMatch(owner -> owner.replica.record().sameVersions(agreed))) {
+        KeyRecord common = owners.get(0).replica.record();
+        if (common.siblings().isEmpty()
+                || !owners.stream().allMatch(owner -> owner.replica.record().sameVersions(common))) {
             return;
         }
         forgetCopiesThatNoOwnerHas(owners.get(0));
         boolean dead = owners.get(0).replica.get().equals(DocumentReplica.ABSENT)
-                && time.millis - HybridClock.millis(agreed.hlc()) >= PatchReceipts.KEEP_MILLIS;
+                && time.millis - HybridClock.millis(common.hlc()) >= PatchReceipts.KEEP_MILLIS;
         if (dead && events.contains(Event.PURGE)) {
             onSomeOwners(Event.PURGE, DocumentReplica::purge);
-        } else if (events.contains(Event.TRIM) && random.nextInt(3) == 0 && agreed.trimmed() != null) {
+        } else if (events.contains(Event.TRIM) && random.nextInt(3) == 0 && common.trimmed() != null) {
             onSomeOwners(Event.TRIM, DocumentReplica::trim);
         } else if (events.contains(Event.FOLD)) {
             folds++;
@@ -322,6 +331,37 @@ final class DocumentHistory {
                 replica.fold();
                 assertThat(replica.get()).as("the view after folding").isEqualTo(before);
             });
+        }
+    }
+
+    private void stepOfBusyFold(Owner owner) {
+        if (random.nextBoolean()) {
+            trace.add(owner.name + " receives from all");
+            owners.forEach(owner::receive);
+        }
+        long digest = Folding.digest(owner.replica.record(), time.millis);
+        proposedDigest = agreed.isEmpty() ? digest : proposedDigest;
+        if (applying) {
+            if (agreed.remove(owner)
+                    && digest == proposedDigest
+                    && owner.replica.record().isDocument()) {
+                trace.add(owner.name + " folds");
+                folds++;
+                owner.replica.fold();
+                owner.sync();
+                happened.addAll(List.of(Event.FOLD, Event.BUSY_FOLD));
+            }
+            applying = !agreed.isEmpty();
+        } else if (digest != proposedDigest) {
+            agreed.clear();
+        } else if (!agreed.contains(owner)) {
+            trace.add(owner.name + " confirms " + digest);
+            owner.sync();
+            agreed.add(owner);
+            applying = agreed.size() == owners.size();
+            ReferenceDocument all = new ReferenceDocument();
+            owners.forEach(each -> all.join(each.seen));
+            inFlight.removeIf(copy -> applying && !all.covers(copy.seen));
         }
     }
 

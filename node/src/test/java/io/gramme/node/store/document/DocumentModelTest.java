@@ -33,6 +33,7 @@ class DocumentModelTest {
                 EnumSet.of(Event.CRASH, Event.RETRY, Event.AGEING),
                 EnumSet.of(Event.CRASH, Event.FOLD, Event.TRIM),
                 EnumSet.of(Event.CRASH, Event.RETRY, Event.FOLD),
+                EnumSet.of(Event.CRASH, Event.RETRY, Event.AGEING, Event.BUSY_FOLD),
                 EnumSet.of(Event.EXPIRY, Event.FOLD, Event.PURGE),
                 EnumSet.complementOf(EnumSet.of(Event.COLLISION, Event.EXPIRY)),
                 EnumSet.complementOf(EnumSet.of(Event.COLLISION)));
