@@ -44,13 +44,13 @@ final class Attempts {
     private static final Failure LATE = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
     private final Requests requests;
+    private final Call call;
     private final @Nullable Supplier<Call> repeat;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadline;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>();
     private final List<Attempt> underWay = new ArrayList<>();
-    private Call call;
     private Senders.@Nullable Sender sender;
     private int sent;
     /** The number of attempts in flight that are within the attempt timeout. */
@@ -191,7 +191,8 @@ final class Attempts {
         Key key = call.key();
         if (key != null && call.needsSender()) {
             sender = requests.senders().take(key);
-            call = call.with(Senders.HEADER, sender.sequence());
+            // The map belongs to this call alone, and no attempt has used it yet.
+            call.headers().put(Senders.HEADER, sender.sequence());
         }
         Call form = call;
         if (repeat != null && before() != Outcome.NONE) {

@@ -36,13 +36,6 @@ public record Call(
         return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(Senders.HEADER);
     }
 
-    /** Returns a copy with one more header. */
-    Call with(String header, String value) {
-        Map<String, String> all = new HashMap<>(headers);
-        all.put(header, value);
-        return new Call(method, path, query, all, body, key);
-    }
-
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
     boolean isStep() {
         return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);
