@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Increments that count once, and metadata that stays bounded, on complete nodes. */
@@ -147,6 +149,36 @@ class DocumentRetrySimTest {
         scene.run(Duration.ofSeconds(30));
 
         assertThat(scene.converged()).isEqualTo("1");
+    }
+
+    @Test
+    void aCounterThatIsNeverIdleIsFolded() {
+        DocumentScene scene = new DocumentScene(3, "repair.purgeAfter", "1m");
+        for (int restart = 1; restart <= 40; restart++) {
+            scene.restart(A);
+            scene.increment(1).sequence("sender", restart).at(A);
+        }
+        assertThat(scene.count(A, Share.class)).isEqualTo(40);
+        AtomicLong sent = new AtomicLong(40);
+        AtomicBoolean busy = new AtomicBoolean(true);
+        for (int caller = 0; caller < 3; caller++) {
+            incrementWhile(busy, scene, sent);
+        }
+
+        scene.until("the shares are folded", () -> scene.count(A, Share.class) < 4);
+
+        busy.set(false);
+        scene.run(Duration.ofSeconds(1));
+        assertThat(scene.converged()).isEqualTo(sent.toString());
+    }
+
+    private static void incrementWhile(AtomicBoolean busy, DocumentScene scene, AtomicLong sent) {
+        sent.incrementAndGet();
+        scene.increment(1).w(1).send(A, result -> {
+            if (busy.get()) {
+                incrementWhile(busy, scene, sent);
+            }
+        });
     }
 
     @Test
