@@ -1,9 +1,9 @@
 package io.gramme.node.replication.purge;
 
 /**
- * The purge horizon of each partition: the newest timestamp among purged records that have been dropped from the purge
- * ledger. A record on a restored disk that is not newer may have been purged. The horizon never falls. Confined to the
- * event loop for which it was created.
+ * The purge horizon of each partition: the newest timestamp among purged or trimmed records that have been dropped from
+ * the purge ledger. A record on a restored disk that is not newer may have been purged. The horizon never falls.
+ * Confined to the event loop for which it was created.
  */
 public interface PurgeHorizon {
     /** A horizon that always stays at 0. */

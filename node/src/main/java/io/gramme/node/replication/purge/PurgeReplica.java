@@ -296,8 +296,9 @@ final class PurgeReplica {
     }
 
     private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
-        KeyRecord purged = records.purged(item.key());
-        if (purged != null && item.hlc() <= purged.hlc()) {
+        // A trim counts too: the shorter vector no longer shows that the copy's versions were replaced.
+        LedgerEntry listed = ledger.entry(item.key());
+        if (listed != null && item.hlc() <= listed.asRecord().hlc()) {
             return PurgeCheckResult.PURGED;
         }
         // A strong key's record that was never chosen can have a later timestamp than the tombstone that outranked it.

@@ -277,7 +277,8 @@ public record KeyRecord(
      * Removes actors that have no live dot from the version vector. This is safe only under the conditions for a purge,
      * with the removed part recorded in every owner's purge ledger.
      *
-     * @return the trimmed record and the removed context, or {@code null} if no actor can be removed
+     * @return the trimmed record and the removed context, or {@code null} if no actor can be removed. The removed
+     *     context has this record's timestamp, by which an older copy on a restored disk is recognised
      */
     public @Nullable Trimmed trimmed() {
         VersionVector vector = context.vector();
@@ -293,7 +294,7 @@ public record KeyRecord(
             return null;
         }
         CausalContext shorter = context.withVector(vector.without(removed));
-        CausalContext gone = CausalContext.of(vector.without(kept), List.of(), 0);
+        CausalContext gone = CausalContext.of(vector.without(kept), List.of(), context.hlc());
         return new Trimmed(new KeyRecord(shorter, siblings, mode, retired), gone);
     }
 
