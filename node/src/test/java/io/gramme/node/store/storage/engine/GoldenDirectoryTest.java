@@ -2,10 +2,12 @@ package io.gramme.node.store.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.api.http.DocumentNode;
 import io.gramme.node.api.http.SimHttp;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
@@ -25,14 +28,15 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A data directory of each format version that was ever released opens, and holds what it held. {@code
- * -Dgolden.write=FILE} writes the engine's directory of the current version first, and {@code
- * -Dgolden.strong=FILE} that of a node with strong keys.
+ * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
+ * a node with strong keys, and {@code -Dgolden.documents=FILE} that of a node with documents.
  */
 class GoldenDirectoryTest {
     private static final String VERSION_1 = "/golden/engine-format-1.zip";
     private static final String LEVEL_4 = "/golden/engine-level-4.zip";
     private static final String STRONG_KEYS = "/golden/node-strong-keys.zip";
-    private static final Map<String, String> STRONG_SETTINGS = Map.of("repair.purgeAfter", "1m");
+    private static final String DOCUMENTS = "/golden/node-documents.zip";
+    private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
     private static final Key ROOM = EngineOnDisk.key("room");
 
@@ -80,7 +84,7 @@ class GoldenDirectoryTest {
 
     /** A whole node: its ring and promises, a value with a fence, a receipt, and a purged key. */
     private static SimFiles directoryWithStrongKeys() {
-        SimHttp cluster = SimHttp.start(1, STRONG_SETTINGS);
+        SimHttp cluster = SimHttp.start(1, SETTINGS);
         cluster.admin(0).send("POST", "/v1/admin/cluster/strong", "");
         cluster.data(0).send("PUT", "/v1/strong/b/gone", "x");
         cluster.data(0).send("DELETE", "/v1/strong/b/gone", "");
@@ -96,10 +100,7 @@ class GoldenDirectoryTest {
         if (write != null) {
             write(directoryWithStrongKeys(), Path.of(write));
         }
-        SimHttp cluster = SimHttp.start(1, STRONG_SETTINGS);
-        cluster.nodes().stop(0);
-        cluster.nodes().replaceDisk(0, files(STRONG_KEYS));
-        cluster.startNodes(0);
+        SimHttp cluster = startNodeOn(STRONG_KEYS);
         SimHttp.Port data = cluster.data(0);
 
         assertThat(data.get("/v1/strong/b/sum").text()).isEqualTo("42");
@@ -113,6 +114,66 @@ class GoldenDirectoryTest {
         assertThat(Objects.requireNonNull(cluster.node(0).records(0))
                         .purged(Key.of("b", "gone").strong()))
                 .isNotNull();
+    }
+
+    /** A whole node: a merge bucket, a folded counter, a deleted one, an item, and a post with every kind of entry. */
+    private static SimFiles directoryWithDocuments() {
+        SimHttp cluster = SimHttp.start(1, SETTINGS);
+        DocumentNode data = new DocumentNode(cluster, 0);
+        data.createMergeBucket();
+        data.incrementAcrossRestarts("folded", 40);
+        data.awaitFolding("folded");
+        data.patch("post", "{'merge':{'author':{'a/~\u00e9':true,'more':{}},'price':1.50,'tags':['old','kept']}}");
+        data.patch("post", "{'remove':{'/tags':['old']},'add':{'/tags':['new']},'inc':{'/views':7,'/likes':3}}");
+        // An actor needs no reset for its own share.
+        data.restart();
+        data.patch("post", "{'merge':{'likes':null}}");
+        data.patch("post", "{'inc':{'/views':10}}", "Idempotency-Key", "golden");
+        data.patch("post", "{'inc':{'/views':100}}", "Gramme-Sequence", "golden:2");
+        data.patch("post/item", "{'add':{'':[1,1.0,true]}}");
+        data.patch("expiring?ttl=1h", "{'inc':{'':-5}}");
+        data.patch("deleted", "{'inc':{'':5}}");
+        data.delete("deleted");
+        cluster.nodes().kill(0);
+        return cluster.nodes().disk(0);
+    }
+
+    @Test
+    void opensADirectoryWithDocuments() throws IOException {
+        String write = System.getProperty("golden.documents");
+        if (write != null) {
+            write(directoryWithDocuments(), Path.of(write));
+        }
+        SimHttp cluster = startNodeOn(DOCUMENTS);
+        DocumentNode data = new DocumentNode(cluster, 0);
+        String post = "{'author':{'a/~\u00e9':true,'more':{}},'price':1.50,'tags':['kept','new'],'views':117}";
+
+        assertThat(data.entries("post"))
+                .extracting(entry -> entry.getClass().getName())
+                .containsAll(Stream.of(DocumentEntry.class.getPermittedSubclasses())
+                        .map(Class::getName)
+                        .toList());
+        assertThat(data.isFolded("folded")).isTrue();
+        assertThat(Stream.of("post", "post/item", "folded", "expiring", "deleted")
+                        .map(data::read))
+                .containsExactly(post, "[1,1.0,true]", "40", "-5", "key-not-found");
+
+        data.patch("post", "{'inc':{'/views':10}}", "Idempotency-Key", "golden");
+        data.patch("post", "{'inc':{'/views':100}}", "Gramme-Sequence", "golden:2");
+        assertThat(data.read("post")).as("after two repeats").isEqualTo(post);
+        data.patch("folded", "{'inc':{'':1}}");
+        data.patch("deleted", "{'inc':{'':1}}");
+        cluster.nodes().stepClock(0, Duration.ofHours(2));
+        assertThat(Stream.of("folded", "deleted", "expiring").map(data::read))
+                .containsExactly("41", "1", "key-not-found");
+    }
+
+    private static SimHttp startNodeOn(String directory) throws IOException {
+        SimHttp cluster = SimHttp.start(1, SETTINGS);
+        cluster.nodes().stop(0);
+        cluster.nodes().replaceDisk(0, files(directory));
+        cluster.startNodes(0);
+        return cluster;
     }
 
     private static SimFiles files(String name) throws IOException {
