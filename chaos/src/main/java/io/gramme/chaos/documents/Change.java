@@ -37,6 +37,9 @@ final class Change {
     /** Whether the nodes' clocks jumped or disagreed while it could be retried, so that its receipt seemed old. */
     boolean clocksWereOff;
 
+    /** Whether the document may have been folded after its context was read. */
+    boolean followsAFold;
+
     int attempts;
     int refusals;
     int forwards;

@@ -1,5 +1,6 @@
 package io.gramme.chaos.documents;
 
+import io.gramme.chaos.cluster.Cluster;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ final class DocumentHistory {
 
     private static final long CLOCK_DRIFT_MILLIS = 2_000;
 
+    private static final long READ_NANOS = Cluster.BUDGET_MILLIS * 1_000_000L;
+
     private final Key key;
     private final DocumentClients.Conditions conditions;
     private final Consumer<String> problems;
@@ -30,6 +33,7 @@ final class DocumentHistory {
     private final List<Change> removers = new ArrayList<>();
     private final Map<String, Fact> facts = new HashMap<>();
     private long latestExpiryMillis;
+    private long lastFoldNanos = Long.MIN_VALUE;
 
     /**
      * The circumstances of a view.
@@ -49,6 +53,8 @@ final class DocumentHistory {
     void begin(Change change, long expiryMillis) {
         latestExpiryMillis = Math.max(latestExpiryMillis, expiryMillis);
         if (!change.removals.isEmpty()) {
+            View base = change.base;
+            change.followsAFold = base != null && base.endedNanos() - READ_NANOS <= lastFoldNanos;
             removers.add(change);
             for (Fact fact : facts.values()) {
                 if (change.removes(fact) && hasSeen(change, fact)) {
@@ -80,6 +86,12 @@ final class DocumentHistory {
                 problems.accept(key + ": a read showed " + fact + ", which was refused later");
             }
         }
+    }
+
+    /** Notes that the owners have agreed to fold the document. */
+    void onFold(long nowNanos) {
+        lastFoldNanos = nowNanos;
+        removers.forEach(remover -> remover.followsAFold |= remover.base != null && remover.isOpen());
     }
 
     /** Returns the fact with this name, or {@code null}. */
@@ -128,7 +140,9 @@ final class DocumentHistory {
             return;
         }
         for (Change remover : fact.removers) {
-            if (view.covers(remover) || occasion.included.test(remover)) {
+            // Folding forgets which entries were copies, so an older context removes only the one that it covers.
+            boolean mayMissACopy = remover.followsAFold && change.wasRepeated() && fact.kind != Fact.Kind.INCREMENT;
+            if (!mayMissACopy && (view.covers(remover) || occasion.included.test(remover))) {
                 report(occasion, fact + ", which " + remover + " has removed");
             }
         }

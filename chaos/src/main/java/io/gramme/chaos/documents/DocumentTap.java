@@ -9,6 +9,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
@@ -74,7 +75,7 @@ public final class DocumentTap implements MessageTap {
                     change.forwards++;
                 }
             } else if (message instanceof PurgeApply apply) {
-                apply.items().forEach(item -> race(item.key()));
+                apply.items().forEach(this::onRound);
             }
         } catch (MalformedRecordException malformed) {
             clients.problem(machine + " sent a message that cannot be decoded: " + malformed.getMessage());
@@ -82,12 +83,16 @@ public final class DocumentTap implements MessageTap {
         next.onMessage(machine, message);
     }
 
-    private void race(Key key) {
+    private void onRound(PurgeItem item) {
+        Key key = item.key();
         if (!DocumentClients.isDocument(key)) {
             return;
         }
         clients.clocks().look();
         strays.look(key);
+        if (item.trim()) {
+            clients.history(key).onFold(clients.nowNanos());
+        }
         if (!clients.isStopped() && racesLeft > 0 && random.nextInt(3) == 0) {
             racesLeft--;
             clients.count(CoverageEvent.PATCH_RACED_A_ROUND);
