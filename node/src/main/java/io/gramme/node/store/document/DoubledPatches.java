@@ -2,6 +2,7 @@ package io.gramme.node.store.document;
 
 import io.gramme.node.store.causality.DocumentEntry.Increment;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
+import io.gramme.node.store.causality.DocumentEntry.Register;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
@@ -25,7 +26,10 @@ final class DoubledPatches {
     private final List<List<Sibling>> groups = new ArrayList<>();
 
     private final Set<Dot> receipts = new HashSet<>();
-    private final Set<Dot> removed = new HashSet<>();
+
+    /** The registers and elements whose counterparts were removed, each with the receipts of its patch. */
+    private final Map<Dot, List<Sibling>> removed = new HashMap<>();
+
     private final Map<Dot, Long> surplus = new HashMap<>();
 
     private DoubledPatches() {}
@@ -75,6 +79,37 @@ final class DoubledPatches {
                 deduct(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
             }
         }
+        keepMutuallyOverwritten(record);
+    }
+
+    /**
+     * If two owners applied two patches of one field or element in opposite orders, each overwrote a copy of the other.
+     * Nothing would be left, so an entry stays if the one that overwrote its counterpart no longer counts either.
+     */
+    private void keepMutuallyOverwritten(KeyRecord record) {
+        Map<Object, List<Dot>> bySubject = new HashMap<>();
+        for (Sibling sibling : record.siblings()) {
+            if (isRemoved(sibling)) {
+                Object subject = sibling.entry() instanceof Register field ? field.path() : sibling.entry();
+                bySubject.computeIfAbsent(subject, unused -> new ArrayList<>()).add(sibling.dot());
+            }
+        }
+        for (List<Dot> dots : bySubject.values()) {
+            List<Dot> overwritten = dots.stream()
+                    .filter(other -> dots.stream().anyMatch(one -> overwroteCopy(one, other)))
+                    .toList();
+            overwritten.forEach(removed::remove);
+        }
+    }
+
+    /** Whether the actor of one entry had applied the patch of an entry of another actor. */
+    private boolean overwroteCopy(Dot one, Dot other) {
+        List<Sibling> copies = removed.getOrDefault(other, List.of());
+        return one.actor() != other.actor()
+                && !copies.equals(removed.get(one))
+                && copies.stream()
+                        .map(Sibling::dot)
+                        .anyMatch(copy -> copy.actor() == one.actor() && copy.counter() < one.counter());
     }
 
     /** The copies number their registers and elements alike, so each has a counterpart at the same distance. */
@@ -82,7 +117,7 @@ final class DoubledPatches {
         for (int i = 1; i <= PatchReceipts.of(copies.get(0)).writes(); i++) {
             List<Dot> counterparts = counterparts(copies, i);
             if (!held.containsAll(counterparts)) {
-                removed.addAll(counterparts);
+                counterparts.forEach(dot -> removed.put(dot, copies));
             }
         }
     }
@@ -136,7 +171,7 @@ final class DoubledPatches {
 
     /** Whether the counterpart of a register or element was removed. */
     boolean isRemoved(Sibling sibling) {
-        return !removed.isEmpty() && removed.contains(sibling.dot());
+        return !removed.isEmpty() && removed.containsKey(sibling.dot());
     }
 
     /** The sum of a series' increments that do not count. */

@@ -77,6 +77,28 @@ class PatchReceiptsTest {
     }
 
     @Test
+    void twoDoubledPatchesThatOverwroteEachOtherKeepTheirFieldAndElement() {
+        String first = "{'merge':{'t':1},'add':{'/s':['e']}}";
+        String second = "{'merge':{'t':2},'add':{'/s':['e']}}";
+        c.receive(a.patch(first, id(1))).patch(second, id(2));
+        time.millis += 1_000;
+        b.patch(second, id(2)).patch(first, id(1));
+
+        assertThat(c.receive(b).get()).isEqualTo("{'s':['e'],'t':2}");
+    }
+
+    @Test
+    void aFieldThatTwoDoubledPatchesSetStaysRemoved() {
+        String first = "{'merge':{'kept':0,'t':1}}";
+        String second = "{'merge':{'t':2}}";
+        a.patch(first, id(1)).patch(second, id(2)).merge("{'t':null}");
+        b.patch(first, id(1));
+        c.patch(second, id(2));
+
+        assertThat(a.receive(b).receive(c).get()).isEqualTo("{'kept':0}");
+    }
+
+    @Test
     void aLateRetryDoesNotOverwriteALaterWrite() {
         a.patch("{'merge':{'t':'first'}}", id(1)).merge("{'t':'second'}");
         time.millis += 1_000;
