@@ -3,7 +3,6 @@ package io.gramme.client;
 import io.gramme.client.json.Json;
 import io.gramme.client.json.JsonObject;
 import io.gramme.ring.Key;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -60,11 +59,11 @@ public final class Batch {
         AsyncBucket<K, V> async = bucket.async();
         CompletableFuture<Siblings<V>> future = new CompletableFuture<>();
         Key full = async.full(key);
-        add(full, operation("get", full), future, (result, node) -> {
+        add(full, operation("get", full), future, (result, response) -> {
             if (BatchResults.isNotFound(result) || BatchResults.status(result) < 400) {
                 future.complete(BatchResults.siblings(result, async.values()));
             } else {
-                future.completeExceptionally(BatchResults.exception(node, result));
+                future.completeExceptionally(BatchResults.exception(response.node(), result, Outcome.NONE));
             }
         });
         return future;
@@ -293,19 +292,19 @@ public final class Batch {
         AsyncBucket<K, V> async = bucket.async();
         Key full = async.full(key);
         CompletableFuture<WriteResult> future = new CompletableFuture<>();
-        add(full, json, future, (result, node) -> {
+        add(full, json, future, (result, response) -> {
             if (BatchResults.status(result) < 300) {
                 WriteResult written = BatchResults.written(result);
                 async.policy().onSeen(full, written.context());
                 future.complete(written);
             } else {
-                future.completeExceptionally(BatchResults.exception(node, result));
+                future.completeExceptionally(BatchResults.exception(response.node(), result, response.before()));
             }
         });
         return future;
     }
 
-    private void add(Key key, JsonObject json, CompletableFuture<?> future, BiConsumer<Json, URI> onResult) {
+    private void add(Key key, JsonObject json, CompletableFuture<?> future, BiConsumer<Json, FinalResponse> onResult) {
         add(new BatchOperation.Plain(key, json.toString(), onResult, future));
     }
 

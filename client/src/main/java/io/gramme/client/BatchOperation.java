@@ -2,7 +2,6 @@ package io.gramme.client;
 
 import io.gramme.client.json.Json;
 import io.gramme.ring.Key;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -29,11 +28,11 @@ sealed interface BatchOperation permits BatchOperation.Plain, PatchBatchOperatio
     /**
      * An operation on a plain key or an item.
      *
-     * @param handler receives the result and the node that returned it
+     * @param handler receives the result and the response that contains it
      */
-    record Plain(Key key, String text, int bytes, BiConsumer<Json, URI> handler, CompletableFuture<?> future)
+    record Plain(Key key, String text, int bytes, BiConsumer<Json, FinalResponse> handler, CompletableFuture<?> future)
             implements BatchOperation {
-        Plain(Key key, String text, BiConsumer<Json, URI> handler, CompletableFuture<?> future) {
+        Plain(Key key, String text, BiConsumer<Json, FinalResponse> handler, CompletableFuture<?> future) {
             this(key, text, text.getBytes(StandardCharsets.UTF_8).length + ",".length(), handler, future);
         }
 
@@ -44,7 +43,7 @@ sealed interface BatchOperation permits BatchOperation.Plain, PatchBatchOperatio
 
         @Override
         public boolean onResult(Json result, FinalResponse response) {
-            handler.accept(result, response.node());
+            handler.accept(result, response);
             return true;
         }
 

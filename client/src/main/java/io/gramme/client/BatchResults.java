@@ -66,9 +66,13 @@ final class BatchResults {
         return status(result) == 404 && result.at("problem").at("type").text("").endsWith("/key-not-found");
     }
 
-    /** Maps a failed operation to the same exception as the equivalent single request. */
-    static GrammeException exception(URI node, Json result) {
-        return Problems.exception(node, answer(result), Outcome.NONE);
+    /**
+     * Maps a failed operation to the same exception as the equivalent single request.
+     *
+     * @param before the possible effect of the batch's other attempts on this operation
+     */
+    static GrammeException exception(URI node, Json result, Outcome before) {
+        return Problems.exception(node, answer(result), before);
     }
 
     /** Returns the status, problem, context and version of a result as the response to a single request. */

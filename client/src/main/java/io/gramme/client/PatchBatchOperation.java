@@ -90,7 +90,7 @@ final class PatchBatchOperation implements BatchOperation {
             succeed(BatchResults.written(result));
             return true;
         }
-        GrammeException failure = Problems.exception(batch.node(), BatchResults.answer(result), batch.before());
+        GrammeException failure = BatchResults.exception(batch.node(), result, batch.before());
         if (mayRepeat && failure.retryable() && failure.outcome() != Outcome.NONE) {
             repeat(failure);
         } else {

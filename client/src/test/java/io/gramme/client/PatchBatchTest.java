@@ -151,4 +151,16 @@ class PatchBatchTest {
                         - cluster.wire.data().get(1).atMillis())
                 .isEqualTo(500);
     }
+
+    @Test
+    void aWriteThatFailsInARepeatedBatchMayHaveBeenAppliedByTheFirstAttempt() {
+        Bucket<String, String> plain = cluster.client.bucket("plain", Codec.utf8(), Codec.utf8());
+        CompletableFuture<WriteResult> put = batch.put(plain, "a", "1", Context.none());
+        CompletableFuture<Siblings<String>> get = batch.get(plain, "b");
+        String overloaded = "{\"status\":503,\"problem\":" + problem("overloaded", "none") + "}";
+        send(Fate.reset(1), results(1, overloaded, overloaded));
+
+        assertThat(((GrammeException) failure(cluster, put)).outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(((GrammeException) failure(cluster, get)).outcome()).isEqualTo(Outcome.NONE);
+    }
 }
