@@ -201,4 +201,20 @@ class DocumentRetrySimTest {
         assertThat(requireNonNull(scene.held(A)).context().size()).isLessThanOrEqualTo(200);
         assertThat(largest).isLessThan(4_000);
     }
+
+    @Test
+    void aPatchIsRefusedIfNoMessageCouldCarryItsRecord() {
+        DocumentScene scene = new DocumentScene(3, "limits.maxValue", "8MiB", "storage.segment", "32MiB");
+        String first = "['" + "x".repeat(6 << 20) + "']";
+        scene.put(first).w(3).at(A);
+        scene.patch("{'remove':{'':" + first + "}}").w(3).at(A);
+
+        RequestFailure failure =
+                scene.patch("{'add':{'':" + first.replace('x', 'y') + "}}").failsAt(A);
+
+        assertThat(failure.reason()).isEqualTo(RequestFailure.Reason.DOCUMENT_TOO_LARGE);
+        assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
+        scene.put("[1]").at(A);
+        assertThat(scene.converged()).isEqualTo("[1]");
+    }
 }

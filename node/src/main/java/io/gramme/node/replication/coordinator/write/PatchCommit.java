@@ -21,6 +21,7 @@ import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
@@ -49,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 final class PatchCommit {
     private static final int BUSY_MILLIS = 100;
     private static final int MARKER_BYTES = 20;
+    private static final String RECORD_TOO_LARGE = "with its removed elements and concurrent values, the document's"
+            + " record would exceed 16 MiB; read the document and put it again, or split it";
 
     private final List<PendingPatch> patches;
     /** The patch with the latest deadline. Its time limits the commit, and its trace shows the replicas. */
@@ -281,6 +284,13 @@ final class PatchCommit {
     private void replicate(
             DocumentEditor editor, Marker marker, List<PendingPatch> contained, Replication.Round round) {
         KeyRecord record = editor.record();
+        long bound = RecordCodec.sizeBound(record);
+        // The limit on the JSON does not cover exclusions, which repeat elements that are no longer shown.
+        if (bound > Coordination.MAX_RECORD_BYTES
+                && RecordCodec.encode(record).length > Coordination.MAX_RECORD_BYTES) {
+            fail(Failures.refused(Reason.DOCUMENT_TOO_LARGE, RECORD_TOO_LARGE, 0, route));
+            return;
+        }
         Dot dot = Invariants.present(contained.get(0).dot, "the record contains the patch");
         ClientWrite shared = shared(contained);
         if (!editor.hasChanged()) {
@@ -288,8 +298,7 @@ final class PatchCommit {
             return;
         }
         Storage.WriteKind kind = record.holdsOnlyTombstones() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
-        LocalCopy.Room room =
-                copy.reserve(kind, (int) Math.min(RecordCodec.sizeBound(record) + MARKER_BYTES, Integer.MAX_VALUE));
+        LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bound + MARKER_BYTES, Integer.MAX_VALUE));
         Storage.Reservation reservation = room.reservation();
         if (reservation == null) {
             fail(VersionAssigner.noRoom(
