@@ -16,6 +16,7 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Epoch;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -79,7 +80,7 @@ public final class ForwardedCodec {
             sink.text(node.reason());
         }
         sink.text(onWire(failure.outcome().text()));
-        sink.text(failure.detail());
+        sink.text(shortened(failure.detail()));
         CausalContext context = failure.context();
         sink.raw(context == null ? 0 : 1);
         if (context != null) {
@@ -88,6 +89,13 @@ public final class ForwardedCodec {
         sink.text(failure.etag() == null ? "" : failure.etag());
         sink.varint(failure.retryAfterMillis());
         epoch(failure.epoch(), sink);
+    }
+
+    /** A detail may quote a client's text. A character takes at most three bytes. */
+    private static String shortened(String detail) {
+        return detail.getBytes(StandardCharsets.UTF_8).length <= MAX_TEXT
+                ? detail
+                : detail.substring(0, MAX_TEXT / 3 - 1) + "...";
     }
 
     private static void epoch(Epoch epoch, ByteSink sink) {

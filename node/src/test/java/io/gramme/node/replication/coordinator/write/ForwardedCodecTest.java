@@ -27,4 +27,14 @@ class ForwardedCodecTest {
         byte[] body = ForwardedCodec.encode(RequestFailure.of(Reason.NOT_ENOUGH_REPLICAS, Outcome.UNKNOWN, ""));
         assertThat(new String(body, StandardCharsets.ISO_8859_1)).contains("\23NOT_ENOUGH_REPLICAS", "\7UNKNOWN");
     }
+
+    @Test
+    void shortensADetailThatTheReceiverWouldReject() throws MalformedRecordException {
+        RequestFailure failure = RequestFailure.of(Reason.INVALID_PATCH, Outcome.NONE, "\u20ac".repeat(400));
+
+        RequestFailure received = (RequestFailure) ForwardedCodec.decode(ForwardedCodec.encode(failure));
+
+        assertThat(received.reason()).isEqualTo(Reason.INVALID_PATCH);
+        assertThat(received.detail()).isEqualTo("\u20ac".repeat(340) + "...");
+    }
 }
