@@ -123,7 +123,7 @@ public record KeyRecord(
         return false;
     }
 
-    /** Whether this is a document with enough metadata to be examined for folding. */
+    /** Whether this is a document with enough metadata to be examined for folding, or with a doubled patch. */
     public boolean mayNeedFolding() {
         int count = 0;
         for (int i = 0; i < siblings.size(); i++) {
@@ -134,7 +134,23 @@ public record KeyRecord(
                     ? 1
                     : 0;
         }
-        return count > MOST_UNFOLDED_ENTRIES;
+        return count > MOST_UNFOLDED_ENTRIES || (count > 1 && hasDoubledWrites());
+    }
+
+    /** Whether two receipts belong to one patch that wrote fields or elements. */
+    private boolean hasDoubledWrites() {
+        List<DocumentEntry.PatchTag> tags = new ArrayList<>(0);
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).entry() instanceof DocumentEntry.PatchReceipt receipt
+                    && receipt.tag() != null
+                    && receipt.writes() > 0) {
+                if (tags.contains(receipt.tag())) {
+                    return true;
+                }
+                tags.add(receipt.tag());
+            }
+        }
+        return false;
     }
 
     /** Whether no version holds a value, expired or not. */

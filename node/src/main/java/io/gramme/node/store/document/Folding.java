@@ -110,7 +110,10 @@ public final class Folding {
         for (List<Sibling> ofCounter : shares.values()) {
             gain += Math.max(0, ofCounter.size() - USUAL_SHARES);
         }
-        if (gain < worthwhile) {
+        // The hidden entries of a doubled patch would keep a deleted document from being purged.
+        boolean blocksPurge =
+                document.root.isAbsent() && record.siblings().stream().anyMatch(document.doubled::isRemoved);
+        if (gain < worthwhile && !blocksPurge) {
             return null;
         }
         shares.values().forEach(ofCounter -> foldCounter(ofCounter, settles));

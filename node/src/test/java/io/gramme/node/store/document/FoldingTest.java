@@ -160,4 +160,20 @@ class FoldingTest {
         a.apply(edit(Patch.DELETE, a.record().context(), null));
         assertThat(a.get()).isEqualTo(ABSENT);
     }
+
+    @Test
+    void dropsTheHiddenCopyOfADeletedPutSoThatTheKeyCanBePurged() {
+        Patch put = DocumentReplica.parse(Patch.Format.REPLACEMENT, "{'title':'Hi'}");
+        a.apply(edit(put, null, id(1)));
+        b.apply(edit(put, null, id(1)));
+        assertThat(Folding.fold(KeyRecord.merge(a.record(), b.record()), time.millis))
+                .isNull();
+
+        KeyRecord deleted = a.delete().receive(b).record();
+        assertThat(a.get()).isEqualTo(ABSENT);
+        assertThat(deleted.holdsOnlyTombstones()).isFalse();
+        assertThat(Folding.fold(deleted, time.millis)).isNotNull();
+        assertThat(a.fold().receive(b).record().holdsOnlyTombstones()).isTrue();
+        assertThat(Folding.fold(a.record(), time.millis)).isNull();
+    }
 }
