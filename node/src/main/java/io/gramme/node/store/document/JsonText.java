@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -71,7 +72,10 @@ final class JsonText {
             if (c < ' ' || c == '"' || c == '\\' || isUnpaired(text, i)) {
                 out.append(text, plainFrom, i).append('\\');
                 int known = SHORT_ESCAPES.indexOf(c);
-                out.append(known >= 0 ? SHORT_LETTERS.substring(known, known + 1) : "u%04x".formatted((int) c));
+                out.append(
+                        known >= 0
+                                ? SHORT_LETTERS.substring(known, known + 1)
+                                : "u" + HexFormat.of().toHexDigits(c));
                 plainFrom = i + 1;
             }
         }

@@ -16,12 +16,12 @@ import io.gramme.node.store.document.DocumentEditor.Obstacle;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.Field.Kind;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,6 @@ final class PatchEffect {
     private final IdentityHashMap<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
 
     private final List<Sibling> resets = new ArrayList<>(0);
-    private final Map<String, Set<String>> arrays = new HashMap<>();
     private long writeCounter;
     private long lastCounter;
     private long expiryMillis;
@@ -79,8 +78,8 @@ final class PatchEffect {
         if (patch.merge() != null) {
             merge(document.root, List.of(), patch.merge());
         }
-        patch.removals().forEach(this::remove);
-        patch.additions().forEach(this::add);
+        forEachSet(patch.removals(), this::remove);
+        forEachSet(patch.additions(), this::add);
         for (int i = 0; i < patch.increments().size(); i++) {
             increment(patch.increments().get(i), origin.receipt.counter() + i);
         }
@@ -118,34 +117,53 @@ final class PatchEffect {
         }
     }
 
-    private void remove(Patch.Member member) {
-        Field set = open(member.path(), Kind.SET, "remove from");
-        drop(set, sibling -> isElement(sibling, member.json()));
-        boolean inArray = false;
+    /** Passes the members of each set together, so that its entries are searched once and not for every member. */
+    private static void forEachSet(List<Patch.Member> members, BiConsumer<List<String>, List<String>> change) {
+        for (int next = 0; next < members.size(); ) {
+            List<String> path = members.get(next).path();
+            List<String> elements = new ArrayList<>();
+            while (next < members.size() && members.get(next).path().equals(path)) {
+                elements.add(members.get(next++).json());
+            }
+            change.accept(path, elements);
+        }
+    }
+
+    private void remove(List<String> path, List<String> elements) {
+        Field set = open(path, Kind.SET, "remove from");
+        Set<String> removed = new HashSet<>(elements);
+        drop(set, sibling -> isElement(sibling, removed));
+        Set<String> inArray = new LinkedHashSet<>();
         for (Sibling sibling : set.entries) {
-            inArray |= sibling.entry() instanceof Register register
-                    && Kind.of(register) == Kind.SET
-                    && isSeen(sibling)
-                    && arrays.computeIfAbsent(register.json(), json -> new HashSet<>(JsonText.items(json)))
-                            .contains(member.json());
+            if (sibling.entry() instanceof Register register && Kind.of(register) == Kind.SET && isSeen(sibling)) {
+                JsonText.items(register.json()).stream()
+                        .filter(removed::contains)
+                        .forEach(inArray::add);
+            }
         }
-        if (inArray) {
+        if (!inArray.isEmpty()) {
             // An earlier exclusion is not enough, because a writer that has not seen this array may drop it.
-            Exclusion exclusion = new Exclusion(member.path(), member.json());
-            entries(set).removeIf(sibling -> exclusion.equals(sibling.entry()));
-            put(set, ++lastCounter, exclusion);
+            entries(set).removeIf(sibling -> sibling.entry() instanceof Exclusion old && inArray.contains(old.json()));
+            inArray.forEach(json -> put(set, ++lastCounter, new Exclusion(path, json)));
         }
     }
 
-    private void add(Patch.Member member) {
-        Field set = open(member.path(), Kind.SET, "add to");
-        entries(set).removeIf(sibling -> isElement(sibling, member.json()));
-        grownAt = member.path();
-        put(set, ++writeCounter, new Element(member.path(), member.json()));
+    private void add(List<String> path, List<String> elements) {
+        Field set = open(path, Kind.SET, "add to");
+        Set<String> added = new HashSet<>(elements);
+        entries(set).removeIf(sibling -> isElement(sibling, added));
+        grownAt = path;
+        for (String json : elements) {
+            // A repeated element still uses up its dot, because the receipt counts it.
+            writeCounter++;
+            if (added.remove(json)) {
+                put(set, writeCounter, new Element(path, json));
+            }
+        }
     }
 
-    private static boolean isElement(Sibling sibling, String json) {
-        return sibling.entry() instanceof Element element && element.json().equals(json);
+    private static boolean isElement(Sibling sibling, Set<String> among) {
+        return sibling.entry() instanceof Element element && among.contains(element.json());
     }
 
     /** @param position a dot counter of this patch that none of its other increments has; it names a new series */

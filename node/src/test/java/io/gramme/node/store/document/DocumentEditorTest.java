@@ -8,6 +8,7 @@ import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.document.DocumentEditor.Applied;
@@ -322,5 +323,14 @@ class DocumentEditorTest {
         a.apply(edit(Patch.DELETE, read, null));
 
         assertThat(a.get()).isEqualTo("{'s':['x']}");
+    }
+
+    @Test
+    void appliesRepeatedElementsOfSeveralSetsOnce() {
+        a.put("{'s':[1,2],'t':[1]}").patch("{'add':{'/s':[3,4,3],'/t':[3]}}");
+        a.patch("{'remove':{'/s':[1,4,1],'/t':[2]},'add':{'/s':[3]}}");
+        assertThat(a.get()).isEqualTo("{'s':[2,3],'t':[1,3]}");
+        assertThat(a.count(DocumentEntry.Element.class)).isEqualTo(2);
+        assertThat(a.count(DocumentEntry.Exclusion.class)).isEqualTo(1);
     }
 }
