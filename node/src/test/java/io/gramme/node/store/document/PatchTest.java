@@ -1,7 +1,7 @@
 package io.gramme.node.store.document;
 
 import static io.gramme.node.store.document.DocumentReplica.parse;
-import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -164,7 +164,7 @@ class PatchTest {
 
     @Test
     void rejectsBodiesThatAreNotUtf8() {
-        assertThat(errorOf(Format.REPLACEMENT, "{}".getBytes(UTF_16))).contains("UTF-8");
+        assertThat(errorOf(Format.REPLACEMENT, "\"\u00e9\"".getBytes(UTF_16LE))).contains("UTF-8");
         assertThat(errorOf(Format.MERGE, new byte[] {'"', (byte) 0xE9, '"'})).contains("UTF-8");
     }
 
