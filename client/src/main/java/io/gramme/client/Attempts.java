@@ -133,19 +133,27 @@ final class Attempts {
             fail(outOfTime());
             return;
         }
-        Nodes nodes = requests.nodes();
-        Set<Node> avoided = call.isRead() ? tried : nodes.withFull(tried);
-        Node node = call.isStrong()
-                ? nodes.reserveProposer(call.key(), avoided)
-                : call.isPatch() || call.isConditionalWrite()
-                        ? nodes.reserveFirstOwner(call.key(), avoided)
-                        : nodes.reserve(call.key(), avoided);
+        Node node = reserve();
         if (node == null) {
             queueUp();
             return;
         }
         send(node, remaining);
         armHedge();
+    }
+
+    private @Nullable Node reserve() {
+        Nodes nodes = requests.nodes();
+        Set<Node> avoided = call.isRead() ? tried : nodes.withFull(tried);
+        if (call.isStrong()) {
+            return nodes.reserveProposer(call.key(), avoided);
+        }
+        if (call.isPatch()) {
+            return nodes.reserveForPatch(call.key(), avoided);
+        }
+        return call.isConditionalWrite()
+                ? nodes.reserveFirstOwner(call.key(), avoided)
+                : nodes.reserve(call.key(), avoided);
     }
 
     /** One attempt on one node. Its fields are guarded by the request's lock. */
@@ -281,6 +289,9 @@ final class Attempts {
                 }
             } else {
                 node.onDone(now - begun, now);
+            }
+            if (call.isPatch()) {
+                node.onPatch(status == 503 || status == 504, now);
             }
             requests.nodes().onEpoch(answer.header("gramme-ring-epoch"));
         }

@@ -11,6 +11,7 @@ final class Node {
     private final URI address;
     private final NodeLoad load = new NodeLoad();
     private static final long FULL_NANOS = 2_000_000_000L;
+    private static final long PATCH_TRIAL_NANOS = 5_000_000_000L;
 
     private int failures;
     private boolean resting;
@@ -22,6 +23,9 @@ final class Node {
 
     private boolean full;
     private long fullUntil;
+
+    private boolean failsPatches;
+    private long nextPatchTrial;
 
     Node(URI address) {
         this.address = address;
@@ -118,6 +122,24 @@ final class Node {
     synchronized void onFull(long now) {
         full = true;
         fullUntil = now + FULL_NANOS;
+    }
+
+    /** Records whether the node failed a patch with 503 or 504, as it does when it is cut off from its peers. */
+    synchronized void onPatch(boolean failed, long now) {
+        failsPatches = failed;
+        nextPatchTrial = now + PATCH_TRIAL_NANOS;
+    }
+
+    /**
+     * Whether to send a patch here. A node that fails patches gets one every few seconds until one succeeds, because
+     * each failure uses up the retry budget and may leave a second copy of the patch.
+     */
+    synchronized boolean claimPatch(long now) {
+        if (failsPatches && now - nextPatchTrial < 0) {
+            return false;
+        }
+        nextPatchTrial = now + PATCH_TRIAL_NANOS;
+        return true;
     }
 
     /** Whether the node recently reported a full disk. */

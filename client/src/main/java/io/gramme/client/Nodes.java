@@ -97,6 +97,21 @@ final class Nodes implements NodeNews {
         return reserveInOrder(routes.owners(key), 0, key, tried);
     }
 
+    /** Like {@link #reserveFirstOwner}, but passes over the owners that fail patches, unless all do. */
+    @Nullable
+    Node reserveForPatch(@Nullable Key key, Set<Node> tried) {
+        long now = wire.nanos();
+        for (Node owner : routes.owners(key)) {
+            if (owner.isUp()
+                    && !tried.contains(owner)
+                    && owner.claimPatch(now)
+                    && owner.tryReserve(settings.maxInFlightPerNode())) {
+                return owner;
+            }
+        }
+        return reserveFirstOwner(key, tried);
+    }
+
     /** Like {@link #reserve}, but prefers the owner that the nodes choose as the proposer of a strong key. */
     @Nullable
     Node reserveProposer(@Nullable Key key, Set<Node> tried) {

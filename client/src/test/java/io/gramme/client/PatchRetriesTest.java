@@ -145,6 +145,24 @@ class PatchRetriesTest {
     }
 
     @Test
+    void anOwnerThatMissesItsQuorumGetsOnlyOccasionalPatchesUntilOneSucceeds() {
+        add(Fate.answer(5, 200, Map.of("gramme-ring-epoch", "1"), "1"));
+        cluster.wire.sent.clear();
+
+        add(failed(503, "quorum-failed", "partial"), COUNTED);
+        add(COUNTED);
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        cluster.wire.after(Duration.ofSeconds(6), () -> pause.complete(null));
+        cluster.wire.run(pause);
+        cluster.wire.run(CompletableFuture.allOf(start(COUNTED), start(COUNTED)));
+        add(COUNTED);
+
+        assertThat(cluster.wire.data())
+                .extracting(sent -> sent.node().getPort())
+                .containsExactly(7072, 7073, 7073, 7072, 7073, 7072);
+    }
+
+    @Test
     void aStripeKeepsABoundedNumberOfSendersWithValidNames() {
         Senders senders = new Senders(() -> new UUID(-1, -1).toString());
         Key key = Key.of(new byte[] {'b'}, new byte[] {'k'});
