@@ -93,6 +93,11 @@ final class Applications implements AutoCloseable {
         return client;
     }
 
+    /** Returns the client of the older release's SDK. */
+    Client olderClient() {
+        return olderClient;
+    }
+
     /** Returns whether the older SDK uses client streams, or true if it does not support them. */
     boolean olderUsesStreams() {
         return olderSdk.usesStreams();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Upgrades three nodes of the older release, rolls back, upgrades again and raises the feature level. Between these
- * steps it checks the lists of a bucket that the older release has written. Finally it enables strong keys and restarts
- * the nodes again while counters are incremented.
+ * steps it checks the lists of a bucket that the older release has written, and afterwards it patches that release's
+ * JSON values. Finally it enables strong keys and restarts the nodes again while both kinds of counter are incremented.
  */
 final class UpgradeRun implements AutoCloseable {
     private static final List<String> JVM =
@@ -34,6 +34,7 @@ final class UpgradeRun implements AutoCloseable {
     private final ListChecks lists;
     private final ItemChecks items;
     private final StrongChecks strong;
+    private final DocumentChecks documents;
     private final List<String> table = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
     private final long begun = System.nanoTime();
@@ -54,6 +55,7 @@ final class UpgradeRun implements AutoCloseable {
         this.lists = new ListChecks(cluster, options.keys(), line -> say("  %s", line), broken::add);
         this.items = new ItemChecks(cluster, broken::add);
         this.strong = new StrongChecks(cluster, line -> say("  %s", line), broken::add);
+        this.documents = new DocumentChecks(cluster, line -> say("  %s", line), broken::add);
     }
 
     /** Returns whether all checks passed. */
@@ -62,6 +64,7 @@ final class UpgradeRun implements AutoCloseable {
         cluster.awaitReady();
         say("three nodes of the older release are ready");
         lists.write();
+        documents.write();
         say("wrote %d keys", options.keys());
         Haproxy proxy = Haproxy.isInstalled() ? Haproxy.before(cluster) : null;
         try (Applications working = new Applications(cluster, options, releases.older)) {
@@ -95,18 +98,22 @@ final class UpgradeRun implements AutoCloseable {
         List<RealNode> returning = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
         felt("rollback of one node", () -> restart(returning.get(0), this::back));
         felt("list on both releases", () -> lists.list("on both releases"));
+        if (older < COLLECTIONS_LEVEL) {
+            documents.expectRefusalsOnBothReleases(returning.get(0));
+        }
         if (returning.size() > 1) {
             felt("rollback of the others", () -> returning.stream().skip(1).forEach(node -> restart(node, this::back)));
         }
         felt("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::forth)));
         expectLevel(older);
         raiseLevel(older < COLLECTIONS_LEVEL);
+        felt("patches of older values", () -> documents.expectPatches(working.olderClient()));
         if (older < FeatureLevel.NEWEST) {
             felt("an older node tries to rejoin", this::refuseOlder);
         } else {
             say("both releases have feature level %d, so the cluster does not reject older nodes", older);
         }
-        restartWithStrongKeys(working);
+        restartWithCounters(working);
         if (!working.olderUsesStreams()) {
             broken.add("the SDK of the older release uses no client streams");
         }
@@ -117,22 +124,25 @@ final class UpgradeRun implements AutoCloseable {
         say("read every acknowledged write from all replicas through each node: %d lost", lost.size());
     }
 
-    private void restartWithStrongKeys(Applications working) {
+    private void restartWithCounters(Applications working) {
         strong.expectRefusals("strong-disabled");
         felt("strong keys enabled", () -> {
             say("  %s", tool.run("cluster", "enable", "strong", "--yes").strip());
             strong.awaitEnabled();
         });
+        int rate = options.perSecond() / 2;
+        Runnable restart = () -> documents.countDuring(working.client(), rate, () -> tool.restartAll(node -> {}));
         felt(
                 "full restart with gramme cluster restart --rolling",
-                () -> strong.countDuring(working.client(), options.perSecond() / 2, () -> tool.restartAll(node -> {})));
+                () -> strong.countDuring(working.client(), rate, restart));
     }
 
-    /** @param addsCollections whether the new level introduces items, the name index and strong keys */
+    /** @param addsCollections whether the new level introduces items, the name index, strong keys and documents */
     private void raiseLevel(boolean addsCollections) {
         if (addsCollections) {
             items.expectRefusals();
             strong.expectRefusals("older-members");
+            documents.expectRefusals();
             lists.slowDownFill();
         }
         felt("feature level raised", () -> {

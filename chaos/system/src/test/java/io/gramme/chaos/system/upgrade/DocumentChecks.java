@@ -1,0 +1,198 @@
+package io.gramme.chaos.system.upgrade;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gramme.chaos.system.workload.Client;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Load;
+import io.gramme.testkit.load.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/**
+ * Checks that patches and merge buckets are refused until the feature level rises, that the older release's JSON values
+ * can then be patched, and that counters are exact during a change.
+ */
+final class DocumentChecks {
+    private static final String BUCKET = "posts";
+    private static final String KEYS = "/v1/kv/" + BUCKET + "/";
+    private static final String SETTINGS = "/v1/buckets/" + BUCKET;
+    private static final String TIMEOUT = "?timeout=15s";
+    private static final String JSON = "application/json";
+    private static final String OPERATIONS = "application/vnd.gramme.patch+json";
+    private static final String INCREMENT = "{'inc':{'/views':1}}";
+    private static final String POST = "{'views': 5, 'tags': ['old', 'kept'], 'price': 1.50}";
+
+    /** Enough for every node to be the first owner of some. */
+    private static final int COUNTERS = 32;
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private final RealCluster cluster;
+    private final Consumer<String> log;
+    private final Consumer<String> onFault;
+
+    DocumentChecks(RealCluster cluster, Consumer<String> log, Consumer<String> onFault) {
+        this.cluster = cluster;
+        this.log = log;
+        this.onFault = onFault;
+    }
+
+    /** Stores a JSON value, two JSON siblings and a text with the older release. */
+    void write() {
+        expect(cluster.node(1), put("post", JSON, POST), 204, "");
+        expect(cluster.node(1), put("siblings", JSON, "{'title':'Hi'}"), 204, "");
+        expect(cluster.node(2), put("siblings", JSON, "{'views':10}"), 204, "");
+        expect(cluster.node(3), put("text", "text/plain", "not JSON"), 204, "");
+    }
+
+    /** Expects refusals while one node runs the older release, which knows neither the method nor the setting. */
+    void expectRefusalsOnBothReleases(RealNode older) {
+        expect(older, patch("post", INCREMENT), 405, "");
+        expect(older, setting(), 400, "");
+        cluster.nodes().stream().filter(node -> node != older).forEach(this::expectRefusals);
+    }
+
+    /** Expects every node to refuse, and the refused requests to have changed nothing. */
+    void expectRefusals() {
+        for (RealNode node : cluster.nodes()) {
+            expectRefusals(node);
+            expect(node, get("post"), 200, POST);
+            expect(node, get("siblings"), 300, "");
+            expect(node, get("early"), 404, "key-not-found");
+        }
+        log.accept("every node refuses patches and siblings=merge with older-members");
+    }
+
+    private void expectRefusals(RealNode node) {
+        for (RawRequest request : List.of(
+                setting(),
+                patch("post", INCREMENT),
+                patch("early", INCREMENT),
+                request("PATCH", KEYS + "early" + TIMEOUT, "application/merge-patch+json", "{'title':'Hi'}"),
+                request("PATCH", "/v1/items/" + BUCKET + "/early/1" + TIMEOUT, OPERATIONS, INCREMENT))) {
+            expect(node, request, 409, "/older-members'");
+        }
+        String batch = "[{'op':'patch','bucket':'" + BUCKET + "','key':'early','patch':" + INCREMENT + "}]";
+        expect(node, request("POST", "/v1/batch" + TIMEOUT, JSON, batch), 200, "/older-members'");
+    }
+
+    /** Makes the bucket a merge bucket, and patches the older release's values through every node. */
+    void expectPatches(Client olderSdk) {
+        expect(cluster.node(1), setting(), 201, "merge");
+        for (RealNode node : cluster.nodes()) {
+            Await.until(node.name() + " does not have the setting", PATIENCE, () -> {
+                String settings = text(cluster.exchange(node, RawRequest.of("GET", SETTINGS, Map.of())));
+                return settings.contains("\"merge\"") ? "" : "it has " + settings;
+            });
+            expect(node, get("siblings"), 200, "{'title':'Hi','views':10}");
+        }
+        olderSdk.put(BUCKET, "by-the-older-sdk", bytes("{'views':20}"), new Client.Write("", "post"))
+                .join();
+        expect(cluster.node(1), patch("post", "{'remove':{'/tags':['old']},'add':{'/tags':['new']}}"), 204, "");
+        for (RealNode node : cluster.nodes()) {
+            for (String key : List.of("post", "siblings", "by-the-older-sdk", "early")) {
+                expect(node, patch(key, INCREMENT), 204, "");
+            }
+            expect(node, patch("text", INCREMENT), 409, "/wrong-type'");
+        }
+        expectPatchedValues();
+        olderSdk.get(BUCKET, "post").join();
+        log.accept("the older release's JSON values were patched through every node");
+    }
+
+    private void expectPatchedValues() {
+        for (RealNode node : cluster.nodes()) {
+            expect(node, get("post"), 200, "{'price':1.50,'tags':['kept','new'],'views':8}");
+            expect(node, get("siblings"), 200, "{'title':'Hi','views':13}");
+            expect(node, get("by-the-older-sdk"), 200, "{'views':23}");
+            expect(node, get("early"), 200, "{'views':3}");
+            expect(node, get("text"), 200, "not JSON");
+        }
+    }
+
+    /** Increments the counters in turn during a change. No increment may fail, and each must count once. */
+    void countDuring(GrammeClient client, int perSecond, Runnable change) {
+        AtomicLongArray acknowledged = new AtomicLongArray(COUNTERS);
+        AtomicInteger sent = new AtomicInteger();
+        Load load = Load.atRate(perSecond, () -> {
+            int counter = sent.getAndIncrement() % COUNTERS;
+            return client.counters(BUCKET)
+                    .async()
+                    .add("counter-" + counter, 1)
+                    .thenAccept(count -> acknowledged.incrementAndGet(counter));
+        });
+        try (load) {
+            load.start();
+            change.run();
+        }
+        Phase increments = load.phase();
+        log.accept(String.format(
+                Locale.ROOT,
+                "%d increments of documents: p50 %.0f ms, p99 %.0f ms, slowest %.0f ms; errors: %s",
+                increments.requests(),
+                increments.millis(50),
+                increments.millis(99),
+                increments.maxMillis(),
+                increments.errors()));
+        if (increments.failures() > 0) {
+            onFault.accept("increments of documents failed: " + increments.errors());
+            return;
+        }
+        for (int counter = 0; counter < COUNTERS; counter++) {
+            String stored = text(cluster.exchange(cluster.node(1), get("counter-" + counter)));
+            if (!stored.equals(Long.toString(acknowledged.get(counter)))) {
+                onFault.accept("the document counter-" + counter + " is " + stored + " after "
+                        + acknowledged.get(counter) + " increments");
+            }
+        }
+        expectPatchedValues();
+    }
+
+    /** Expects a status, and a body that contains some JSON with single quotes. */
+    private void expect(RealNode node, RawRequest request, int status, String part) {
+        RawAnswer response = cluster.exchange(node, request);
+        if (response.status() != status || !text(response).contains(part.replace('\'', '"'))) {
+            onFault.accept(node.name() + " responded to " + request + " with " + response.status() + " "
+                    + text(response) + " instead of " + status + " " + part);
+        }
+    }
+
+    private static RawRequest setting() {
+        return request("PUT", SETTINGS, JSON, "{'siblings':'merge'}");
+    }
+
+    private static RawRequest get(String key) {
+        return RawRequest.of("GET", KEYS + key + TIMEOUT + "&r=3", Map.of());
+    }
+
+    private static RawRequest put(String key, String type, String value) {
+        return request("PUT", KEYS + key + TIMEOUT + "&w=3", type, value);
+    }
+
+    private static RawRequest patch(String key, String operations) {
+        return request("PATCH", KEYS + key + TIMEOUT, OPERATIONS, operations);
+    }
+
+    private static RawRequest request(String method, String target, String type, String body) {
+        return new RawRequest(method, target, Map.of("Content-Type", type), bytes(body));
+    }
+
+    private static byte[] bytes(String singleQuoted) {
+        return singleQuoted.replace('\'', '"').getBytes(UTF_8);
+    }
+
+    private static String text(RawAnswer response) {
+        return new String(response.body(), UTF_8);
+    }
+}
