@@ -2,6 +2,7 @@ package io.gramme.chaos.system.hosts;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.client.GrammeClient;
 import io.gramme.client.tls.ClientTls;
 import io.gramme.testkit.Await;
 import java.io.IOException;
@@ -143,6 +144,13 @@ final class Cluster {
         } catch (IOException | GeneralSecurityException fault) {
             throw new IllegalStateException("cannot load the CA certificate", fault);
         }
+    }
+
+    /** Returns an SDK builder with the endpoints, the certificate authority and the admin token. */
+    GrammeClient.Builder clientBuilder() {
+        GrammeClient.Builder builder = GrammeClient.builder();
+        hosts.forEach(host -> builder.endpoint(data(host).toString()));
+        return builder.trust(authority()).token(token());
     }
 
     void start(Host host) {

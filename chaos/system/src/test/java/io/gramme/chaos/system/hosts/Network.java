@@ -87,6 +87,11 @@ final class Network {
         }
     }
 
+    /** Partitions a host from its peers, but not from the other hosts. */
+    void isolate(Host host, List<Host> peers) {
+        peers.stream().filter(other -> other != host).forEach(other -> link(host, other, Link.CUT));
+    }
+
     void everywhere(Link link) {
         for (Host host : hosts) {
             hosts.stream().filter(other -> other != host).forEach(other -> wires.set(host.number, other.number, link));

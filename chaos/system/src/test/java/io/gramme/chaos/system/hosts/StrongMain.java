@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gramme.client.GrammeClient;
 import io.gramme.testkit.real.StrongTrials;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +67,7 @@ public final class StrongMain {
         assertThat(result(healthy, "healthy").path("result").asText()).isEqualTo("passed");
         assertThat(healthy.exitValue()).isZero();
 
-        try (StrongTrials trials = new StrongTrials(() -> builder(cluster))) {
+        try (StrongTrials trials = new StrongTrials(cluster::clientBuilder)) {
             trials.pauseAHolder(environment(cluster));
             Process faulty = verify(cluster, "faults", "--duration", "30m", "--rate", "100");
             for (Host host : founders) {
@@ -102,7 +101,7 @@ public final class StrongMain {
 
     /** Clients still reach the node, so it could return stale values or accept writes on its own. */
     private void isolate(Host host) {
-        founders.stream().filter(other -> other != host).forEach(other -> network.link(host, other, Link.CUT));
+        network.isolate(host, founders);
     }
 
     private void checkMutant() throws IOException, InterruptedException {
@@ -123,12 +122,6 @@ public final class StrongMain {
         } finally {
             cluster.killAll();
         }
-    }
-
-    private GrammeClient.Builder builder(Cluster cluster) {
-        GrammeClient.Builder builder = GrammeClient.builder();
-        founders.forEach(host -> builder.endpoint(Cluster.data(host).toString()));
-        return builder.trust(cluster.authority()).token(cluster.token());
     }
 
     private Map<String, String> environment(Cluster cluster) {

@@ -1,0 +1,249 @@
+package io.gramme.chaos.system.hosts;
+
+import static io.gramme.chaos.system.hosts.DocumentLoad.BUCKET;
+import static io.gramme.chaos.system.hosts.DocumentLoad.KEY;
+import static io.gramme.chaos.system.hosts.DocumentLoad.THREADS;
+import static io.gramme.chaos.system.hosts.DocumentLoad.tags;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.Patch;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.ring.Key;
+import io.gramme.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The entry point of {@code ./chaos/run documents}. While the coordinator of a document is killed and then partitioned,
+ * 16 threads each increment its counter 200 times and another removes 100 of its tags. Afterwards, every owner must
+ * count 3,200 and have none of those tags. The check also fails unless each fault made the SDK repeat increments that
+ * the coordinator had already applied. {@code chaos/hosts} provides the namespaces.
+ */
+public final class DocumentsMain {
+    private static final int INCREMENTS = 3_200;
+    private static final int TAGS = 100;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    /** Longer than the 90 s after which a receipt is dropped if all owners respond. */
+    private static final Duration PARTITION = Duration.ofSeconds(100);
+
+    /** Long enough that only the injected faults cause retries, even on a busy machine. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(45);
+    private static final String PATH = "/v1/kv/" + BUCKET + "/" + KEY;
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final Network network =
+            new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
+    private final List<Host> owners = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
+    private final Host application = network.add("client");
+    private final Cluster cluster = new Cluster(owners, HostsMain.property("program"), "documents");
+    private final Failovers failovers = new Failovers();
+    private final List<String> keptTags = new ArrayList<>(tags("kept", 0, TAGS));
+    private final long begun = System.nanoTime();
+    private final GrammeClient client;
+    private final DocumentLoad load;
+
+    private DocumentsMain() throws IOException {
+        cluster.found(() -> {});
+        cluster.awaitHealthy();
+        cluster.type(owners.get(0), List.of("bucket", "set", BUCKET, "siblings=merge"));
+        client = cluster.clientBuilder()
+                .attemptTimeout(ATTEMPT_TIMEOUT)
+                .requestTimeout(REQUEST_TIMEOUT)
+                .tracer(failovers)
+                .build();
+        load = new DocumentLoad(client);
+    }
+
+    public static void main(String[] arguments) {
+        if (arguments.length > 0) {
+            System.err.println("usage: ./chaos/run documents");
+            System.exit(2);
+        }
+        try {
+            new DocumentsMain().run();
+        } catch (Exception | AssertionError failure) {
+            failure.printStackTrace();
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private void run() {
+        try (client;
+                load) {
+            tags("old", 0, TAGS).forEach(tag -> load.patch(Patch.add("/tags", tag)));
+            keptTags.forEach(tag -> load.patch(Patch.add("/tags", tag)));
+            load.start(20, 10, Duration.ZERO).join();
+            killCoordinator();
+            partitionCoordinator();
+            load.start(20, 10, Duration.ZERO).join();
+            checkEveryOwner();
+        } finally {
+            cluster.killAll();
+        }
+    }
+
+    /** Drops the coordinator's responses first, so that it dies with patches that are applied but not acknowledged. */
+    private void killCoordinator() {
+        Host coordinator = awaitCoordinator();
+        int before = load.acknowledged();
+        int failoversBefore = failovers.count();
+        Host peer = peerOf(coordinator);
+        assertThat(views(read(peer))).as("the count before the faults").isEqualTo(before);
+        network.wires.set(coordinator.number, application.number, Link.CUT);
+        CompletableFuture<Void> step = load.start(40, 30, Duration.ZERO);
+        Await.until(
+                "the coordinator has replicated no increment",
+                PATIENCE,
+                () -> views(read(peer)) > before ? "" : "the count is unchanged");
+        int unacknowledged = views(read(peer)) - before;
+        assertThat(load.acknowledged())
+                .as("the acknowledged increments when the coordinator is killed")
+                .isEqualTo(before);
+        cluster.kill(coordinator);
+        network.wires.heal();
+        log(coordinator + " was killed after " + before + " increments; it had replicated " + unacknowledged
+                + " more without acknowledging them");
+        step.join();
+        expectFailovers(failoversBefore, unacknowledged);
+
+        step = load.start(30, 10, Duration.ofSeconds(20));
+        cluster.start(coordinator);
+        log(coordinator + " is ready again after " + load.acknowledged() + " increments");
+        step.join();
+    }
+
+    /** Clients still reach the coordinator, so it applies patches that the SDK then repeats on the other side. */
+    private void partitionCoordinator() {
+        Host coordinator = awaitCoordinator();
+        int before = load.acknowledged();
+        int removedBefore = load.removed();
+        int failoversBefore = failovers.count();
+        network.isolate(coordinator, owners);
+        log(coordinator + " is partitioned after " + before + " increments");
+        load.start(60, 30, PARTITION).join();
+        JsonNode stale = read(coordinator);
+        int doubled = views(stale) - before;
+        assertThat(doubled).as("the increments that both sides applied").isPositive();
+        assertThat(tagsOf(stale))
+                .as("the tags on the partitioned node")
+                .containsAll(tags("old", removedBefore, load.removed()));
+        log("it has applied " + doubled + " increments that the other side also applied, and has "
+                + (load.removed() - removedBefore) + " tags that the other side has removed");
+        expectFailovers(failoversBefore, 1);
+        addTagAt(coordinator, "from-the-minority");
+
+        int beforeStep = load.acknowledged();
+        CompletableFuture<Void> step = load.start(30, 10, Duration.ofSeconds(20));
+        Await.until(
+                "the load has stalled",
+                PATIENCE,
+                () -> load.acknowledged() > beforeStep + THREADS ? "" : "no progress");
+        network.wires.heal();
+        int healedAt = load.acknowledged();
+        log("the partition has healed after " + healedAt + " increments");
+        step.join();
+        assertThat(load.acknowledged()).as("the increments after the heal").isGreaterThan(healedAt);
+    }
+
+    private void expectFailovers(int before, int minimum) {
+        int count = failovers.count() - before;
+        assertThat(count).as("the patches that the SDK retried at another node").isGreaterThanOrEqualTo(minimum);
+        log("the SDK has retried " + count + " patches at another node");
+    }
+
+    /** Waits until the SDK sends the document's patches to its first owner, and all owners agree. */
+    private Host awaitCoordinator() {
+        cluster.awaitAllOwners();
+        String first = client.ring().owners(Key.of(BUCKET, KEY)).get(0).name();
+        Await.until("the SDK does not use the first owner, " + first, PATIENCE, 250, () -> {
+            load.patch(Patch.inc("/probes", 1));
+            return failovers.coordinator().equals(first) ? "" : "it uses " + failovers.coordinator();
+        });
+        awaitAgreement();
+        return owners.stream().filter(host -> host.name.equals(first)).findAny().orElseThrow();
+    }
+
+    /** The explain route triggers no read repair. */
+    private void awaitAgreement() {
+        Await.until("the owners have not converged", PATIENCE, 250, () -> {
+            JsonNode explained = cluster.answer(owners.get(0), "/v1/admin/explain/" + BUCKET + "/" + KEY);
+            return explained.path("agreement").asText().equals("same") ? "" : "the response is " + explained;
+        });
+    }
+
+    /** Separates all owners, so that each read shows one owner's copy. */
+    private void checkEveryOwner() {
+        assertThat(load.acknowledged()).as("the acknowledged increments").isEqualTo(INCREMENTS);
+        assertThat(load.removed()).as("the acknowledged removals").isEqualTo(TAGS);
+        cluster.awaitAllOwners();
+        awaitAgreement();
+        owners.forEach(owner -> network.isolate(owner, owners));
+        for (Host owner : owners) {
+            JsonNode document = read(owner);
+            assertThat(views(document)).as("the count on %s", owner).isEqualTo(INCREMENTS);
+            assertThat(tagsOf(document)).as("the tags on %s", owner).containsExactlyInAnyOrderElementsOf(keptTags);
+            log(owner + " counts " + INCREMENTS + ", and has none of the " + TAGS + " removed tags and all "
+                    + keptTags.size() + " others");
+        }
+    }
+
+    /** Changes the set concurrently with the removals. Merging whole values would bring the removed tags back. */
+    private void addTagAt(Host node, String tag) {
+        exchange(node, "PATCH", "w=1", "{\"add\":{\"/tags\":[\"" + tag + "\"]}}");
+        keptTags.add(tag);
+    }
+
+    private JsonNode read(Host node) {
+        try {
+            return JSON.readTree(exchange(node, "GET", "r=1", "").body());
+        } catch (IOException notJson) {
+            throw new UncheckedIOException(notJson);
+        }
+    }
+
+    private RawAnswer exchange(Host node, String method, String query, String body) {
+        Map<String, String> headers = Map.of(
+                "Authorization", "Bearer " + cluster.token(), "Content-Type", "application/vnd.gramme.patch+json");
+        RawRequest request = new RawRequest(method, PATH + "?timeout=15s&" + query, headers, body.getBytes(UTF_8));
+        RawAnswer response =
+                client.exchange(Cluster.data(node), request, REQUEST_TIMEOUT).join();
+        assertThat(response.status())
+                .as("%s at %s: %s", method, node, new String(response.body(), UTF_8))
+                .isBetween(200, 204);
+        return response;
+    }
+
+    private Host peerOf(Host node) {
+        return owners.get(node.number % owners.size());
+    }
+
+    private static int views(JsonNode document) {
+        return document.path("views").asInt();
+    }
+
+    private static List<String> tagsOf(JsonNode document) {
+        List<String> tags = new ArrayList<>();
+        document.path("tags").forEach(tag -> tags.add(tag.asText()));
+        return tags;
+    }
+
+    private void log(String text) {
+        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), text);
+    }
+}
