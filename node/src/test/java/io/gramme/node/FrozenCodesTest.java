@@ -28,7 +28,7 @@ class FrozenCodesTest {
     private static final String CODES = """
             accepted 0, other_cluster 1, wrong_secret 2, wrong_version 3, duplicate_identity 4, removed 5, \
             superseded 6, other_node 7, not_encrypted 8, wrong_proof 9
-            age, room, covered
+            age, room, covered, corrupt
             availability, latency
             none, otlp, zipkin
             alive, suspect, dead, left
@@ -40,19 +40,20 @@ class FrozenCodesTest {
             error, warn, info, debug, trace
             flapping, unconnected, no-datagrams, lossy, unheard, deaf
             free 0, incoming 1, owner 2, leaving 3, unpushed 4, pushed 5, dropping 6, returning 7
-            get, put, delete, range, strong_get, strong_write, lock
+            get, put, delete, range, strong_get, strong_write, lock, patch
             group, interval
             hints, repair, transfer, compaction, purge
             inflight, queue_delay, deadline, draining
             keep, lww
-            keep, lww
+            keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
             log_live, log_dead, index, free
             none, partial, unknown
             not ready 0, overloaded 1, draining 2, unsupported 3, expired 4, malformed 5, unfounded 6, busy 7
             not-enough-replicas, quorum-failed, quorum-timeout, primaries-unavailable, overloaded, starting, \
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
-            invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority
+            invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
+            invalid-patch, wrong-type, counter-overflow, document-too-large
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5
