@@ -77,7 +77,7 @@ class ShopIT {
         String endpoints =
                 cluster.nodes().stream().map(node -> node.data().toString()).collect(Collectors.joining(","));
         for (Class<?> addition : List.of(SpanRecorder.class, OwnMvcConfiguration.class)) {
-            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, addition}, new String[] {
+            SHOPS.add(SpringApplication.run(new Class<?>[] {Shop.class, Attributes.class, addition}, new String[] {
                 "--server.port=0",
                 "--server.servlet.session.cookie.name=SHOP",
                 "--server.servlet.session.cookie.same-site=strict",
