@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A record's entries, arranged for reading and changing them. It leaves out the entries that no longer count: expired
- * ones, superseded resets, and those of a doubled patch that were removed from its other copy.
+ * ones and superseded resets.
  *
  * <p>A plain JSON value, written before its bucket became a merge bucket, appears as registers that all have its dot.
  */
@@ -35,6 +35,12 @@ final class Document {
     /** The plain values that are no valid documents. */
     final List<Sibling> foreign = new ArrayList<>(0);
 
+    /**
+     * The entries of doubled patches that were dropped from another copy. They stay until a patch or a fold removes
+     * them, because they may be the only evidence that a later doubled patch was overwritten rather than removed.
+     */
+    final Map<Field, List<Sibling>> hidden = new HashMap<>();
+
     final DoubledPatches doubled;
 
     Document(KeyRecord record, long nowMillis) {
@@ -50,7 +56,10 @@ final class Document {
         for (Sibling sibling : siblings) {
             List<String> path = Field.pathOf(sibling.entry());
             boolean live = sibling.content().isLiveAt(nowMillis);
-            if (path != null && (live || sibling.content().tombstone()) && !doubled.isRemoved(sibling)) {
+            if (path != null && live && doubled.isRemoved(sibling)) {
+                hidden.computeIfAbsent(root.at(path), unused -> new ArrayList<>())
+                        .add(sibling);
+            } else if (path != null && (live || sibling.content().tombstone())) {
                 root.at(path).entries.add(sibling);
             } else if (sibling.entry() == null && live) {
                 convert(sibling);

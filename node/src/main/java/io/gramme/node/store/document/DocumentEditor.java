@@ -157,6 +157,7 @@ public final class DocumentEditor {
         List<Sibling> siblings = document.fieldEntries();
         long last = document.converted.isEmpty() ? counter : storePlainValues(siblings);
         siblings.addAll(neededResets(siblings));
+        document.hidden.values().forEach(siblings::addAll);
         siblings.addAll(document.receipts);
         siblings.addAll(document.foreign);
         siblings.sort(Comparator.comparing(Sibling::dot));

@@ -39,6 +39,7 @@ final class PatchEffect {
     private final IdentityHashMap<Field, List<Sibling>> changed = new IdentityHashMap<>(4);
 
     private final List<Sibling> resets = new ArrayList<>(0);
+    private final List<Dot> droppedHidden = new ArrayList<>(0);
     private long writeCounter;
     private long lastCounter;
     private long expiryMillis;
@@ -89,6 +90,10 @@ final class PatchEffect {
         if (refused != null) {
             swap();
             return refused;
+        }
+        if (!droppedHidden.isEmpty()) {
+            Set<Dot> dropped = new HashSet<>(droppedHidden);
+            document.hidden.values().forEach(hidden -> hidden.removeIf(sibling -> dropped.contains(sibling.dot())));
         }
         resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
         if (patch.replaces()) {
@@ -245,6 +250,11 @@ final class PatchEffect {
 
     /** Drops those of the selected entries that the patch has seen. */
     private void drop(Field field, Predicate<Sibling> selected) {
+        for (Sibling sibling : document.hidden.getOrDefault(field, List.of())) {
+            if (selected.test(sibling) && isSeen(sibling)) {
+                droppedHidden.add(sibling.dot());
+            }
+        }
         for (int i = field.entries.size() - 1; i >= 0; i--) {
             Sibling sibling = field.entries.get(i);
             if (!selected.test(sibling)) {

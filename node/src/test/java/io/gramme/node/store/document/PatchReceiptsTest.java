@@ -88,6 +88,18 @@ class PatchReceiptsTest {
     }
 
     @Test
+    void aFieldIsKeptIfAPatchCameBetweenTwoDoubledPatchesThatOverwroteEachOther() {
+        String first = "{'merge':{'t':1}}";
+        String second = "{'merge':{'t':2}}";
+        a.patch(first, id(1)).patch(second, id(2));
+        b.patch(second, id(2)).merge("{'t':3}");
+        c.receive(a).receive(b).merge("{'other':0}");
+        b.patch(first, id(1));
+
+        assertThat(c.receive(b).get()).isIn("{'other':0,'t':1}", "{'other':0,'t':2}");
+    }
+
+    @Test
     void aFieldThatTwoDoubledPatchesSetStaysRemoved() {
         String first = "{'merge':{'kept':0,'t':1}}";
         String second = "{'merge':{'t':2}}";
