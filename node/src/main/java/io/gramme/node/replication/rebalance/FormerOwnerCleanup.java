@@ -2,6 +2,8 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -74,6 +76,27 @@ final class FormerOwnerCleanup {
             }
         }
         return !due.isEmpty();
+    }
+
+    /** Retires a partition again if a damaged log has lost the removal of its records from the live key space. */
+    void retireStrays(TransferStore store) {
+        Ring ring = roles.ring();
+        if (ring == null || store.records().identity().generation() == 0) {
+            return;
+        }
+        Map<Integer, State> strays = new HashMap<>();
+        roles.forEach((partition, role) -> {
+            if (role.state() == State.NONE
+                    || role.state() == State.HANDOFF_PENDING
+                    || role.state() == State.HANDED_OFF) {
+                try (Cursor cursor = store.records().storage().scan(Space.LIVE, partition, null)) {
+                    if (cursor.next()) {
+                        strays.put(partition, State.RETIRING);
+                    }
+                }
+            }
+        });
+        roles.redirect(strays);
     }
 
     /** Stops the deletion of copies that the owners may no longer have. */

@@ -73,6 +73,7 @@ public final class ShardRebalancer {
         Ring ring = ports.views().current().ring();
         if (ring != null) {
             follow(ring);
+            cleanup.retireStrays(newStore);
         }
     }
 
