@@ -71,6 +71,9 @@ final class Convergence {
                 end += FAR_AHEAD.toNanos();
                 waited = true;
             }
+            if (cluster.simulation().loop().nowNanos() >= end && wipeNodesRemovedWhileDead()) {
+                end += bound.toNanos();
+            }
             if (cluster.simulation().loop().nowNanos() >= end) {
                 oracle.problem("not converged " + bound + " after healing; still pending: " + differences);
                 return false;
@@ -80,6 +83,29 @@ final class Convergence {
             }
             cluster.run(STEP);
         }
+    }
+
+    /**
+     * A leaving member that is dead for a minute is removed. If it returns, its peers reject it, so it never learns of its
+     * removal and cannot hand anything over. The other checks still require every acknowledged write.
+     */
+    private boolean wipeNodesRemovedWhileDead() {
+        boolean any = false;
+        for (int i = 0; i < cluster.machines().size(); i++) {
+            RunningNode node = cluster.machine(i).isRunning() ? cluster.node(i) : null;
+            if (node != null
+                    && !hasDeparted(node, node)
+                    && cluster.running().stream().anyMatch(peer -> hasDeparted(node, peer))) {
+                machines.startAfresh(i);
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    private static boolean hasDeparted(RunningNode node, RunningNode accordingTo) {
+        Ring ring = accordingTo.ring();
+        return ring != null && ring.members().hasDeparted(node.id());
     }
 
     /**
