@@ -11,8 +11,8 @@ import java.util.Set;
  * with the zones that have no owner. Each partition has its own order, so a dead node's load spreads over all other
  * nodes by weight. Adding or removing a node does not change the relative order of the others.
  *
- * <p>Nodes of the target replica set come last, because they receive every write anyway. Leaving and lost members, and
- * nodes that have not joined the ring, are never fallbacks.
+ * <p>Nodes of the target replica set come last, because they receive every write anyway. Leaving and lost members,
+ * members of other regions and nodes that have not joined the ring are never fallbacks.
  */
 final class Fallbacks {
     private record Candidate(int node, int tier, double distance) {}
@@ -30,7 +30,7 @@ final class Fallbacks {
             }
         }
         List<Candidate> candidates = new ArrayList<>();
-        for (Member member : ring.members().activeInRing()) {
+        for (Member member : ring.members().activeIn(ring.region().id())) {
             if (current.contains(member.index())) {
                 continue;
             }

@@ -10,9 +10,17 @@ package io.gramme.ring;
  * @param weight the node's share of the partitions relative to the other members, 1..65535
  * @param addresses the node's listening addresses
  * @param state whether the node may own partitions
+ * @param region the id of the node's region
  */
 public record Member(
-        int index, NodeId id, String name, String zone, int weight, Addresses addresses, MemberState state) {
+        int index,
+        NodeId id,
+        String name,
+        String zone,
+        int weight,
+        Addresses addresses,
+        MemberState state,
+        int region) {
     /** The exclusive upper bound of node indices, which occupy 12 bits of an actor. */
     public static final int MAX_INDICES = 4096;
 
@@ -31,27 +39,36 @@ public record Member(
         PrintableText.check("zone", zone, MAX_ZONE);
     }
 
+    /** A member of the first region. */
+    public Member(int index, NodeId id, String name, String zone, int weight, Addresses addresses, MemberState state) {
+        this(index, id, name, zone, weight, addresses, state, 0);
+    }
+
     public boolean activeInRing() {
         return state == MemberState.SEATED;
     }
 
     public Member withName(String newName) {
-        return new Member(index, id, newName, zone, weight, addresses, state);
+        return new Member(index, id, newName, zone, weight, addresses, state, region);
     }
 
     public Member withZone(String newZone) {
-        return new Member(index, id, name, newZone, weight, addresses, state);
+        return new Member(index, id, name, newZone, weight, addresses, state, region);
     }
 
     public Member withWeight(int newWeight) {
-        return new Member(index, id, name, zone, newWeight, addresses, state);
+        return new Member(index, id, name, zone, newWeight, addresses, state, region);
     }
 
     public Member withAddresses(Addresses newAddresses) {
-        return new Member(index, id, name, zone, weight, newAddresses, state);
+        return new Member(index, id, name, zone, weight, newAddresses, state, region);
     }
 
     public Member withState(MemberState newState) {
-        return new Member(index, id, name, zone, weight, addresses, newState);
+        return new Member(index, id, name, zone, weight, addresses, newState, region);
+    }
+
+    public Member withRegion(int regionId) {
+        return new Member(index, id, name, zone, weight, addresses, state, regionId);
     }
 }

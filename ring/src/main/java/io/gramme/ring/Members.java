@@ -77,6 +77,16 @@ public final class Members {
         return all.stream().filter(Member::activeInRing).toList();
     }
 
+    /** The members of a region, by ascending index. */
+    public List<Member> in(int region) {
+        return all.stream().filter(member -> member.region() == region).toList();
+    }
+
+    /** The active members of a region, by ascending index. */
+    public List<Member> activeIn(int region) {
+        return in(region).stream().filter(Member::activeInRing).toList();
+    }
+
     /** The nodes that have left, by ascending index. */
     public List<Departed> departed() {
         return departed;
@@ -123,6 +133,11 @@ public final class Members {
         List<Member> staying =
                 all.stream().filter(member -> !indices.contains(member.index())).toList();
         return new Members(staying, gone, nextIndex);
+    }
+
+    /** A copy in which all members of a region have departed. */
+    public Members withoutRegion(int region) {
+        return depart(in(region).stream().map(Member::index).collect(Collectors.toSet()));
     }
 
     public Members withNextIndex(int next) {

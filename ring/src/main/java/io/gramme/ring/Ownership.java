@@ -86,6 +86,13 @@ public final class Ownership {
         return new Ownership(current.with(newCurrent), targets.with(newTargets), changed);
     }
 
+    /** The same replica sets, all marked as changed at an epoch, so that replicas reject requests from before it. */
+    public Ownership allChangedAt(Epoch epoch) {
+        long[] changed = new long[changedAt.length];
+        Arrays.fill(changed, epoch.packed());
+        return new Ownership(current, targets, changed);
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof Ownership ownership

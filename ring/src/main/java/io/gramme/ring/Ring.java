@@ -1,40 +1,80 @@
 package io.gramme.ring;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One immutable ring version, with everything that a node needs to place a key.
  *
- * @param shape the parameters fixed at bootstrap
+ * <p>A ring is seen from one region, the local one. Its N, replica sets and fallbacks are those of that region, so code
+ * that works within a region need not know about the others. The members and voters are those of the whole cluster.
+ * {@link #in} changes the viewpoint, which is not part of the ring's encoding.
+ *
+ * @param shape the parameters of placement, with the local region's N
  * @param epoch the identifier of this version
- * @param members the ring members
- * @param ownership the current and target replica sets
+ * @param members the members of all regions
+ * @param ownership the local region's current and target replica sets
  * @param group the voters for the next ring version
  * @param level the feature level that all members use
+ * @param regions all regions, including the local one
  */
 public record Ring(
-        RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup group, FeatureLevel level) {
+        RingShape shape,
+        Epoch epoch,
+        Members members,
+        Ownership ownership,
+        VoterGroup group,
+        FeatureLevel level,
+        Regions regions) {
 
     /** Throws {@link IllegalArgumentException} if the parts are inconsistent. */
     public Ring {
-        if (ownership.current().partitions() != shape.partitions().count()) {
-            throw new IllegalArgumentException(
-                    "tables of " + ownership.current().partitions() + " replica sets in a ring of "
-                            + shape.partitions().count() + " partitions");
-        }
         if (epoch.equals(Epoch.NONE)) {
             throw new IllegalArgumentException("a ring needs an epoch");
+        }
+        if (!ownership.equals(regions.local().ownership()) || !shape.equals(shape.in(regions.local()))) {
+            throw new IllegalArgumentException("N or the replica sets are not those of region " + regions.local());
+        }
+        if (!regions.isPlain() && level.number() < Regions.LEVEL) {
+            throw new IllegalArgumentException("regions need feature level " + Regions.LEVEL + ", not " + level);
         }
         for (int node : group.nodes()) {
             if (members.at(node) == null) {
                 throw new IllegalArgumentException("voter " + node + " is not a member");
             }
         }
-        for (int p = 0; p < shape.partitions().count(); p++) {
-            checkRow(shape, members, p, ownership.current().row(p));
-            checkRow(shape, members, p, ownership.targets().row(p));
-            if (ownership.current().row(p).isEmpty()) {
+        for (Member member : members.all()) {
+            if (regions.byId(member.region()) == null) {
+                throw new IllegalArgumentException(member.name() + " is in the unknown region " + member.region());
+            }
+        }
+        for (Region region : regions.all()) {
+            checkRegion(region, shape.partitions().count(), epoch, members, level);
+        }
+    }
+
+    /** A ring with a single region that has no name. */
+    public Ring(
+            RingShape shape, Epoch epoch, Members members, Ownership ownership, VoterGroup group, FeatureLevel level) {
+        this(shape, epoch, members, ownership, group, level, Regions.plain(shape, ownership));
+    }
+
+    private static void checkRegion(Region region, int partitions, Epoch epoch, Members members, FeatureLevel level) {
+        Ownership ownership = region.ownership();
+        if (ownership.current().partitions() != partitions) {
+            throw new IllegalArgumentException("tables of "
+                    + ownership.current().partitions() + " replica sets in a ring of " + partitions + " partitions");
+        }
+        if (region.since() > epoch.packed()) {
+            throw new IllegalArgumentException("region " + region + " changed after epoch " + epoch);
+        }
+        // After N was lowered, a current replica set stays larger than N until it switches.
+        int largest = level.number() < Regions.LEVEL ? region.replicas() : RingShape.MAX_REPLICAS;
+        for (int p = 0; p < partitions; p++) {
+            checkRow(region, members, p, region.current(p), largest);
+            checkRow(region, members, p, region.target(p), region.replicas());
+            if (region.current(p).isEmpty()) {
                 throw new IllegalArgumentException("partition " + p + " has no owner");
             }
             if (ownership.changedAt(p) > epoch.packed()) {
@@ -43,22 +83,85 @@ public record Ring(
         }
     }
 
-    private static void checkRow(RingShape shape, Members members, int partition, ReplicaSet row) {
-        if (row.size() > shape.replicas()) {
+    private static void checkRow(Region region, Members members, int partition, ReplicaSet row, int largest) {
+        if (row.size() > largest) {
             throw new IllegalArgumentException(
-                    "partition " + partition + " has " + row.size() + " owners, N is " + shape.replicas());
+                    "partition " + partition + " has " + row.size() + " owners, N is " + region.replicas());
         }
         for (int slot = 0; slot < row.size(); slot++) {
-            if (members.at(row.owner(slot)) == null) {
-                throw new IllegalArgumentException(
-                        "partition " + partition + " is owned by " + row.owner(slot) + ", which is not a member");
+            Member owner = members.at(row.owner(slot));
+            if (owner == null || owner.region() != region.id()) {
+                throw new IllegalArgumentException("partition " + partition + " is owned by " + row.owner(slot)
+                        + ", which is not a member" + (owner == null ? "" : " of region " + region.name()));
             }
         }
     }
 
     /** The same ring at another feature level. */
     public Ring with(FeatureLevel newLevel) {
-        return new Ring(shape, epoch, members, ownership, group, newLevel);
+        return new Ring(shape, epoch, members, ownership, group, newLevel, regions);
+    }
+
+    /** A version of this cluster's ring with other contents, seen from the local region of {@code newRegions}. */
+    public Ring with(Epoch newEpoch, Members newMembers, Regions newRegions, VoterGroup newGroup) {
+        Region local = newRegions.local();
+        return new Ring(shape.in(local), newEpoch, newMembers, local.ownership(), newGroup, level, newRegions);
+    }
+
+    /** The region from which this ring is seen. */
+    public Region region() {
+        return regions.local();
+    }
+
+    /** The same ring, seen from the region with this id. Validates the whole ring, so cache the result. */
+    public Ring in(int regionId) {
+        return regionId == region().id() ? this : with(epoch, members, regions.seenFrom(regionId), group);
+    }
+
+    /** The same ring, seen from the home region. */
+    public Ring atHome() {
+        return in(regions.home().id());
+    }
+
+    /** The same ring, seen from a member's region; unchanged if the node is not a member. */
+    public Ring seenBy(int node) {
+        Member member = member(node);
+        return member == null ? this : in(member.region());
+    }
+
+    /** The members of the local region, by ascending index. */
+    public List<Member> localMembers() {
+        return regions.isSeveral() ? members.in(region().id()) : members.all();
+    }
+
+    /** Whether a node is a member of the local region. Allocates nothing. */
+    public boolean isLocal(int node) {
+        Member member = member(node);
+        return member != null && member.region() == region().id();
+    }
+
+    /** The current owners of a partition in all regions, by region id and slot. */
+    public int[] ownersEverywhere(int partition) {
+        return regions.all().stream()
+                .flatMapToInt(region -> Arrays.stream(region.current(partition).toArray()))
+                .toArray();
+    }
+
+    /** Whether a node is a current owner of the partition in its own region. Allocates nothing. */
+    public boolean isOwnerAnywhere(int partition, int node) {
+        Member member = member(node);
+        Region region = member == null ? null : regions.byId(member.region());
+        return region != null && region.current(partition).contains(node);
+    }
+
+    /** Whether the partition has a target replica set in any region. */
+    public boolean isMovingAnywhere(int partition) {
+        for (Region region : regions.all()) {
+            if (!region.target(partition).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether strong keys are enabled. They stay enabled in all later ring versions. */

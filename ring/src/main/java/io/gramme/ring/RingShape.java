@@ -1,7 +1,8 @@
 package io.gramme.ring;
 
 /**
- * The parameters that are fixed at bootstrap for the life of a cluster.
+ * The parameters of placement. The first three are fixed at bootstrap. N and the zones belong to one region, and a plan
+ * can change them.
  *
  * @param cluster the cluster's identity
  * @param hash the name of the placement hash; only {@link #HASH} is supported
@@ -19,6 +20,10 @@ public record RingShape(ClusterId cluster, String hash, Partitions partitions, i
         if (!hash.equals(HASH)) {
             throw new IllegalArgumentException("hash '" + hash + "' is not supported, expected " + HASH);
         }
+        checkReplicas(replicas, zones);
+    }
+
+    static void checkReplicas(int replicas, int zones) {
         if (replicas < 1 || replicas > MAX_REPLICAS) {
             throw new IllegalArgumentException("N = " + replicas + ", allowed 1.." + MAX_REPLICAS);
         }
@@ -30,5 +35,10 @@ public record RingShape(ClusterId cluster, String hash, Partitions partitions, i
     /** A shape with the standard hash and as many zones as replicas. */
     public static RingShape of(ClusterId cluster, int partitions, int replicas) {
         return new RingShape(cluster, HASH, new Partitions(partitions), replicas, replicas);
+    }
+
+    /** The shape with the N and zones of a region. */
+    public RingShape in(Region region) {
+        return new RingShape(cluster, hash, partitions, region.replicas(), region.zones());
     }
 }

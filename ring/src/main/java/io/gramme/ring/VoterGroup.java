@@ -59,7 +59,19 @@ public record VoterGroup(List<Integer> nodes) {
      */
     public static VoterGroup choose(Members members, List<Integer> previous, Set<Integer> dead) {
         List<Member> activeInRing = members.activeInRing();
-        int size = sizeFor(activeInRing.size());
+        return new VoterGroup(choose(activeInRing, sizeFor(activeInRing.size()), previous, dead));
+    }
+
+    /** Chooses each region's voters by the same rules, among its own members; see {@link VoterSeats}. */
+    public static VoterGroup choose(Members members, Regions regions, List<Integer> previous, Set<Integer> dead) {
+        List<Integer> voters = new ArrayList<>();
+        VoterSeats.of(members, regions)
+                .forEach((region, seats) -> voters.addAll(choose(members.activeIn(region), seats, previous, dead)));
+        return new VoterGroup(voters);
+    }
+
+    private static List<Integer> choose(
+            List<Member> activeInRing, int size, List<Integer> previous, Set<Integer> dead) {
         List<Member> chosen = new ArrayList<>();
         Predicate<Member> wasIn = member -> previous.contains(member.index());
         Predicate<Member> lives = member -> !dead.contains(member.index());
@@ -67,7 +79,7 @@ public record VoterGroup(List<Integer> nodes) {
         fill(chosen, activeInRing.stream().filter(lives).toList(), size);
         fill(chosen, activeInRing.stream().filter(wasIn).toList(), size);
         fill(chosen, activeInRing, size);
-        return new VoterGroup(chosen.stream().map(Member::index).toList());
+        return chosen.stream().map(Member::index).toList();
     }
 
     /** Adds candidates up to {@code size}, preferring new zones and then the lowest index. */

@@ -6,6 +6,9 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.Ownership;
 import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.VoterGroup;
@@ -14,6 +17,7 @@ import io.gramme.ring.plan.Planner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Builds the first ring of a cluster. */
@@ -22,7 +26,8 @@ public final class InitialRing {
 
     /**
      * Builds epoch 1.1 with exactly the given initial members. They are numbered in id order, so that each proposes the
-     * same ring regardless of the order in which it discovered the others.
+     * same ring regardless of the order in which it discovered the others. The members may name several regions, each of
+     * which gets the N of {@code shape}; the first in alphabetical order is the home region.
      */
     public static Change found(RingShape shape, List<JoiningNode> initialMembers) {
         return found(shape, initialMembers, FeatureLevel.FIRST);
@@ -45,15 +50,57 @@ public final class InitialRing {
                     initialMembers.size() + " initial members have " + ids + " ids and " + names
                             + " names; both must be distinct");
         }
+        List<String> regions = initialMembers.stream()
+                .map(JoiningNode::region)
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+        Optional<String> problem = checkRegions(regions, initialMembers, level);
+        if (problem.isPresent()) {
+            return RingChanges.refused(Reason.INVALID_VALUE, problem.get());
+        }
+        return new Change.Changed(
+                ring(shape, initialMembers, regions.isEmpty() ? List.of(Region.DEFAULT_NAME) : regions, level));
+    }
+
+    private static Optional<String> checkRegions(List<String> regions, List<JoiningNode> nodes, FeatureLevel level) {
+        if (regions.size() > Regions.MAX) {
+            return Optional.of(
+                    "the initial members name " + regions.size() + " regions, at most " + Regions.MAX + " are allowed");
+        }
+        if (!regions.isEmpty() && level.number() < Regions.LEVEL) {
+            return Optional.of("regions need feature level " + Regions.LEVEL
+                    + ", which an initial member does not support; upgrade it");
+        }
+        return nodes.stream()
+                .filter(node -> regions.size() > 1 && node.region().isEmpty())
+                .findFirst()
+                .map(node ->
+                        node.name() + " has no region; set its node.region to one of " + String.join(", ", regions));
+    }
+
+    private static Ring ring(RingShape shape, List<JoiningNode> nodes, List<String> names, FeatureLevel level) {
         List<Member> activeInRing = new ArrayList<>();
-        for (JoiningNode initialMember : initialMembers.stream()
-                .sorted(Comparator.comparing(JoiningNode::id))
-                .toList()) {
-            activeInRing.add(initialMember.seat(activeInRing.size()));
+        for (JoiningNode node :
+                nodes.stream().sorted(Comparator.comparing(JoiningNode::id)).toList()) {
+            activeInRing.add(node.seat(activeInRing.size()).withRegion(Math.max(0, names.indexOf(node.region()))));
         }
         Members members = new Members(activeInRing, List.of(), activeInRing.size());
-        Ownership ownership = Ownership.founding(Planner.found(shape, members), Epoch.FIRST);
-        VoterGroup group = VoterGroup.choose(members, List.of(), Set.of());
-        return new Change.Changed(new Ring(shape, Epoch.FIRST, members, ownership, group, level));
+        List<Region> all = new ArrayList<>();
+        for (String name : names) {
+            Ownership ownership = Ownership.founding(Planner.found(shape, members.in(all.size())), Epoch.FIRST);
+            all.add(new Region(
+                    all.size(),
+                    name,
+                    RegionState.SERVING,
+                    Epoch.FIRST.packed(),
+                    shape.replicas(),
+                    shape.zones(),
+                    ownership));
+        }
+        Regions regions = new Regions(all, 0, 0, all.size());
+        VoterGroup group = VoterGroup.choose(members, regions, List.of(), Set.of());
+        return new Ring(shape, Epoch.FIRST, members, regions.local().ownership(), group, level, regions);
     }
 }

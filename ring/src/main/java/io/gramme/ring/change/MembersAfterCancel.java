@@ -4,7 +4,9 @@ import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
 import io.gramme.ring.ProvisionalNames;
+import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Computes member states after all moves are cancelled: a member that owns partitions is active, unless lost. */
@@ -12,11 +14,16 @@ final class MembersAfterCancel {
     private MembersAfterCancel() {}
 
     static Members of(Ring ring) {
-        int[] owned = ring.ownership().current().loads(Member.MAX_INDICES);
-        int[] wasToOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
-        List<Member> changed = ring.members().all().stream()
-                .map(member -> seat(member, owned[member.index()], wasToOwn[member.index()]))
-                .toList();
+        List<Member> changed = new ArrayList<>();
+        for (Region region : ring.regions().all()) {
+            if (region.ownership().pending() > 0) {
+                int[] owned = region.ownership().current().loads(Member.MAX_INDICES);
+                int[] wasToOwn = region.ownership().targets().loads(Member.MAX_INDICES);
+                for (Member member : ring.members().in(region.id())) {
+                    changed.add(seat(member, owned[member.index()], wasToOwn[member.index()]));
+                }
+            }
+        }
         return ProvisionalNames.settle(ring.members().with(changed));
     }
 

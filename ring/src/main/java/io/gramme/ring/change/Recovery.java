@@ -8,6 +8,9 @@ import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
 import io.gramme.ring.ProvisionalNames;
 import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.VoterGroup;
 import java.util.ArrayList;
@@ -60,23 +63,73 @@ public final class Recovery {
         }
         Set<Integer> without = new TreeSet<>(lost);
         without.addAll(silent);
+        Members members = withLost(ring, lost);
+        Change refusal = checkNewTerm(ring, without, "use plan leave or plan replace instead");
+        refusal = refusal != null ? refusal : checkSurvivors(ring, members);
+        return refusal != null
+                ? refusal
+                : nextTerm(ring, members.withNextIndex(nextIndexStep(ring)), ring.regions(), dead);
+    }
+
+    /**
+     * Drops a region that held so many voters that the others cannot decide without it. If no serving region remains,
+     * the remaining region serves what it has.
+     */
+    public static Change loseRegion(Ring ring, int regionId, Set<Integer> dead) {
+        if (ring.regions().byId(regionId) == null) {
+            return RingChanges.refused(Reason.UNKNOWN_MEMBER, "region " + regionId + " is not part of the cluster");
+        }
+        if (!ring.regions().isSeveral()) {
+            return RingChanges.refused(Reason.NO_NODES, "no region would remain");
+        }
+        Set<Integer> without = new TreeSet<>(dead);
+        ring.members().in(regionId).forEach(member -> without.add(member.index()));
+        Change refusal = checkNewTerm(ring, without, "use plan region remove --lost instead");
+        if (refusal != null) {
+            return refusal;
+        }
+        Region home = ring.regions()
+                .homeWithout(regionId)
+                .orElseGet(() -> ring.in(regionId)
+                        .regions()
+                        .others()
+                        .get(0)
+                        .withState(RegionState.SERVING, ring.epoch().nextTerm()));
+        Regions regions = ring.regions().with(home).withHome(home.id()).without(regionId);
+        return nextTerm(ring, ring.members().withoutRegion(regionId).withNextIndex(nextIndexStep(ring)), regions, dead);
+    }
+
+    private static @Nullable Change checkNewTerm(Ring ring, Set<Integer> without, String remedy) {
         if (ring.group().outlives(without)) {
             return RingChanges.refused(
                     Reason.GROUP_HAS_MAJORITY,
                     "the voters " + ring.group().nodes() + " still have a majority of "
-                            + ring.group().majority() + "; use plan leave or plan replace instead");
+                            + ring.group().majority() + "; " + remedy);
         }
-        int next = (ring.members().nextIndex() / INDEX_STEP + 1) * INDEX_STEP;
+        int next = nextIndexStep(ring);
         if (next >= Member.MAX_INDICES || ring.epoch().term() >= Epoch.MAX_TERM) {
             return RingChanges.refused(
                     Reason.NO_INDEX_LEFT, "node indices would start at " + next + " of " + Member.MAX_INDICES);
         }
-        Members members = withLost(ring, lost).withNextIndex(next);
-        if (members.activeInRing().isEmpty()) {
-            return RingChanges.refused(Reason.NO_NODES, "no member would remain");
+        return null;
+    }
+
+    private static int nextIndexStep(Ring ring) {
+        return (ring.members().nextIndex() / INDEX_STEP + 1) * INDEX_STEP;
+    }
+
+    private static @Nullable Change checkSurvivors(Ring ring, Members members) {
+        for (Region region : ring.regions().all()) {
+            if (members.activeIn(region.id()).isEmpty()) {
+                return RingChanges.refused(
+                        Reason.NO_NODES,
+                        ring.regions().isSeveral()
+                                ? "no member of region " + region.name() + " would remain; use --lost-region "
+                                        + region.name()
+                                : "no member would remain");
+            }
         }
-        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
-        return nextTerm(ring, members, group);
+        return null;
     }
 
     /**
@@ -92,13 +145,16 @@ public final class Recovery {
             return unknown;
         }
         Members members = withLost(ring, lost);
-        return members.activeInRing().isEmpty()
-                ? RingChanges.refused(Reason.NO_NODES, "no member would remain")
-                : acceptingLoss(ring, RingChanges.next(ring, members, Map.of(), dead));
+        Change refusal = checkSurvivors(ring, members);
+        return refusal != null ? refusal : acceptingLoss(ring, RingChanges.next(ring, members, Map.of(), dead));
     }
 
     /** Whether one of these members owns a partition that has no majority without them and those lost earlier. */
     public static boolean breaksMajority(Ring ring, Set<Integer> lost) {
+        return ring.regions().all().stream().anyMatch(region -> breaksLocalMajority(ring.in(region.id()), lost));
+    }
+
+    private static boolean breaksLocalMajority(Ring ring, Set<Integer> lost) {
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             int[] kept = Arrays.stream(ring.current(p).toArray())
                     .filter(node -> !ring.isLost(node))
@@ -121,7 +177,7 @@ public final class Recovery {
         return IntStream.range(
                         0, ring.hasStrongKeys() ? ring.shape().partitions().count() : 0)
                 .filter(p -> {
-                    int[] owners = ring.current(p).toArray();
+                    int[] owners = ring.regions().home().current(p).toArray();
                     long missing = Arrays.stream(owners)
                             .filter(node -> without.contains(node) || ring.isLost(node))
                             .count();
@@ -140,20 +196,19 @@ public final class Recovery {
         return null;
     }
 
-    /** Marks members as lost. If only leaving members survive, they become active again. */
+    /** Marks members as lost. If only leaving members of a region survive, they become active again. */
     private static Members withLost(Ring ring, Set<Integer> lost) {
         Members members = ring.members()
                 .with(ring.members().all().stream()
                         .filter(member -> lost.contains(member.index()))
                         .map(member -> member.withState(MemberState.LOST))
                         .toList());
-        if (!members.activeInRing().isEmpty()) {
-            return members;
-        }
-        return ProvisionalNames.settle(members.with(members.all().stream()
-                .filter(member -> member.state() == MemberState.LEAVING)
+        List<Member> needed = members.all().stream()
+                .filter(member -> member.state() == MemberState.LEAVING
+                        && members.activeIn(member.region()).isEmpty())
                 .map(member -> member.withState(MemberState.SEATED))
-                .toList()));
+                .toList();
+        return needed.isEmpty() ? members : ProvisionalNames.settle(members.with(needed));
     }
 
     /**
@@ -176,12 +231,12 @@ public final class Recovery {
         int nextIndex = ring.members().nextIndex();
         int next = (nextIndex / RETURN_STEP + 1) * RETURN_STEP;
         Members members = ring.members().with(moved).withNextIndex(next < Member.MAX_INDICES ? next : nextIndex);
-        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
-        return nextTerm(ring, members, group);
+        return nextTerm(ring, members, ring.regions(), dead);
     }
 
-    private static Change nextTerm(Ring ring, Members members, VoterGroup group) {
-        Ring next = new Ring(ring.shape(), ring.epoch().nextTerm(), members, ring.ownership(), group, ring.level());
+    private static Change nextTerm(Ring ring, Members members, Regions regions, Set<Integer> dead) {
+        VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
+        Ring next = ring.with(ring.epoch().nextTerm(), members, regions, group);
         return acceptingLoss(ring, new Change.Changed(next));
     }
 

@@ -5,20 +5,25 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
+import io.gramme.ring.OwnerTable;
 import io.gramme.ring.Ownership;
 import io.gramme.ring.Ownership.ReplicaSets;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Region;
+import io.gramme.ring.Regions;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.VoterGroup;
 import io.gramme.ring.plan.Plan;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The ring changes within one term. Each method takes {@code dead}, the nodes that cannot be relied on: dead, or
@@ -43,13 +48,24 @@ public final class RingChanges {
                         || ring.members().at(member.index()) != null)
                 .map(member -> withAddressOf(ring, member))
                 .toList();
+        Members members = ring.members().with(changed);
+        for (Region region : ring.regions().all()) {
+            members = plan.regions().byId(region.id()) == null ? members.withoutRegion(region.id()) : members;
+        }
+        Change next = next(ring, members, at -> withTargets(RegionChanges.planned(ring, plan, at), plan, at), dead);
+        boolean homeIsLost = plan.regions().byId(ring.regions().home().id()) == null;
+        return homeIsLost && ring.hasStrongKeys() ? withStrongSinceNow(next) : next;
+    }
+
+    private static Regions withTargets(Regions regions, Plan plan, Epoch at) {
+        Region region = regions.local();
         Map<Integer, ReplicaSets> rows = new TreeMap<>();
         for (int p = 0; p < plan.wanted().partitions(); p++) {
             ReplicaSet wanted = plan.wanted().row(p);
-            boolean there = ring.current(p).sameOwners(wanted);
-            rows.put(p, new ReplicaSets(ring.current(p), there ? ReplicaSet.EMPTY : wanted));
+            boolean there = region.current(p).sameOwners(wanted);
+            rows.put(p, new ReplicaSets(region.current(p), there ? ReplicaSet.EMPTY : wanted));
         }
-        return next(ring, ring.members().with(changed), rows, dead);
+        return regions.with(region.withOwnership(region.ownership().with(rows, at)));
     }
 
     private static Member withAddressOf(Ring ring, Member member) {
@@ -58,18 +74,32 @@ public final class RingChanges {
     }
 
     /**
-     * Drops all target replica sets. Leaving members that still own partitions become active again. Joining members
-     * that own no partitions yet become leaving and may be retired.
+     * Drops all target replica sets, in all regions. Leaving members that still own partitions become active again.
+     * Joining members that own no partitions yet become leaving and may be retired. After a cancelled change of N, N is
+     * the size of the region's largest replica set.
      */
     public static Change cancel(Ring ring, Set<Integer> dead) {
-        if (ring.ownership().pending() == 0) {
+        if (ring.regions().all().stream().allMatch(region -> region.ownership().pending() == 0)) {
             return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
+        Members members = MembersAfterCancel.of(ring);
+        return next(ring, members, at -> ring.regions().map(region -> cancelled(ring, region, members, at)), dead);
+    }
+
+    private static Region cancelled(Ring ring, Region region, Members members, Epoch at) {
         Map<Integer, ReplicaSets> rows = new TreeMap<>();
+        int largest = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            rows.put(p, new ReplicaSets(ring.current(p), ReplicaSet.EMPTY));
+            rows.put(p, new ReplicaSets(region.current(p), ReplicaSet.EMPTY));
+            largest = Math.max(largest, region.current(p).size());
         }
-        return next(ring, MembersAfterCancel.of(ring), rows, dead);
+        // Replica sets are also smaller than N if the region has too few nodes. That is no reason to lower N.
+        boolean changesN = ring.level().number() >= Regions.LEVEL
+                && region.ownership().pending() > 0
+                && (largest > region.replicas()
+                        || largest < members.activeIn(region.id()).size());
+        return (changesN ? region.withReplicas(largest) : region)
+                .withOwnership(region.ownership().with(rows, at));
     }
 
     /** Makes these partitions' target replica sets current. Refuses the whole change if any has no target. */
@@ -95,8 +125,8 @@ public final class RingChanges {
         if (nodes.isEmpty()) {
             return refused(Reason.NOTHING_TO_DO, "no member to retire");
         }
-        int[] owned = ring.ownership().current().loads(Member.MAX_INDICES);
-        int[] toOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
+        int[] owned = loadsEverywhere(ring, Ownership::current);
+        int[] toOwn = loadsEverywhere(ring, Ownership::targets);
         for (int node : new TreeSet<>(nodes)) {
             Member member = ring.member(node);
             if (member == null) {
@@ -112,12 +142,21 @@ public final class RingChanges {
         return next(ring, ring.members().depart(nodes), Map.of(), dead);
     }
 
-    /** The members that {@link #retire} would accept. */
+    private static int[] loadsEverywhere(Ring ring, Function<Ownership, OwnerTable> table) {
+        int[] sum = new int[Member.MAX_INDICES];
+        for (Region region : ring.regions().all()) {
+            int[] loads = table.apply(region.ownership()).loads(sum.length);
+            Arrays.setAll(sum, node -> sum[node] + loads[node]);
+        }
+        return sum;
+    }
+
+    /** The members of the local region that {@link #retire} would accept. */
     public static Set<Integer> retirable(Ring ring) {
         int[] owned = ring.ownership().current().loads(Member.MAX_INDICES);
         int[] toOwn = ring.ownership().targets().loads(Member.MAX_INDICES);
         Set<Integer> idle = new TreeSet<>();
-        for (Member member : ring.members().all()) {
+        for (Member member : ring.localMembers()) {
             if (!member.activeInRing() && owned[member.index()] + toOwn[member.index()] == 0) {
                 idle.add(member.index());
             }
@@ -167,13 +206,30 @@ public final class RingChanges {
     }
 
     static Change next(Ring ring, Members members, Map<Integer, ReplicaSets> rows, Set<Integer> dead) {
+        return next(
+                ring,
+                members,
+                at -> ring.regions()
+                        .with(ring.region().withOwnership(ring.ownership().with(rows, at))),
+                dead);
+    }
+
+    /**
+     * Builds the next ring version. It is seen from the same region, unless that is dropped.
+     *
+     * @param regionsAt returns the regions, given the new epoch
+     */
+    static Change next(Ring ring, Members members, Function<Epoch, Regions> regionsAt, Set<Integer> dead) {
         if (ring.epoch().number() >= Epoch.MAX_NUMBER) {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }
         Epoch epoch = ring.epoch().next();
-        Ownership ownership = ring.ownership().with(rows, epoch);
-        VoterGroup group = VoterGroup.choose(members, ring.group().nodes(), dead);
-        return new Change.Changed(new Ring(ring.shape(), epoch, members, ownership, group, ring.level()));
+        Regions regions = regionsAt.apply(epoch);
+        if (regions.byId(ring.region().id()) != null) {
+            regions = regions.seenFrom(ring.region().id());
+        }
+        VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
+        return new Change.Changed(ring.with(epoch, members, regions, group));
     }
 
     static Change refused(Reason reason, String text) {

@@ -31,7 +31,18 @@ final class Parts {
     private static final int VERSION = 2;
     private static final int STRONG_VERSION = 3;
 
+    /** The format version of a ring with named regions. Such rings have no deltas. */
+    static final int REGIONS_VERSION = 4;
+
     private Parts() {}
+
+    /** Writes the header of a ring of version 4, which always includes {@link FeatureLevel#strongSince}. */
+    static void putRegionsHead(ByteSink out, FeatureLevel level) {
+        out.raw(REGIONS_VERSION);
+        out.varint(level.number());
+        putText(out, level.release());
+        out.varint(level.strongSince());
+    }
 
     /** Writes the header of a ring or delta: the version byte and, from version 2, the level and release. */
     static void putHead(ByteSink out, FeatureLevel level) {
@@ -59,11 +70,11 @@ final class Parts {
         FeatureLevel level = new FeatureLevel(number, in.text(FeatureLevel.MAX_RELEASE));
         if (number > FeatureLevel.NEWEST) {
             throw new MalformedException(level.refusal(FeatureLevel.NEWEST));
-        } else if (version > STRONG_VERSION) {
-            throw new MalformedException("format version " + version + ", supported are 1 to " + STRONG_VERSION
+        } else if (version > REGIONS_VERSION) {
+            throw new MalformedException("format version " + version + ", supported are 1 to " + REGIONS_VERSION
                     + ": start release " + level.release() + " or a newer one");
         }
-        return version == STRONG_VERSION ? level.withStrongSince(in.varint(Epoch.MAX_NUMBER)) : level;
+        return version >= STRONG_VERSION ? level.withStrongSince(in.varint(Epoch.MAX_NUMBER)) : level;
     }
 
     /** Writes ASCII. Decoding rejects any other text, because it would not encode to the same bytes again. */

@@ -8,10 +8,10 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.KeyHash;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
-import io.gramme.ring.OwnerTable;
 import io.gramme.ring.Ownership;
 import io.gramme.ring.Partitions;
-import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Region;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
 import io.gramme.ring.VoterGroup;
@@ -28,6 +28,10 @@ import java.util.function.Function;
  *
  * <p>Version 2, from feature level 2: the version byte is followed by the level and a release that supports it.
  * Version 3, once strong keys are enabled, adds {@link FeatureLevel#strongSince} after them.
+ *
+ * <p>Version 4, once a region has been named or added, describes the home region as version 3 does. It continues with
+ * the next region id; the home region's id, name, state and age of that state; the same for each other region, with its
+ * N, zones and replica sets; and the region id of each member. A decoded ring is seen from the home region.
  */
 public final class RingCodec {
     /** An upper bound on the size: 4096 members with the longest strings, and 4096 moving partitions. */
@@ -39,28 +43,33 @@ public final class RingCodec {
 
     public static byte[] encode(Ring ring) {
         ByteSink out = new ByteSink(4096);
-        Parts.putHead(out, ring.level());
+        Region home = ring.regions().home();
+        boolean plain = ring.regions().isPlain();
+        if (plain) {
+            Parts.putHead(out, ring.level());
+        } else {
+            Parts.putRegionsHead(out, ring.level());
+        }
         Parts.putCluster(out, ring.shape().cluster());
         Parts.putText(out, ring.shape().hash());
         out.raw(ring.shape().partitions().bits());
-        out.raw(ring.shape().replicas());
-        out.raw(ring.shape().zones());
+        out.raw(home.replicas());
+        out.raw(home.zones());
         Parts.putEpoch(out, ring.epoch());
         out.varint(ring.members().nextIndex());
         Parts.putMembers(out, ring.members().all());
         Parts.putDeparted(out, ring.members().departed());
         Parts.putGroup(out, ring.group());
-        for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            Parts.putRow(out, ring.current(p));
-            Parts.putRow(out, ring.target(p));
-            out.varint(ring.epoch().packed() - ring.changedAt(p));
+        RegionParts.putOwnership(out, home.ownership(), ring.epoch());
+        if (!plain) {
+            RegionParts.putRegions(out, ring);
         }
         return out.toByteArray();
     }
 
     /** Decodes a ring, or returns a description of the error. */
     public static Decoded<Ring> decode(byte[] bytes) {
-        return checked(bytes, RingCodec::read, RingCodec::encode);
+        return checked(bytes, (in, level) -> read(in, level, bytes[0] == Parts.REGIONS_VERSION), RingCodec::encode);
     }
 
     /**
@@ -91,24 +100,18 @@ public final class RingCodec {
         }
     }
 
-    private static Ring read(ByteReader<MalformedException> in, FeatureLevel level) {
+    private static Ring read(ByteReader<MalformedException> in, FeatureLevel level, boolean hasRegions) {
         RingShape shape = readShape(in);
         Epoch epoch = Parts.epoch(in);
         int nextIndex = in.upTo(Member.MAX_INDICES);
         Members members = new Members(Parts.members(in), Parts.departed(in), nextIndex);
         VoterGroup group = Parts.group(in);
-        int count = shape.partitions().count();
-        ReplicaSet[] current = new ReplicaSet[count];
-        ReplicaSet[] targets = new ReplicaSet[count];
-        long[] changedAt = new long[count];
-        for (int p = 0; p < count; p++) {
-            current[p] = Parts.row(in);
-            targets[p] = Parts.row(in);
-            changedAt[p] = changedAt(epoch, in.varint());
+        Ownership ownership = RegionParts.ownership(in, shape.partitions().count(), epoch);
+        if (!hasRegions) {
+            return new Ring(shape, epoch, members, ownership, group, level);
         }
-        Ownership ownership =
-                Ownership.of(OwnerTable.of(count, p -> current[p]), OwnerTable.of(count, p -> targets[p]), changedAt);
-        return new Ring(shape, epoch, members, ownership, group, level);
+        Regions regions = RegionParts.regions(in, shape, ownership, epoch);
+        return new Ring(shape, epoch, RegionParts.placed(in, members), ownership, group, level, regions);
     }
 
     static long changedAt(Epoch epoch, long age) {

@@ -59,9 +59,17 @@ public record RingDelta(
         rows = List.copyOf(rows);
     }
 
-    /** Computes a delta. Throws {@link IllegalArgumentException} if the shapes differ or {@code from} is newer. */
+    /** Whether a delta can describe the change. A ring with named regions or a new N is sent whole. */
+    public static boolean isPossible(Ring from, Ring to) {
+        return from.shape().equals(to.shape())
+                && !from.epoch().isAfter(to.epoch())
+                && from.regions().isPlain()
+                && to.regions().isPlain();
+    }
+
+    /** Computes a delta. Throws {@link IllegalArgumentException} unless it {@linkplain #isPossible is possible}. */
     public static RingDelta between(Ring from, Ring to) {
-        if (!from.shape().equals(to.shape()) || from.epoch().isAfter(to.epoch())) {
+        if (!isPossible(from, to)) {
             throw new IllegalArgumentException("cannot compute a delta from " + from + " to " + to);
         }
         Set<Departed> known = new HashSet<>(from.members().departed());

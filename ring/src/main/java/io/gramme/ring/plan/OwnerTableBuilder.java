@@ -24,7 +24,12 @@ final class OwnerTableBuilder {
     private final long seed;
 
     OwnerTableBuilder(RingShape shape, Members members, Ring before, Map<Integer, Integer> replaced) {
-        this(shape, members.activeInRing(), before, replaced, before.epoch().packed());
+        this(
+                shape,
+                members.activeIn(before.region().id()),
+                before,
+                replaced,
+                before.epoch().packed());
     }
 
     private OwnerTableBuilder(
@@ -40,8 +45,8 @@ final class OwnerTableBuilder {
         this.seed = Mix.of(seed, shape.cluster().high(), shape.cluster().low());
     }
 
-    static OwnerTableBuilder founding(RingShape shape, Members members) {
-        return new OwnerTableBuilder(shape, members.activeInRing(), null, Map.of(), 0);
+    static OwnerTableBuilder founding(RingShape shape, List<Member> activeInRing) {
+        return new OwnerTableBuilder(shape, activeInRing, null, Map.of(), 0);
     }
 
     /** Computes the optimal table that satisfies all placement rules. */

@@ -3,18 +3,51 @@ package io.gramme.ring.plan;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
+import io.gramme.ring.Ownership;
+import io.gramme.ring.Region;
+import io.gramme.ring.Regions;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
+import io.gramme.ring.RingShape;
 import java.util.List;
 
 /**
  * A proposed ring that has not been committed. Its table is stored and committed as it is, never recomputed.
  *
- * @param base the ring that the plan was made for
+ * @param base the ring that the plan was made for, seen from the plan's region if that is in it
  * @param members the resulting members
- * @param wanted the resulting replica set of every partition
+ * @param wanted the resulting replica set of every partition in the plan's region
+ * @param regions the resulting regions, seen from the plan's region, or from home if that is dropped as lost
  */
-public record Plan(Ring base, Members members, OwnerTable wanted) {
+public record Plan(Ring base, Members members, OwnerTable wanted, Regions regions) {
+    /** A plan that leaves the regions as they are. */
+    public Plan(Ring base, Members members, OwnerTable wanted) {
+        this(base, members, wanted, base.regions());
+    }
+
+    /** The region whose replica sets the plan sets, with its resulting name and N. */
+    public Region region() {
+        return regions.local();
+    }
+
+    /** The resulting shape of the plan's region. */
+    public RingShape shape() {
+        return base.shape().in(region());
+    }
+
+    /** The resulting active members of the plan's region. */
+    public List<Member> activeMembers() {
+        return members.activeIn(region().id());
+    }
+
+    public boolean addsRegion() {
+        return base.regions().byId(region().id()) == null;
+    }
+
+    /** The owners of a partition in the plan's region before the plan; empty if the plan adds the region. */
+    public ReplicaSet before(int partition) {
+        return addsRegion() ? ReplicaSet.EMPTY : base.current(partition);
+    }
 
     /** The members that the plan adds or changes, in their new state. */
     public List<Member> changedMembers() {
@@ -28,14 +61,16 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
      * happened, so that the active members and each partition's intended replica set are unchanged.
      */
     public boolean fits(Ring ring) {
-        if (!ring.shape().equals(base.shape())
+        if (!ring.regions().hasSameSettings(base.regions())
+                || !ring.shape().in(base.region()).equals(base.shape())
                 || ring.epoch().term() != base.epoch().term()
                 || ring.members().nextIndex() != base.members().nextIndex()
                 || !sameMembers(ring)) {
             return false;
         }
+        Ownership now = ring.in(base.region().id()).ownership();
         for (int p = 0; p < wanted.partitions(); p++) {
-            if (!ring.ownership().intended(p).equals(base.ownership().intended(p))) {
+            if (!now.intended(p).equals(base.ownership().intended(p))) {
                 return false;
             }
         }
@@ -60,7 +95,7 @@ public record Plan(Ring base, Members members, OwnerTable wanted) {
         for (int p = 0; p < wanted.partitions(); p++) {
             ReplicaSet row = wanted.row(p);
             for (int slot = 0; slot < row.size(); slot++) {
-                moves += base.isOwner(p, row.owner(slot)) ? 0 : 1;
+                moves += before(p).contains(row.owner(slot)) ? 0 : 1;
             }
         }
         return moves;

@@ -18,7 +18,7 @@ import java.util.function.IntToLongFunction;
  * @param bytes the total size of these transfers
  * @param seconds the transfer time of the node that receives the most, at the given rate
  * @param pairs the moves between each pair of nodes, by descending number of partitions
- * @param loads each member's partitions before and after, by node index
+ * @param loads the partitions of each member of the plan's region before and after, by node index
  */
 public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> pairs, List<Load> loads) {
     /** The {@code from} of a transfer that replaces no owner, because the replica set grows. */
@@ -47,7 +47,7 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         Map<Integer, Long> received = new TreeMap<>();
         for (int p = 0; p < plan.wanted().partitions(); p++) {
             long bytes = partitionBytes.applyAsLong(p);
-            for (Pair pair : pairsOf(plan.base().current(p), plan.wanted().row(p))) {
+            for (Pair pair : pairsOf(plan.before(p), plan.wanted().row(p))) {
                 PairMoves one = new PairMoves(pair.from(), pair.to(), 1, bytes);
                 pairs.merge(pair, one, PlanCost::sum);
                 received.merge(pair.to(), bytes, Long::sum);
@@ -89,17 +89,17 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
 
     private static List<Load> loads(Plan plan) {
         Members members = plan.members();
-        OwnerTable current = plan.base().ownership().current();
+        OwnerTable current = OwnerTable.of(plan.wanted().partitions(), plan::before);
         int[] before = current.loads(members.nextIndex());
         int[] after = plan.wanted().loads(members.nextIndex());
         Map<Integer, Double> shares = new TreeMap<>();
         double[] fair = FairShares.of(
-                OwnerTableBuilder.founding(plan.base().shape(), members).task());
-        List<Member> activeInRing = members.activeInRing();
+                OwnerTableBuilder.founding(plan.shape(), plan.activeMembers()).task());
+        List<Member> activeInRing = plan.activeMembers();
         for (int i = 0; i < fair.length; i++) {
             shares.put(activeInRing.get(i).index(), fair[i]);
         }
-        return members.all().stream()
+        return members.in(plan.region().id()).stream()
                 .map(member -> new Load(
                         member.index(),
                         member.name(),

@@ -1,20 +1,63 @@
 package io.gramme.ring.plan;
 
+import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
+import io.gramme.ring.Ownership;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Region;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingShape;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Computes plans. Pure and deterministic: the same ring and request give the same plan on every machine. */
 public final class Planner {
     private Planner() {}
 
-    /** Returns the plan that applies the request to {@code ring}, or a refusal. */
+    /** Returns the plan that applies the request to {@code ring}, or a refusal. A plan concerns one region. */
     public static Planning plan(Ring ring, PlanRequest request) {
-        Roster roster = new Roster(ring.members());
+        Regions regions;
+        try {
+            regions = RegionPlanner.apply(ring, request.edits());
+        } catch (RegionPlanner.Refused refused) {
+            return new Planning.Refused(refused.refusal());
+        } catch (IllegalArgumentException invalid) {
+            return new Planning.Refused(new Refusal(Reason.INVALID_VALUE, String.valueOf(invalid.getMessage())));
+        }
+        Ring base = ring.regions().byId(regions.local().id()) == null
+                ? ring
+                : ring.in(regions.local().id());
+        Planning planning = movesData(request.edits())
+                ? place(base, regions, request)
+                : new Planning.Planned(withoutMoves(base, regions));
+        return planning instanceof Planning.Planned planned && altersNothing(planned.plan())
+                ? new Planning.Refused(
+                        new Refusal(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
+                : planning;
+    }
+
+    /** An empty plan rebalances. Naming a region, making it the home region and removing it move no partition. */
+    private static boolean movesData(List<Edit> edits) {
+        return edits.isEmpty()
+                || edits.stream()
+                        .anyMatch(edit -> !(edit instanceof Edit.OfExistingRegion) || edit instanceof Edit.Replicas);
+    }
+
+    private static Plan withoutMoves(Ring base, Regions regions) {
+        Members members = base.members();
+        for (Region region : base.regions().all()) {
+            members = regions.byId(region.id()) == null ? members.withoutRegion(region.id()) : members;
+        }
+        OwnerTable intended = OwnerTable.of(base.shape().partitions().count(), base.ownership()::intended);
+        return new Plan(base, members, intended, regions);
+    }
+
+    private static Planning place(Ring base, Regions regions, PlanRequest request) {
+        Region region = regions.local();
+        Roster roster = new Roster(base.members(), region.id());
         for (Edit edit : request.edits()) {
             Refusal refusal = roster.apply(edit);
             if (refusal != null) {
@@ -22,35 +65,44 @@ public final class Planner {
             }
         }
         Members members = roster.members();
-        Refusal tooFew = checkCount(ring, members, request.allowFewer());
+        Refusal tooFew = checkCount(base, members, region, request.allowFewer());
         if (tooFew != null) {
             return new Planning.Refused(tooFew);
         }
-        OwnerTableBuilder maker = new OwnerTableBuilder(ring.shape(), members, ring, roster.replaced());
+        RingShape shape = base.shape().in(region);
+        if (region.id() != base.region().id()) {
+            OwnerTable table = found(shape, members.activeIn(region.id()));
+            Region added = region.withOwnership(Ownership.founding(table, base.epoch()));
+            return new Planning.Planned(new Plan(base, members, table, regions.with(added)));
+        }
+        OwnerTableBuilder maker = new OwnerTableBuilder(shape, members, base, roster.replaced());
         boolean onlyReplaced =
                 !request.edits().isEmpty() && request.edits().stream().allMatch(edit -> edit instanceof Edit.Replace);
         OwnerTable substituted = onlyReplaced ? maker.substitute() : null;
-        Plan plan = new Plan(ring, members, substituted != null ? substituted : maker.make());
-        return altersNothing(plan)
-                ? new Planning.Refused(
-                        new Refusal(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " already matches the plan"))
-                : new Planning.Planned(plan);
+        return new Planning.Planned(new Plan(base, members, substituted != null ? substituted : maker.make(), regions));
     }
 
     /** Computes the table of a first ring, which has no previous owners. Requires at least one active member. */
     public static OwnerTable found(RingShape shape, Members members) {
-        return OwnerTableBuilder.founding(shape, members).make();
+        return found(shape, members.activeInRing());
     }
 
-    private static @Nullable Refusal checkCount(Ring ring, Members members, boolean allowFewer) {
-        int before = ring.members().activeInRing().size();
-        int after = members.activeInRing().size();
-        int replicas = ring.shape().replicas();
+    /** Computes the first table of a region with these active members. */
+    public static OwnerTable found(RingShape shape, List<Member> active) {
+        return OwnerTableBuilder.founding(shape, active).make();
+    }
+
+    private static @Nullable Refusal checkCount(Ring ring, Members members, Region region, boolean allowFewer) {
+        int before = ring.members().activeIn(region.id()).size();
+        int after = members.activeIn(region.id()).size();
+        int replicas = region.replicas();
         if (after == 0) {
             return new Refusal(Reason.NO_NODES, "the plan leaves no node that may own a partition");
         }
+        boolean setsN =
+                region.id() != ring.region().id() || replicas != ring.shape().replicas();
         boolean shrinks = ring.current(0).size() > after || before > after;
-        if (after < replicas && shrinks && !allowFewer) {
+        if (after < replicas && (shrinks || setsN) && !allowFewer) {
             return new Refusal(
                     Reason.TOO_FEW_NODES,
                     "the plan leaves " + after + " nodes (" + before + " are active now) and N is " + replicas
@@ -60,7 +112,8 @@ public final class Planner {
     }
 
     private static boolean altersNothing(Plan plan) {
-        if (!plan.members().equals(plan.base().members())) {
+        if (!plan.members().equals(plan.base().members())
+                || !plan.regions().hasSameSettings(plan.base().regions())) {
             return false;
         }
         for (int p = 0; p < plan.wanted().partitions(); p++) {

@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a plan's edits to the members in order, until one is refused. */
 final class Roster {
+    private final int region;
     private Members members;
     private final Map<Integer, Integer> replaced = new TreeMap<>();
 
-    Roster(Members members) {
+    /** @param region the id of the region that joining nodes enter */
+    Roster(Members members, int region) {
+        this.region = region;
         this.members = members;
     }
 
@@ -57,8 +60,7 @@ final class Roster {
         if (edit instanceof Edit.Weight weight) {
             return change(weight.node(), member -> member.withWeight(weight.weight()));
         }
-        Edit.Zone zone = (Edit.Zone) edit;
-        return change(zone.node(), member -> member.withZone(zone.zone()));
+        return edit instanceof Edit.Zone zone ? change(zone.node(), member -> member.withZone(zone.zone())) : null;
     }
 
     private @Nullable Refusal join(JoiningNode joiningNode) {
@@ -79,7 +81,7 @@ final class Roster {
         if (members.nextIndex() >= Member.MAX_INDICES) {
             return new Refusal(Reason.NO_INDEX_LEFT, "all " + Member.MAX_INDICES + " node indices have been used");
         }
-        members = members.with(List.of(joiningNode.seat(members.nextIndex())));
+        members = members.with(List.of(joiningNode.seat(members.nextIndex()).withRegion(region)));
         return null;
     }
 

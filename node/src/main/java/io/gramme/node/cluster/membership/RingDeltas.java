@@ -40,10 +40,7 @@ public final class RingDeltas {
     public byte[] since(Epoch epoch) {
         Ring from = find(epoch);
         Ring newest = rings.peekLast();
-        if (from == null
-                || newest == null
-                || epoch.equals(newest.epoch())
-                || !from.shape().equals(newest.shape())) {
+        if (from == null || newest == null || epoch.equals(newest.epoch()) || !RingDelta.isPossible(from, newest)) {
             return NONE;
         }
         return encoded.computeIfAbsent(epoch, key -> DeltaCodec.encode(RingDelta.between(from, newest)));

@@ -1,0 +1,51 @@
+package io.gramme.ring;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Divides the voters among the serving regions. The division depends only on the number of active members, and not on
+ * their liveness, so a region that is cut off keeps its seats.
+ *
+ * <p>Of two regions, the home region has a majority by itself: three and two. Three or more regions take seats in turn,
+ * starting at home, so that a majority remains without any one of them.
+ */
+final class VoterSeats {
+    private VoterSeats() {}
+
+    /** Returns the number of voters by region id. */
+    static Map<Integer, Integer> of(Members members, Regions regions) {
+        Map<Integer, Integer> active = new LinkedHashMap<>();
+        active.put(regions.home().id(), 0);
+        regions.all().stream().filter(Region::isServing).forEach(region -> active.put(region.id(), 0));
+        active.replaceAll((region, zero) -> members.activeIn(region).size());
+        List<Integer> ids = List.copyOf(active.keySet());
+        int atHome = members.activeIn(regions.home().id()).size();
+        if (ids.size() == 1) {
+            return Map.of(ids.get(0), VoterGroup.sizeFor(atHome));
+        }
+        if (ids.size() > 2) {
+            return inTurn(active);
+        }
+        int home = Math.min(atHome, 3);
+        int away = members.activeIn(ids.get(1)).size() >= home - 1 ? home - 1 : 0;
+        return Map.of(ids.get(0), home, ids.get(1), away);
+    }
+
+    private static Map<Integer, Integer> inTurn(Map<Integer, Integer> active) {
+        int members = active.values().stream().mapToInt(Integer::intValue).sum();
+        int left = Math.min(VoterGroup.MAX_SIZE, members % 2 == 0 ? members - 1 : members);
+        Map<Integer, Integer> seats = new TreeMap<>();
+        for (int turn = 1; left > 0; turn++) {
+            for (Map.Entry<Integer, Integer> region : active.entrySet()) {
+                if (left > 0 && region.getValue() >= turn) {
+                    seats.put(region.getKey(), turn);
+                    left--;
+                }
+            }
+        }
+        return seats;
+    }
+}
