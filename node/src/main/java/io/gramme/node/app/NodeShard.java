@@ -431,6 +431,7 @@ final class NodeShard {
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
         mine.takesLive(takesLive);
+        mine.holdsBack(key -> trust.holdsBack(partitions.of(key.hash())));
         mine.onDiscarded(versions -> {
             for (int i = 0; i < versions; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();

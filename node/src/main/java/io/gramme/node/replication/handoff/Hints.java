@@ -196,6 +196,9 @@ public final class Hints implements HintStore {
                     HintDeliveryState.of(obligation, ports.clock().wallMillis());
             return put(key, obligation, new Next(null, terms, StoredRecord.unmarked(incoming)), onDurable);
         }
+        if (records.mustAwaitCheck(key, before.stored.record(), incoming)) {
+            return new NotReadable("the restored hint has not been checked yet");
+        }
         HintDeliveryState terms = before.hint.terms();
         if (tooMany(terms, obligation)) {
             return full(obligation.partition());

@@ -101,6 +101,8 @@ public final class NodeTrust {
         if (engine.wasRestored()) {
             fromSnapshot = true;
             keepTerm();
+            // The shards serve as replicas before the new generation is durable.
+            tell(trust -> trust.doubt(Level.NOTHING));
             membership.onSnapshotRestored();
         }
     }

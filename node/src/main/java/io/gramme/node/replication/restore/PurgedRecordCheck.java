@@ -211,7 +211,7 @@ public final class PurgedRecordCheck {
         List<Keyed> records = new ArrayList<>();
         for (PurgeCheckItem item : items) {
             KeyRecord record = subject.record(item.key());
-            if (record != null) {
+            if (record != null && isUnchanged(item)) {
                 records.add(new Keyed(item.key(), RecordCodec.encode(record)));
             }
         }
@@ -220,6 +220,12 @@ public final class PurgedRecordCheck {
             return;
         }
         ports.quarantine().keep(partition, records, () -> unlessStopped(() -> takeOut(records)));
+    }
+
+    /** A write may have replaced the record while the owners were queried. The verdict does not apply to that write. */
+    private boolean isUnchanged(PurgeCheckItem item) {
+        return subject.storage().header(subject.space(), item.key()) instanceof Storage.HeaderFound found
+                && found.header().versionHash() == item.versionHash();
     }
 
     private void takeOut(List<Keyed> records) {

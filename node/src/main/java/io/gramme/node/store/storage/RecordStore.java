@@ -63,6 +63,7 @@ public final class RecordStore {
     private Runnable onMarkerEnded = () -> {};
     private BiConsumer<Key, Entry> onExpiring = (key, entry) -> {};
     private Predicate<Key> takesLive = key -> true;
+    private Predicate<Key> heldBack = key -> false;
     private Consumer<Key> onPurgedCopy = key -> {};
     private IntConsumer onDiscarded = versions -> {};
     private @Nullable ChangeListener onChange;
@@ -112,6 +113,26 @@ public final class RecordStore {
      */
     public void takesLive(Predicate<Key> takes) {
         takesLive = takes;
+    }
+
+    /** Sets the filter for keys whose records come from a backup and may have been purged. Call it once, before use. */
+    public void holdsBack(Predicate<Key> unchecked) {
+        heldBack = unchecked;
+    }
+
+    /** Whether a record of this key, in any space, still awaits the check for purged records after a restore. */
+    public boolean isUnchecked(Key key) {
+        return !key.isStrong() && heldBack.test(key);
+    }
+
+    /**
+     * Whether a merge must wait for that check. The check judges a record by its newest timestamp, so a new write would
+     * hide the old versions beside it. A merge is safe if the sender has seen all of those versions.
+     */
+    public boolean mustAwaitCheck(Key key, KeyRecord local, KeyRecord incoming) {
+        return isUnchecked(key)
+                && !local.siblings().stream()
+                        .allMatch(each -> incoming.context().covers(each.dot()));
     }
 
     /** Adds a listener for live records with a TTL, called when they are applied. Call it before use. */
@@ -171,7 +192,7 @@ public final class RecordStore {
     /** The store rejected the reservation. Nothing was changed. */
     public record NoRoom(RefusalReason reason) implements Received {}
 
-    /** The local record is unreadable, or this node does not hold the partition. Nothing was changed. */
+    /** The local record is unreadable or unchecked, or this node does not hold the partition. Nothing was changed. */
     public record NotReadable(String reason) implements Received {}
 
     /** The underlying byte store, for scans, headers, reservations and the other key spaces. */
@@ -313,6 +334,11 @@ public final class RecordStore {
     public Received receive(WriteKind kind, Cause cause, Key key, KeyRecord incoming, OnDurable onDurable) {
         if (!takesLive.test(key)) {
             return new NotReadable("this node does not hold the partition now");
+        }
+        if (isUnchecked(key)
+                && lookup(Space.LIVE, key) instanceof Held held
+                && mustAwaitCheck(key, held.stored().record(), incoming)) {
+            return new NotReadable("the restored record has not been checked yet");
         }
         return merge(kind, cause, key, incoming, onDurable);
     }

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckReply;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckResult;
 import io.gramme.node.replication.coordinator.TestCluster;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.purge.PurgePeers;
+import io.gramme.node.replication.purge.PurgeSettings;
+import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
@@ -19,6 +25,7 @@ import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -57,8 +64,64 @@ class PurgedRecordCheckTest {
         assertThat(ended).containsExactly(true);
     }
 
-    private PurgedRecordCheck.Ports ports() {
-        Background background = new Background() {
+    @Test
+    void quarantinesARecordThatTheOtherOwnersMayHavePurged() {
+        node.put(KEY, "restored", null);
+        startAgainstOwnersThatKnowNothing();
+
+        finish();
+
+        assertThat(node.held(KEY)).isNull();
+    }
+
+    @Test
+    void keepsAWriteThatReplacedTheRecordWhileTheOwnersWereQueried() {
+        node.put(KEY, "restored", null);
+        startAgainstOwnersThatKnowNothing();
+        node.put(KEY, "acknowledged", Objects.requireNonNull(node.held(KEY)).context());
+
+        finish();
+
+        assertThat(node.held(KEY)).isNotNull();
+    }
+
+    private void startAgainstOwnersThatKnowNothing() {
+        for (int other = 1; other < 3; other++) {
+            cluster.node(other)
+                    .transport
+                    .handle(
+                            PurgeCheckRequest.class,
+                            (request, responder) ->
+                                    responder.reply(new PurgeCheckReply(List.of(PurgeCheckResult.BEHIND_HORIZON))));
+        }
+        ShardPurge purge = new ShardPurge(
+                new ShardPurge.Ports(
+                        node.clock,
+                        node.timers,
+                        node.transport,
+                        node,
+                        background(),
+                        PurgeHorizon.NONE,
+                        PurgeMetrics.NONE),
+                new ShardPurge.Settings(
+                        PurgeSettings.after(60_000), cluster.ring().shape().partitions(), 60_000));
+        purge.open(
+                new ShardPurge.Store(node.records, node.treed, () -> {}, (key, stored) -> false),
+                unsettled -> false,
+                trusted -> true,
+                new int[0]);
+        PurgedRecordCheck.start(
+                ports(purge.peers()), new KeySpaceRecords(node.records, Space.LIVE), partition, ended::add);
+    }
+
+    private void finish() {
+        granted.remove(0).run();
+        cluster.runFor(100);
+        assertThat(ended).containsExactly(true);
+    }
+
+    private Background background() {
+        return new Background() {
             @Override
             public boolean request(Task task, long bytes, Runnable onGranted) {
                 return granted.add(onGranted);
@@ -67,11 +130,18 @@ class PurgedRecordCheckTest {
             @Override
             public void took(Task task, long bytes) {}
         };
+    }
+
+    private PurgedRecordCheck.Ports ports() {
+        return ports(new PurgePeers(node.transport, node));
+    }
+
+    private PurgedRecordCheck.Ports ports(PurgePeers peers) {
         return new PurgedRecordCheck.Ports(
-                new PurgePeers(node.transport, node),
+                peers,
                 node,
-                background,
-                (of, records, onDurable) -> {},
+                background(),
+                (of, records, onDurable) -> onDurable.run(),
                 PurgeMetrics.NONE,
                 owner -> true,
                 () -> stopped);

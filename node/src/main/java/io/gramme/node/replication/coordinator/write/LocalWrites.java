@@ -1,14 +1,22 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
 import java.util.function.Consumer;
 
 /** Starts the writes that this node coordinates. Confined to the shard's event loop. */
 public final class LocalWrites {
+    private static final int AGAIN_MILLIS = 1_000;
+
     final Shard shard;
     private final PatchQueues patches;
 
@@ -18,12 +26,27 @@ public final class LocalWrites {
     }
 
     public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        if (holdsUnchecked(store, request.key())) {
+            onResult.accept(Failures.refused(Reason.OVERLOADED, "not repaired yet", AGAIN_MILLIS, route));
+            return;
+        }
         ClientWrite write = ClientWrite.of(shard, store, request, onResult);
         if (request.changesDocument(write.bucket())) {
             patches.submit(write, route);
         } else {
             new WriteOperation(write, route, () -> patches.submit(write, route)).start();
         }
+    }
+
+    /**
+     * Whether this node has a copy of the key from a backup, which may have been purged since. Another node must then
+     * coordinate the write, because this one would replicate the old versions along with the new one.
+     */
+    public static boolean holdsUnchecked(ShardStore store, Key key) {
+        RecordStore records = store.records();
+        return records.isUnchecked(key)
+                && !(records.storage().header(Space.LIVE, key) instanceof Storage.Absent
+                        && records.storage().header(Space.HINT, key) instanceof Storage.Absent);
     }
 
     /** Whether the write changes a document, so that only an owner may coordinate it. */
