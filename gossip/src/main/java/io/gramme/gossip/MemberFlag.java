@@ -25,7 +25,9 @@ public enum MemberFlag {
     /** Does not vote on the strong keys of some partitions until it has rejoined them. */
     STRONG_REJOINING(10),
     /** Cannot rejoin some partitions until an operator accepts that their strong keys may have lost changes. */
-    STRONG_NEEDS_RECOVERY(11);
+    STRONG_NEEDS_RECOVERY(11),
+    /** Its zone text has the form {@code region/zone}. */
+    ZONE_HAS_REGION(12);
 
     private final int bit;
 

@@ -50,6 +50,7 @@ public record RetentionPeriods(Duration purgeAfter, Duration ledgerKeep, Duratio
                         ledgerKeep,
                         cleanupAfter,
                         repair.throttleBytesPerSecond()),
+                config.regions(),
                 config.gossip(),
                 config.upgrade(),
                 config.limits(),

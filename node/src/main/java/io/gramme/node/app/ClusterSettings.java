@@ -92,7 +92,13 @@ final class ClusterSettings {
     static NodeProfile card(GrammeConfig config, Addresses advertised, FeatureLevel speaks) {
         int weight = (int) Math.max(1, Math.round(config.node().weight() * 100));
         return new NodeProfile(
-                config.cluster().name(), config.node().name(), config.node().zone(), weight, advertised, speaks);
+                config.cluster().name(),
+                config.node().name(),
+                config.node().region(),
+                config.node().zone(),
+                weight,
+                advertised,
+                speaks);
     }
 
     /** Returns the initial members and the number required for bootstrap. */

@@ -4,6 +4,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.topology.RingStore;
+import io.gramme.node.cluster.topology.Viewpoint;
 import io.gramme.node.cluster.transport.Transport;
 
 /** Assembles a node's ring components. */
@@ -18,6 +19,7 @@ final class RingWiring {
                 new RingStore.Ports(
                         NodeDisk.Cell.RING.writer(ports),
                         ClusterSettings.wish(config),
+                        new Viewpoint(disk.identity().node(), config.node().region()),
                         ports.speaks(),
                         with.parts().events(),
                         ports.fatal()),

@@ -69,7 +69,8 @@ public final class RingMoves {
                 process.spec.name,
                 process.spec.flags.getOrDefault("node.zone", "a"),
                 100,
-                addresses);
+                addresses,
+                process.spec.flags.getOrDefault("node.region", ""));
     }
 
     /** Changes a running node's limit on background work. */

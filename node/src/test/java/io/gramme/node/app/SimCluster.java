@@ -70,6 +70,9 @@ public final class SimCluster {
         @Nullable
         FormerMembership former;
 
+        /** The region of the machine, which need not be the configured one; empty for none. */
+        String region = "";
+
         SimFiles files = SimFiles.empty();
         Supplier<MessageCodec> codec = KryoCodec::new;
         UnaryOperator<NodeTransport> transportTap = UnaryOperator.identity();
@@ -92,6 +95,13 @@ public final class SimCluster {
         Spec with(String key, String value) {
             flags.put(key, value);
             return this;
+        }
+
+        /** Configures the node's region and places its machine there; see {@link SimNetwork#betweenRegions}. */
+        Spec in(String name) {
+            region = name;
+            speaks = FeatureLevel.SPOKEN;
+            return with("node.region", name);
         }
     }
 
@@ -196,6 +206,9 @@ public final class SimCluster {
     }
 
     public Process start(Spec spec) throws IOException {
+        if (!spec.region.isEmpty()) {
+            net.locate(spec.at.host(), spec.region);
+        }
         Process process = new Process(spec);
         processes.add(process);
         return process;

@@ -44,7 +44,9 @@ public final class SimNodes {
 
     private static final long STALLED_BYTES_PER_SECOND = 64 << 10;
 
-    private final SimCluster cluster = new SimCluster(1);
+    private final SimCluster cluster;
+    private final Map<String, String> settings;
+    private final List<Integer> seedPorts;
     private final List<SimCluster.Spec> specs = new ArrayList<>();
     private final Map<Integer, Started> started = new HashMap<>();
     private Interceptor interceptor = (node, message) -> message;
@@ -62,18 +64,46 @@ public final class SimNodes {
 
     /** Configures the nodes without starting them. */
     public SimNodes(int size, Map<String, String> settings) {
-        List<Integer> ports =
-                IntStream.range(0, size).mapToObj(i -> 7072 + 100 * i).toList();
+        this(1, size, settings);
+    }
+
+    SimNodes(long seed, int size, Map<String, String> settings) {
+        this.cluster = new SimCluster(seed);
+        this.settings = settings;
+        this.seedPorts = IntStream.range(0, size).mapToObj(SimNodes::port).toList();
         for (int i = 0; i < size; i++) {
-            SimCluster.Spec spec = new SimCluster.Spec("n" + (i + 1), ports.get(i), ports);
-            spec.speaks = FeatureLevel.SPOKEN;
-            spec.with("storage.segment", "1MiB");
-            settings.forEach(spec::with);
-            spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));
-            int node = i;
-            spec.codec = () -> new InterceptedCodec(node);
-            specs.add(spec);
+            add();
         }
+    }
+
+    private static int port(int node) {
+        return 7072 + 100 * node;
+    }
+
+    /** Configures the next node without starting it, and returns its index. */
+    int add() {
+        int node = specs.size();
+        SimCluster.Spec spec = new SimCluster.Spec("n" + (node + 1), port(node), seedPorts);
+        spec.speaks = FeatureLevel.SPOKEN;
+        spec.with("storage.segment", "1MiB");
+        settings.forEach(spec::with);
+        spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));
+        spec.codec = () -> new InterceptedCodec(node);
+        specs.add(spec);
+        return node;
+    }
+
+    SimCluster cluster() {
+        return cluster;
+    }
+
+    List<SimCluster.Spec> specs() {
+        return specs;
+    }
+
+    /** Returns a node's latest process. */
+    SimCluster.Process process(int node) {
+        return started.get(node).process();
     }
 
     private final class InterceptedCodec implements MessageCodec {

@@ -41,6 +41,7 @@ final class ConfigBuilder {
                 storage(),
                 new Hints(values.get(Schema.HINTS_MAX_AGE), values.get(Schema.HINTS_MAX_BYTES)),
                 repair(),
+                new GrammeConfig.Regions(values.get(Schema.REGIONS_MAX_LAG), values.get(Schema.REGIONS_THROTTLE)),
                 gossip(),
                 new Upgrade(values.get(Schema.UPGRADE_AUTO)),
                 new Limits(
@@ -67,6 +68,7 @@ final class ConfigBuilder {
     private Node node() {
         return new Node(
                 values.get(Schema.NODE_NAME),
+                values.get(Schema.REGION),
                 values.get(Schema.ZONE),
                 values.get(Schema.WEIGHT),
                 values.get(Schema.DATA_DIR),

@@ -13,6 +13,9 @@ final class CrossChecks {
     /** A node whose name is taken joins with a suffix of five characters, and gossip carries at most 63. */
     private static final int LONGEST_REPLACEABLE_NAME = 58;
 
+    /** Gossip carries the region and the zone in one text of at most 63 characters, with a separator. */
+    private static final int LONGEST_REGION_AND_ZONE = 62;
+
     private final Values values;
     private final boolean tokens;
     private final List<String> warnings = new ArrayList<>();
@@ -31,6 +34,7 @@ final class CrossChecks {
         founding();
         ports();
         identity();
+        location();
         tls();
         exposure();
         traces();
@@ -155,6 +159,16 @@ final class CrossChecks {
         if (values.get(Schema.NODE_NAME).length() > LONGEST_REPLACEABLE_NAME) {
             warnings.add("node.name has more than " + LONGEST_REPLACEABLE_NAME + " characters, so the node cannot"
                     + " rejoin under that name with an empty disk; choose a shorter name");
+        }
+    }
+
+    private void location() {
+        String region = values.get(Schema.REGION);
+        int longest = LONGEST_REGION_AND_ZONE - region.length();
+        if (values.readable(Schema.REGION, Schema.ZONE)
+                && !region.isEmpty()
+                && values.get(Schema.ZONE).length() > longest) {
+            values.refuse(Schema.ZONE, "must have at most " + longest + " characters if node.region is " + region);
         }
     }
 

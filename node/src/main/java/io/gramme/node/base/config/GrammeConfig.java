@@ -20,6 +20,7 @@ public record GrammeConfig(
         Storage storage,
         Hints hints,
         Repair repair,
+        Regions regions,
         Gossip gossip,
         Upgrade upgrade,
         Limits limits,
@@ -55,9 +56,10 @@ public record GrammeConfig(
     /**
      * The settings of this node.
      *
+     * @param region the region that the node bootstraps or joins; empty for the cluster's only region
      * @param shards the number of event loops, a power of two; empty to derive it from the number of cores
      */
-    public record Node(String name, String zone, double weight, String dataDir, OptionalInt shards) {}
+    public record Node(String name, String region, String zone, double weight, String dataDir, OptionalInt shards) {}
 
     /**
      * The node's listeners.
@@ -192,6 +194,14 @@ public record GrammeConfig(
             Duration ledgerKeep,
             Duration cleanupAfter,
             long throttleBytesPerSecond) {}
+
+    /**
+     * Replication between regions.
+     *
+     * @param maxLag the replication lag above which the cluster is reported as unhealthy
+     * @param throttleBytesPerSecond this node's maximum rate for catching up and filling other regions
+     */
+    public record Regions(Duration maxLag, long throttleBytesPerSecond) {}
 
     /** Failure detection. */
     public record Gossip(Duration interval, Duration probeInterval, Duration probeTimeout, int suspicionMultiplier) {}

@@ -78,6 +78,12 @@ final class Schema {
 
     static final Setting<String> NODE_NAME =
             add("node.name", ValueTypes.name(63), "n1", "Name of this node, unique in its cluster.");
+    static final Setting<String> REGION = add(
+            "node.region",
+            ValueTypes.region(),
+            "",
+            "Region that this node bootstraps or joins. Each region has its own replicas of every key. May be empty"
+                    + " in a cluster with one region.");
     static final Setting<String> ZONE = add(
             "node.zone",
             ValueTypes.name(63),
@@ -149,8 +155,11 @@ final class Schema {
             "PEM file with the certificate authorities (CAs) for client certificates. If it is set,"
                     + " every client needs a certificate.");
 
-    static final Setting<Integer> N =
-            add("replication.n", ValueTypes.whole(1, 7), "3", "Number of replicas of each key. Fixed at bootstrap.");
+    static final Setting<Integer> N = add(
+            "replication.n",
+            ValueTypes.whole(1, 7),
+            "3",
+            "Number of replicas of each key in each region at bootstrap. Afterwards, a plan changes it.");
     static final Setting<OptionalInt> R = add(
             "replication.r",
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),
@@ -251,6 +260,18 @@ final class Schema {
             "128MiB/s",
             "Maximum combined rate of all background work; compaction bytes count one eighth. The rate"
                     + " is reduced when client latency rises. `gramme repair throttle` changes it on running nodes.");
+
+    static final Setting<Duration> REGIONS_MAX_LAG = add(
+            "regions.maxLag",
+            ValueTypes.duration("1s", "30d"),
+            "1m",
+            "Replication lag between regions above which the cluster is reported as unhealthy.");
+    static final Setting<Long> REGIONS_THROTTLE = add(
+            "regions.throttle",
+            ValueTypes.rate("64KiB/s", "10GiB/s"),
+            "32MiB/s",
+            "Maximum rate at which this node sends stored data to other regions, to fill a new region or to catch"
+                    + " up after an outage. It does not limit the replication of new writes.");
 
     static final Setting<Duration> GOSSIP_INTERVAL =
             add("gossip.interval", ValueTypes.duration("20ms", "10s"), "200ms", "Time between two rounds of gossip.");

@@ -4,6 +4,7 @@ import io.gramme.common.text.Redaction;
 import io.gramme.common.text.Suggestions;
 import io.gramme.common.text.Units;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
+import io.gramme.ring.Region;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -138,6 +139,21 @@ final class ValueTypes {
                 throw ValueType.wrong("");
             }
             return text;
+        });
+    }
+
+    /** The name of a region, in any letter case, or empty. */
+    static ValueType<String> region() {
+        return new ValueType<>("1 to 24 letters, digits or '-', beginning with a letter or digit, or empty", text -> {
+            String name = text.toLowerCase(Locale.ROOT);
+            try {
+                if (!name.isEmpty()) {
+                    Region.checkName(name);
+                }
+            } catch (IllegalArgumentException invalid) {
+                throw ValueType.wrong("");
+            }
+            return name;
         });
     }
 

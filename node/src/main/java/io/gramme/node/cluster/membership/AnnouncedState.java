@@ -78,7 +78,7 @@ final class AnnouncedState {
     /** Records a newer ring, and returns whether to gossip this node's state now. */
     boolean onRing(KnownRing ring, long nowMillis) {
         boolean urgent = epochs.onRing(ring.ring(), nowMillis);
-        // A ring can also rename this node or restore its vote.
+        // A ring can also rename this node, restore its vote or let it announce its region.
         Meta now = build(ring);
         return urgent || last == null || !last.name().equals(now.name()) || last.flags() != now.flags();
     }
@@ -113,15 +113,19 @@ final class AnnouncedState {
                 : GossipConversions.stamp(ring.ring().epoch(), ring.hash());
         boolean silent = ring != null
                 && identity.current().isSilentAfter(ring.ring().epoch().packed());
+        AnnouncedLocation location = AnnouncedLocation.of(own, ring == null ? null : ring.ring());
         return new Meta(
                 name(ring),
                 GossipConversions.address(own.addresses().peer()),
                 GossipConversions.address(own.addresses().data()),
                 GossipConversions.address(own.addresses().admin()),
-                own.zone(),
+                location.zoneText(),
                 own.weight(),
                 version,
                 own.speaks().features(),
-                Condition.flags(board.bars()) | conditions | (silent ? MemberFlag.NO_VOTE.mask() : 0));
+                Condition.flags(board.bars())
+                        | conditions
+                        | location.flags()
+                        | (silent ? MemberFlag.NO_VOTE.mask() : 0));
     }
 }

@@ -73,7 +73,7 @@ public final class ClusterView {
         }
     }
 
-    /** The newest known ring version, or {@code null} before bootstrap or joining. */
+    /** The newest known ring version, seen from this node's region, or {@code null} before bootstrap or joining. */
     public @Nullable Ring ring() {
         return ring;
     }

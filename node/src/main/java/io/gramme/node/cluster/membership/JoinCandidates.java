@@ -47,14 +47,16 @@ public final class JoinCandidates {
     }
 
     private static JoiningNode joiningNode(MemberView member) {
+        AnnouncedLocation location = AnnouncedLocation.of(member.meta());
         return new JoiningNode(
                 Membership.idOf(member),
                 member.meta().name(),
-                member.meta().zone(),
+                location.zone(),
                 member.meta().weight(),
                 new Addresses(
                         member.meta().data().toString(),
                         member.meta().admin().toString(),
-                        member.meta().peer().toString()));
+                        member.meta().peer().toString()),
+                location.region());
     }
 }

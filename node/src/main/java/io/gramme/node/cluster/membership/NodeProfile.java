@@ -8,10 +8,17 @@ import io.gramme.ring.FeatureLevel;
  *
  * @param cluster the cluster name
  * @param name the configured node name; the ring may use another until a plan renames the node
+ * @param region the region; empty if none is configured
  * @param zone the failure zone
  * @param weight the node's relative share of the partitions, 1..65535
  * @param addresses the advertised addresses
  * @param speaks the highest feature level that this release supports
  */
 public record NodeProfile(
-        String cluster, String name, String zone, int weight, Addresses addresses, FeatureLevel speaks) {}
+        String cluster,
+        String name,
+        String region,
+        String zone,
+        int weight,
+        Addresses addresses,
+        FeatureLevel speaks) {}

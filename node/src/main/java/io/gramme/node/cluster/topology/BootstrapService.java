@@ -124,7 +124,8 @@ final class BootstrapService {
                 settings, seeds, PeerAddress.parse(node.addresses().peer()), now());
         cluster = node.cluster();
         own = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
-        JoiningNode joiningNode = new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses());
+        JoiningNode joiningNode =
+                new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses(), node.region());
         speaks = node.speaks();
         card = own < 0
                 ? null

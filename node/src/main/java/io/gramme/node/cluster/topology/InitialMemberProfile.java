@@ -31,8 +31,8 @@ record InitialMemberProfile(
     private static final byte VERSION = 1;
 
     /**
-     * Encodes the version byte, list id, Q and N, node id, name, zone, weight, addresses, seen nodes, cluster name and
-     * feature level. A string is its length (2 bytes) followed by UTF-8.
+     * Encodes the version byte, list id, Q and N, node id, name, zone, weight, addresses, seen nodes, cluster name,
+     * feature level and region. A string is its length (2 bytes) followed by UTF-8.
      */
     byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -54,6 +54,7 @@ record InitialMemberProfile(
             // Earlier releases stop reading here.
             out.writeUTF(cluster);
             out.writeInt(speaks);
+            out.writeUTF(joiningNode.region());
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -73,10 +74,11 @@ record InitialMemberProfile(
             String zone = in.readUTF();
             int weight = in.readInt();
             Addresses addresses = new Addresses(in.readUTF(), in.readUTF(), in.readUTF());
-            JoiningNode joiningNode = new JoiningNode(node, name, zone, weight, addresses);
             SeenInitialMembers book = SeenInitialMembers.readFrom(in);
             String cluster = in.available() > 0 ? in.readUTF() : "";
             int speaks = in.available() > 0 ? in.readInt() : 1;
+            String region = in.available() > 0 ? in.readUTF() : "";
+            JoiningNode joiningNode = new JoiningNode(node, name, zone, weight, addresses, region);
             return new InitialMemberProfile(list, wish, joiningNode, book, cluster, speaks);
         } catch (IOException | IllegalArgumentException malformed) {
             return null;

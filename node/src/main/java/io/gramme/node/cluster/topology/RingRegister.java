@@ -167,7 +167,7 @@ public final class RingRegister {
         Decoded<Ring> decoded = RingCodec.decode(value.bytes());
         if (decoded instanceof Decoded.Valid<Ring> valid) {
             keeper.offer(valid.value());
-            return valid.value().equals(next)
+            return valid.value().equals(next.atHome())
                     ? new ProposalResult.Decided(next)
                     : new ProposalResult.Lost(valid.value());
         }

@@ -8,6 +8,7 @@ import io.gramme.node.cluster.membership.RingDeltas;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.codec.Decoded;
 import io.gramme.ring.codec.DeltaCodec;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class RingStore {
     private final CellWriter cell;
     private final ConfiguredShape wish;
+    private final Viewpoint viewpoint;
     private final int speaks;
     private final ClusterEvents events;
     private final FatalHandler fatal;
@@ -50,7 +52,8 @@ public final class RingStore {
                 return "replication.partitions is " + partitions
                         + " in this node's configuration, but the cluster was bootstrapped" + " with " + q;
             }
-            return n == replicas
+            // Once a plan can change N, the setting applies only to bootstrap.
+            return n == replicas || ring.level().number() >= Regions.LEVEL
                     ? null
                     : "replication.n is " + replicas
                             + " in this node's configuration, but the cluster was bootstrapped with " + n;
@@ -64,23 +67,29 @@ public final class RingStore {
      * @param speaks the highest feature level that this release supports
      */
     public record Ports(
-            CellWriter cell, ConfiguredShape wish, FeatureLevel speaks, ClusterEvents events, FatalHandler fatal) {}
+            CellWriter cell,
+            ConfiguredShape wish,
+            Viewpoint viewpoint,
+            FeatureLevel speaks,
+            ClusterEvents events,
+            FatalHandler fatal) {}
 
     /** @param stored the ring found on disk at startup, or {@code null} */
     public RingStore(Ports ports, @Nullable Ring stored) {
         this.cell = ports.cell();
         this.wish = ports.wish();
+        this.viewpoint = ports.viewpoint();
         this.speaks = ports.speaks().number();
         this.events = ports.events();
         this.fatal = ports.fatal();
         if (stored != null) {
-            known = new KnownRing(stored, RingCodec.hash(stored));
+            known = new KnownRing(viewpoint.apply(stored), RingCodec.hash(stored));
             deltas.add(stored);
             newest = known;
         }
     }
 
-    /** The ring in effect on this node, or {@code null} before bootstrap or joining. */
+    /** The ring in effect on this node, seen from the node's region, or {@code null} before bootstrap or joining. */
     public @Nullable KnownRing known() {
         return known;
     }
@@ -184,7 +193,7 @@ public final class RingStore {
         if (before != null && order == 0) {
             onHash(ring.epoch(), RingCodec.hash(ring));
         } else if (order > 0) {
-            adopt(new KnownRing(ring, RingCodec.hash(ring)));
+            adopt(new KnownRing(viewpoint.apply(ring), RingCodec.hash(ring)));
         }
     }
 

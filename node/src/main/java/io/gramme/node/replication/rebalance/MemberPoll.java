@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Polls the members for the progress of their partitions. The responses raise the epoch barrier: no local transfer
+ * Polls the members of this node's region, who alone coordinate on its replica sets, for the progress of their partitions. The responses raise the epoch barrier: no local transfer
  * starts until every live member uses the ring version that requires it.
  *
  * <p>Each member has at most one request outstanding. A poll does not wait for a slow member; its response counts in the
@@ -51,12 +51,16 @@ final class MemberPoll {
     }
 
     /**
-     * Returns the members that are not known to be dead, including this node. A member that is unknown to gossip and
+     * Returns the region's members that are not known to be dead, including this node. A member that is unknown to gossip and
      * does not respond is excluded, because it died before this node started.
      */
     Set<Integer> live(ClusterView view, Ring ring) {
+        return live(view, ring.localMembers());
+    }
+
+    Set<Integer> live(ClusterView view, List<Member> members) {
         Set<Integer> live = new TreeSet<>();
-        for (Member member : ring.members().all()) {
+        for (Member member : members) {
             int node = member.index();
             boolean there =
                     node == view.selfIndex() || (!view.peer(node).liveness().isGone() && !isSilent(view, node));
@@ -81,7 +85,7 @@ final class MemberPoll {
         epochs.keySet().retainAll(live);
         responses.keySet().retainAll(live);
         long required = PollRules.requiredEpoch(ring, view.selfIndex());
-        List<Integer> asked = ring.members().all().stream()
+        List<Integer> asked = ring.localMembers().stream()
                 .map(Member::index)
                 .filter(node -> live.contains(node) || isSilent(view, node))
                 .filter(node -> wanted.contains(node) || epochs.getOrDefault(node, 0L) < required)

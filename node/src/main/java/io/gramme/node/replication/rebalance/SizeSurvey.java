@@ -25,7 +25,7 @@ final class SizeSurvey {
     }
 
     /**
-     * Measures this node's partitions and queries every live member's free space. {@code onSizes} runs on this event
+     * Measures this node's partitions and queries every live member's free space, in all regions. {@code onSizes} runs on this event
      * loop.
      */
     void take(Consumer<SizeEstimates> onSizes) {
@@ -41,7 +41,7 @@ final class SizeSurvey {
             onRoom.accept(freeBytes);
             return;
         }
-        Set<Integer> others = new TreeSet<>(poll.live(view, ring));
+        Set<Integer> others = new TreeSet<>(poll.live(view, ring.members().all()));
         others.remove(view.selfIndex());
         Gather.<Integer, Boolean>each(
                 others,

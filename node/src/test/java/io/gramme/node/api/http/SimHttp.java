@@ -42,7 +42,12 @@ public final class SimHttp {
     private record Server(SimNodes.HttpInputs inputs, HttpAssembly assembly, Port data, Port admin) {}
 
     private SimHttp(int size, Map<String, String> settings) {
-        nodes = new SimNodes(size, settings);
+        this(new SimNodes(size, settings));
+    }
+
+    /** Serves nodes that have not been started yet. */
+    public SimHttp(SimNodes nodes) {
+        this.nodes = nodes;
     }
 
     /** Starts a cluster and runs it until all nodes are ready and connected. */
@@ -95,7 +100,7 @@ public final class SimHttp {
     }
 
     /** Starts a stopped node without advancing virtual time. */
-    void launch(int node) {
+    public void launch(int node) {
         SimNodes.HttpInputs inputs = nodes.start(node);
         HttpAssembly assembly = new HttpAssembly(inputs.source(), inputs.services(), inputs.timers());
         StartupParts parts = new StartupParts(inputs.services());

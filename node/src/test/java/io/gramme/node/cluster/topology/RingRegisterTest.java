@@ -67,6 +67,7 @@ class RingRegisterTest {
             new RingStore.Ports(
                     writer("ring"),
                     new RingStore.ConfiguredShape(16, 1),
+                    new Viewpoint(new NodeId(0, 0), ""),
                     FeatureLevel.FIRST,
                     new ClusterEvents(new SimClock(loop)),
                     RingRegisterTest::fail),

@@ -31,6 +31,12 @@ public record Link(Delay delay, Loss loss) {
         public static final Loss NONE = new Loss(0, 0, 0);
     }
 
+    /** A healthy link with this round-trip time, plus the jitter of a local network. */
+    public static Link withRoundTrip(Duration roundTrip) {
+        Duration half = roundTrip.dividedBy(2);
+        return HEALTHY.with(new Delay(half.plus(HEALTHY.delay.least), half.plus(HEALTHY.delay.most), 0, Duration.ZERO));
+    }
+
     /** This link with other delays. */
     public Link with(Delay newDelay) {
         return new Link(newDelay, loss);

@@ -30,11 +30,17 @@ public final class SimNetwork {
     private final Map<Direction, Link> links = new TreeMap<>();
     private final Map<String, Long> lags = new TreeMap<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
+    /** The region of each machine that has one. */
+    private final Map<String, String> regions = new TreeMap<>();
+    /** Directions between regions, by their names. */
+    private final TreeSet<Direction> blockedRegions = new TreeSet<>();
+
     private static final long LOOKUP_NANOS = 3_000_000;
     /** Before a machine's name, makes its address: names are looked up, addresses are not. */
     private static final String ADDRESS = "fd00::";
 
     private Link ordinary = Link.HEALTHY;
+    private Link wideArea = Link.HEALTHY;
     private int processes;
     private long packets;
     private long bytes;
@@ -129,15 +135,27 @@ public final class SimNetwork {
     }
 
     Link link(Direction direction) {
-        return links.isEmpty() ? ordinary : links.getOrDefault(direction, ordinary);
+        Link usual = regionsOf(direction) == null ? ordinary : wideArea;
+        return links.isEmpty() ? usual : links.getOrDefault(direction, usual);
+    }
+
+    /** The direction between the machines' regions, or {@code null} unless they are in different ones. */
+    private @Nullable Direction regionsOf(Direction direction) {
+        String from = regions.get(direction.from());
+        String to = regions.get(direction.to());
+        return from == null || to == null || from.equals(to) ? null : new Direction(from, to);
+    }
+
+    private boolean isBlocked(Direction direction) {
+        Direction between = blockedRegions.isEmpty() ? null : regionsOf(direction);
+        return blocked.contains(direction) || (between != null && blockedRegions.contains(between));
     }
 
     /** Counts a packet, and draws whether it is lost. */
     boolean loses(Direction direction, int length) {
         packets++;
         bytes += length;
-        boolean lost =
-                blocked.contains(direction) || draws(link(direction).loss().drop());
+        boolean lost = isBlocked(direction) || draws(link(direction).loss().drop());
         if (lost) {
             note("drop", direction, length);
         }
@@ -159,6 +177,25 @@ public final class SimNetwork {
         long least = delay.least().toNanos();
         long most = (draws(delay.outliers()) ? delay.mostOutlier() : delay.most()).toNanos();
         return least + (long) (randomness.nextDouble() * Math.max(0, most - least));
+    }
+
+    // Regions
+
+    /** Places a machine in a region. */
+    public void locate(String machine, String region) {
+        regions.put(machine, region);
+    }
+
+    /** Sets the link between machines of different regions. It is not a fault, so {@link #heal} keeps it. */
+    public void betweenRegions(Link link) {
+        wideArea = link;
+    }
+
+    /** Blocks one direction between two regions, also for machines that are placed there later. */
+    public void oneWayBetweenRegions(String from, String to) {
+        Direction direction = new Direction(from, to);
+        note("cut", direction, 0);
+        blockedRegions.add(direction);
     }
 
     // Faults
@@ -204,6 +241,7 @@ public final class SimNetwork {
     public void healPartitions() {
         notes.note("heal", "all", blocked.size());
         blocked.clear();
+        blockedRegions.clear();
     }
 
     /** Ends all partitions and makes every link healthy. */
