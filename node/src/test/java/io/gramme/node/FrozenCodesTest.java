@@ -48,13 +48,14 @@ class FrozenCodesTest {
             keep, lww
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
+            local, majority, each
             log_live, log_dead, index, free
             none, partial, unknown
             not ready 0, overloaded 1, draining 2, unsupported 3, expired 4, malformed 5, unfounded 6, busy 7
             not-enough-replicas, quorum-failed, quorum-timeout, primaries-unavailable, overloaded, starting, \
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
             invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
-            invalid-patch, wrong-type, counter-overflow, document-too-large, cursor-too-old
+            invalid-patch, wrong-type, counter-overflow, document-too-large, cursor-too-old, region-not-serving
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param readAfter a context that the result must cover, or {@code null}
  * @param requestId identifies the request in logs; at most 64 characters
  * @param phases records the request's timings
+ * @param regions how many regions must reach R, or {@code null} for the bucket's default
  */
 public record ReadRequest(
         Key key,
@@ -26,8 +28,22 @@ public record ReadRequest(
         boolean consistent,
         @Nullable CausalContext readAfter,
         String requestId,
-        Phases phases)
+        Phases phases,
+        @Nullable RegionQuorum regions)
         implements KeyRequest<ReadResult> {
+    /** Creates a request with the bucket's default for the regions. */
+    public ReadRequest(
+            Key key,
+            @Nullable Integer r,
+            @Nullable Integer pr,
+            int budgetMillis,
+            boolean consistent,
+            @Nullable CausalContext readAfter,
+            String requestId,
+            Phases phases) {
+        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, phases, null);
+    }
+
     /** Creates a request whose timings are discarded. */
     public ReadRequest(
             Key key,
@@ -47,7 +63,11 @@ public record ReadRequest(
 
     @Override
     public ReadRequest withBudget(int millis) {
-        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, phases);
+        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, phases, regions);
+    }
+
+    public ReadRequest withRegions(@Nullable RegionQuorum quorum) {
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, phases, quorum);
     }
 
     @Override
@@ -57,6 +77,6 @@ public record ReadRequest(
 
     /** Returns a copy of this read that records its timings separately. */
     public ReadRequest again(Phases itsPhases) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, itsPhases);
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, itsPhases, regions);
     }
 }

@@ -44,8 +44,17 @@ public record RequestFailure(
         return new RequestFailure(reason, needed, got, failed, known, detail, context, etag, retryAfterMillis, epoch);
     }
 
-    /** The name of a node that failed, with a short reason. */
-    public record FailedNode(String node, String reason) {}
+    /**
+     * The name of a node that failed, with a short reason.
+     *
+     * @param region the name of its region, or {@code null} if that is the coordinator's
+     */
+    public record FailedNode(
+            String node, String reason, @Nullable String region) {
+        public FailedNode(String node, String reason) {
+            this(node, reason, null);
+        }
+    }
 
     /** The kind of failure. The API uses these names in lower case with dashes. */
     public enum Reason {
@@ -72,7 +81,8 @@ public record RequestFailure(
         WRONG_TYPE("wrong-type"),
         COUNTER_OVERFLOW("counter-overflow"),
         DOCUMENT_TOO_LARGE("document-too-large"),
-        CURSOR_TOO_OLD("cursor-too-old");
+        CURSOR_TOO_OLD("cursor-too-old"),
+        REGION_NOT_SERVING("region-not-serving");
 
         private final String text;
 

@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
@@ -67,8 +68,28 @@ public record WriteRequest(
      * @param w acknowledgements required, or {@code null} for the default of the bucket or the replica set
      * @param pw how many of W must be owners, or {@code null} for the default
      * @param returnBody respond with the merged record
+     * @param regions how many regions must reach W, or {@code null} for the bucket's default
      */
-    public record Options(@Nullable Integer w, @Nullable Integer pw, Preconditions preconditions, boolean returnBody) {
+    public record Options(
+            @Nullable Integer w,
+            @Nullable Integer pw,
+            Preconditions preconditions,
+            boolean returnBody,
+            @Nullable RegionQuorum regions) {
         public static final Options DEFAULT = new Options(null, null, Preconditions.NONE, false);
+
+        /** Creates options with the bucket's default for the regions. */
+        public Options(@Nullable Integer w, @Nullable Integer pw, Preconditions preconditions, boolean returnBody) {
+            this(w, pw, preconditions, returnBody, null);
+        }
+
+        public Options withRegions(@Nullable RegionQuorum quorum) {
+            return new Options(w, pw, preconditions, returnBody, quorum);
+        }
+
+        /** Returns these options with a request for the merged record. */
+        public Options returningBody() {
+            return new Options(w, pw, preconditions, true, regions);
+        }
     }
 }

@@ -83,6 +83,7 @@ public record Problem(
                     STARTING,
                     DRAINING,
                     STALE,
+                    REGION_NOT_SERVING,
                     NO_MAJORITY -> 503;
             case QUORUM_TIMEOUT -> 504;
             case DISK_FULL -> 507;

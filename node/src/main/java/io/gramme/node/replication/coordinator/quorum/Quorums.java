@@ -1,6 +1,8 @@
 package io.gramme.node.replication.coordinator.quorum;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -36,6 +38,36 @@ public final class Quorums {
             WriteRequest.Options options, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         Named named = new Named("w", first(options.w(), bucket.w()), first(options.pw(), bucket.pw()));
         return resolve(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
+    }
+
+    /**
+     * Returns the level of a write from another region. That region may have a larger N, so the values are lowered to
+     * this replica set. At least one owner must acknowledge, because the sender takes the record to be on an owner.
+     */
+    public static ConsistencyLevel relayedWrite(
+            NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        Named named = new Named("w", first(asked.count(), bucket.w()), first(asked.owners(), bucket.pw()));
+        ConsistencyLevel level =
+                lowered(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
+        return new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy());
+    }
+
+    /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */
+    public static ConsistencyLevel relayedRead(
+            NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        Named named = new Named("r", first(asked.count(), bucket.r()), first(asked.owners(), bucket.pr()));
+        return lowered(named, new ConsistencyLevel(settings.r(), settings.pr(), sloppy(bucket, settings)), route);
+    }
+
+    private static ConsistencyLevel lowered(Named named, ConsistencyLevel defaults, Route route) {
+        int most = Math.min(
+                route.preferences().current().size(), route.ring().shape().replicas());
+        Named fitting = new Named(named.name(), atMost(named.count(), most), atMost(named.owners(), most));
+        return Invariants.present(resolve(fitting, defaults, route).level(), "a quorum within the replica set");
+    }
+
+    private static @Nullable Integer atMost(@Nullable Integer value, int most) {
+        return value == null ? null : Integer.valueOf(Math.min(value, most));
     }
 
     /** Returns the owners that must respond per partition of a listing. The caller rejects an excessive value. */

@@ -31,7 +31,6 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -248,11 +247,8 @@ public final class ReplicaService {
     }
 
     private void receive(LocalCopy copy, ReplicaWrite write, KeyRecord record, Responder responder) {
-        LocalCopy.Received received = copy.receive(
-                roomFor(write, record),
-                causeOf(write),
-                record,
-                durability -> ack(responder, WriteStatus.STORED, durability));
+        LocalCopy.Received received =
+                copy.receive(write.kind(), record, durability -> ack(responder, WriteStatus.STORED, durability));
         LocalCopy.Refusal refusal = received.refusal();
         Durability reached = received.reached();
         if (refusal != null) {
@@ -260,21 +256,6 @@ public final class ReplicaService {
         } else if (reached != null) {
             ack(responder, WriteStatus.KNOWN, reached);
         }
-    }
-
-    /** Deletes, repairs and delivered hints reduce the backlog; writes that only add data stop at the watermark. */
-    private static Storage.WriteKind roomFor(ReplicaWrite write, KeyRecord record) {
-        boolean adds = write.kind() == WriteKind.FOREGROUND || write.kind() == WriteKind.TRANSFER;
-        return adds && !record.holdsOnlyTombstones() ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF;
-    }
-
-    private static Cause causeOf(ReplicaWrite write) {
-        return switch (write.kind()) {
-            case FOREGROUND -> Cause.CLIENT;
-            case HINT_DELIVERY -> Cause.HANDOFF;
-            case READ_REPAIR, ANTI_ENTROPY -> Cause.REPAIR;
-            case TRANSFER -> Cause.TRANSFER;
-        };
     }
 
     private void ack(Responder responder, WriteStatus status, Durability durability) {

@@ -29,6 +29,8 @@ import io.gramme.node.replication.coordinator.range.NameScanner;
 import io.gramme.node.replication.coordinator.range.RangeOperation;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
+import io.gramme.node.replication.coordinator.relay.RelayLog;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
@@ -36,6 +38,7 @@ import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.replication.coordinator.write.Gateway;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -62,12 +65,16 @@ public final class ShardCoordinator {
     private final Explainer explainer;
     private final Scanner scanner;
     private final RangeOperation.Parts ranges;
+    private final Gateway gateway;
+    private final Relays relays;
     private int listings;
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
     public ShardCoordinator(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.shard = new Shard(ports, settings);
         this.admission = new Admission(shard);
+        this.gateway = new Gateway(shard);
+        this.relays = new Relays();
         this.writes = new WriteHandler(shard, admission);
         register(ReadRequest.class, new ReadHandler(shard));
         register(WriteRequest.class, writes);
@@ -223,6 +230,16 @@ public final class ShardCoordinator {
     /** The state that the handlers of this shard share. */
     public Shard shard() {
         return shard;
+    }
+
+    /** The entry point for records from other regions. */
+    public Gateway gateway() {
+        return gateway;
+    }
+
+    /** Sets the recipient of reports on this shard's relays. Call before serving. */
+    public void relayLog(RelayLog log) {
+        relays.reportTo(log);
     }
 
     public ReplicaService replicas() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
@@ -43,6 +44,21 @@ public interface LocalCopy {
      * @param onDurable called once if the {@link Received} has neither a refusal nor a durability; otherwise never
      */
     Received receive(Storage.WriteKind kind, Cause cause, KeyRecord record, OnDurable onDurable);
+
+    /**
+     * Like {@link #receive(Storage.WriteKind, Cause, KeyRecord, OnDurable)}, for a record that was sent for the given
+     * reason. Deletes, repairs and delivered hints reduce the backlog; writes that only add data stop at the watermark.
+     */
+    default Received receive(WriteKind kind, KeyRecord record, OnDurable onDurable) {
+        boolean adds = (kind == WriteKind.FOREGROUND || kind == WriteKind.TRANSFER) && !record.holdsOnlyTombstones();
+        Cause cause = switch (kind) {
+            case FOREGROUND -> Cause.CLIENT;
+            case HINT_DELIVERY -> Cause.HANDOFF;
+            case READ_REPAIR, ANTI_ENTROPY -> Cause.REPAIR;
+            case TRANSFER -> Cause.TRANSFER;
+        };
+        return receive(adds ? Storage.WriteKind.ORDINARY : Storage.WriteKind.RELIEF, cause, record, onDurable);
+    }
 
     /** The reason that a copy rejected a record. Nothing was changed. */
     enum Refusal {

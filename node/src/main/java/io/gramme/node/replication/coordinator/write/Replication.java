@@ -6,32 +6,28 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.Reply;
-import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.WriteEffect.Answer;
 import io.gramme.node.replication.coordinator.write.WriteEffect.KeepHint;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendMarked;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToFallback;
 import io.gramme.node.replication.coordinator.write.WriteEffect.SendToOwner;
-import io.gramme.node.store.causality.CausalContext;
-import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.WriteOutcome;
-import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.ring.Key;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,9 +35,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicates one version: stores it locally, sends it to the other replicas, and responds to the client when its
- * {@link WriteCore} has decided. It outlives the response until every replica has replied, so that each owner that
- * missed the write gets a hint. If a replica reports a newer ring, the same record is sent to that ring's owners.
+ * Replicates one record within this region: stores it locally, sends it to the other replicas, and reports the result
+ * when its {@link WriteCore} has decided. It outlives the result until every replica has replied, so that each owner
+ * that missed the write gets a hint. If a replica reports a newer ring, the same record is sent to that ring's owners.
  * Confined to the shard's event loop.
  */
 final class Replication implements RequestTimer.Timed {
@@ -49,10 +45,9 @@ final class Replication implements RequestTimer.Timed {
     /** Time reserved for a replica's response to arrive before the client's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
-    private final ClientWrite write;
+    private final Subject write;
     private final Shard shard;
     private final ConsistencyLevel level;
-    private final Version version;
     /** Replicas that reported a newer ring, while this node waits for that ring. */
     private final Set<Integer> refusing = new TreeSet<>();
 
@@ -69,24 +64,46 @@ final class Replication implements RequestTimer.Timed {
     /** The state for one ring version: the route, this node's copy, and the decision core. */
     record Round(Route route, LocalCopy copy, WriteCore core) {}
 
-    /** The record to replicate, and the context to return to the client. */
-    private record Version(KeyRecord record, Dot dot, CausalContext context) {}
+    /** The record to replicate and the recipient of the result: a client's write, or a record from another region. */
+    interface Subject {
+        Shard shard();
 
-    private Replication(ClientWrite write, ConsistencyLevel level, Round round, Version version) {
+        ShardStore store();
+
+        Key key();
+
+        KeyRecord record();
+
+        WriteKind kind();
+
+        Phases phases();
+
+        /** The time after which replicas that have not responded count as slow. */
+        long slowNanos();
+
+        long deadlineNanos();
+
+        /** Called before the encoded record is sent under a ring version, and again for each newer one. */
+        default void onRoute(Route route, byte[] wire) {}
+
+        /** Called once, when W is reached or missed. */
+        void onQuorum(QuorumResult result, Round round);
+    }
+
+    private Replication(Subject write, ConsistencyLevel level, Round round) {
         this.write = write;
         this.shard = write.shard();
         this.level = level;
         this.round = round;
-        this.version = version;
     }
 
     /** Replicates a new version. It is stored locally before it is sent. */
     static void ofNew(ClientWrite write, ConsistencyLevel level, Round round, VersionAssigner.New fresh) {
         StoredRecord stored =
                 write.store().records().trimmed(write.key(), fresh.write().stored());
-        Version version =
-                new Version(stored.record(), fresh.write().dot(), fresh.write().context());
-        Replication replication = new Replication(write, level, round, version);
+        Subject version = new ClientVersion(
+                write, stored.record(), fresh.write().dot(), fresh.write().context());
+        Replication replication = new Replication(version, level, round);
         replication.wire =
                 round.copy.store(fresh.room(), stored, replication.onStored(round.copy, replication.askedOwn()));
         replication.send();
@@ -96,15 +113,24 @@ final class Replication implements RequestTimer.Timed {
     static void ofKnown(ClientWrite write, ConsistencyLevel level, Round round, WriteOutcome.Known known) {
         KeyRecord record = known.record();
         write.shard().ports.metrics().retried(record.sibling(known.dot()) != null);
-        Replication replication =
-                new Replication(write, level, round, new Version(record, known.dot(), known.context()));
-        replication.wire = RecordCodec.encode(record);
+        ofRecord(
+                new ClientVersion(write, record, known.dot(), known.context()),
+                level,
+                round,
+                RecordCodec.encode(record));
+    }
+
+    /** Replicates a record as it is, and merges it into the local copy. */
+    static void ofRecord(Subject subject, ConsistencyLevel level, Round round, byte[] wire) {
+        Replication replication = new Replication(subject, level, round);
+        replication.wire = wire;
         replication.send();
         replication.storeAgain();
     }
 
     private void send() {
         shard.timer.add(this);
+        write.onRoute(round.route, wire);
         apply(round.core.start());
     }
 
@@ -117,8 +143,7 @@ final class Replication implements RequestTimer.Timed {
             return;
         }
         Phases.PendingReplicaRequest asked = askedOwn();
-        LocalCopy.Received received = round.copy.receive(
-                Storage.WriteKind.ORDINARY, Cause.CLIENT, version.record, onStored(round.copy, asked));
+        LocalCopy.Received received = round.copy.receive(write.kind(), write.record(), onStored(round.copy, asked));
         LocalCopy.Refusal refusal = received.refusal();
         Durability reached = received.reached();
         if (refusal != null) {
@@ -150,7 +175,7 @@ final class Replication implements RequestTimer.Timed {
     }
 
     private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
-        return write.request().phases().ask(deed, round.route.view().name(node), shard.nowNanos());
+        return write.phases().ask(deed, round.route.view().name(node), shard.nowNanos());
     }
 
     private void ackOwn(Durability durability) {
@@ -170,7 +195,7 @@ final class Replication implements RequestTimer.Timed {
             } else if (effect instanceof SendMarked send) {
                 sendMarked(send.node());
             } else if (effect instanceof Answer answer) {
-                answer(answer.result());
+                write.onQuorum(answer.result(), round);
             }
         }
     }
@@ -180,7 +205,7 @@ final class Replication implements RequestTimer.Timed {
         ReplicaWrite message = new ReplicaWrite(
                 current.route.partition(),
                 current.route.rows(),
-                WriteKind.FOREGROUND,
+                write.kind(),
                 keptFor,
                 keptFor.length == 0 ? 0 : level.count(),
                 marked,
@@ -244,7 +269,7 @@ final class Replication implements RequestTimer.Timed {
      * hints.
      */
     private long replicaMillis() {
-        long left = write.leftMillis() - MARGIN_MILLIS;
+        long left = (write.deadlineNanos() - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
         return left <= 0 ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
     }
 
@@ -266,7 +291,7 @@ final class Replication implements RequestTimer.Timed {
         if (round.copy.isWritable()) {
             HintStore.Obligation obligation = new HintStore.Obligation(round.route.partition(), owners, level.count());
             shard.hintCopy(write.store(), write.key(), obligation)
-                    .receive(Storage.WriteKind.ORDINARY, Cause.CLIENT, version.record, durability -> {});
+                    .receive(write.kind(), write.record(), durability -> {});
         }
     }
 
@@ -300,30 +325,13 @@ final class Replication implements RequestTimer.Timed {
         boolean keepsCopy = sameRole && !refused;
         LocalCopy copy = keepsCopy ? before.copy : shard.localCopy(write.store(), next, write.key(), level.count());
         round = new Round(next, copy, new WriteCore(level, next.preferences()));
+        write.onRoute(next, wire);
         apply(round.core.start());
         if (!keepsCopy) {
             storeAgain();
         } else if (stored != null) {
             ackOwn(stored);
         }
-    }
-
-    private void answer(QuorumResult result) {
-        WriteCore core = round.core;
-        if (result.failure() != null) {
-            shard.ports.metrics().quorumMissed(write.request().mutation().operation(), Failures.missOf(result));
-            write.onResult().accept(Failures.missed(result, core.replicas(), round.route));
-            return;
-        }
-        LiveView view = shard.view(version.record, write.bucket());
-        boolean body = write.request().options().returnBody();
-        write.onResult()
-                .accept(new WriteResult.Written(
-                        version.dot,
-                        body ? version.record.context() : version.context,
-                        view.etag(),
-                        body ? view : null,
-                        core.achieved(round.route.epoch())));
     }
 
     @Override

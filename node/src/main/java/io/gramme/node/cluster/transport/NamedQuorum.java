@@ -1,0 +1,19 @@
+package io.gramme.node.cluster.transport;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The quorum that a request to another region names: R and PR, or W and PW. For a value that is {@code null}, the
+ * receiver uses the bucket's setting or its own default.
+ */
+public record NamedQuorum(@Nullable Integer count, @Nullable Integer owners) {
+    public static final NamedQuorum DEFAULT = new NamedQuorum(null, null);
+
+    public NamedQuorum {
+        boolean validCount = count == null || (count >= 1 && count <= WireLimits.MAX_KEPT_FOR);
+        boolean validOwners = owners == null || (owners >= 0 && owners <= WireLimits.MAX_KEPT_FOR);
+        if (!validCount || !validOwners) {
+            throw new IllegalArgumentException("invalid quorum: " + count + " replicas, " + owners + " owners");
+        }
+    }
+}

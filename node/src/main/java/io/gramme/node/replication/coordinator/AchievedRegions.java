@@ -1,0 +1,23 @@
+package io.gramme.node.replication.coordinator;
+
+import java.util.List;
+
+/**
+ * The regions in which a successful request had reached its quorum when the result was returned.
+ *
+ * @param reached their names, the coordinator's region first
+ * @param total the number of regions in the cluster
+ */
+public record AchievedRegions(List<String> reached, int total) {
+    public AchievedRegions {
+        reached = List.copyOf(reached);
+        if (reached.isEmpty() || reached.size() > total) {
+            throw new IllegalArgumentException("reached " + reached + " of " + total + " regions");
+        }
+    }
+
+    /** The name of the coordinator's region. */
+    public String local() {
+        return reached.get(0);
+    }
+}

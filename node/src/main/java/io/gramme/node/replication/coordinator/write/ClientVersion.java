@@ -1,0 +1,90 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.ring.Key;
+
+/** The version that a client's write created, or that an earlier attempt of it did. Turns the quorum into a result. */
+final class ClientVersion implements Replication.Subject {
+    private final ClientWrite write;
+    private final KeyRecord record;
+    private final Dot dot;
+    private final CausalContext context;
+
+    /** @param context the context to return to the client */
+    ClientVersion(ClientWrite write, KeyRecord record, Dot dot, CausalContext context) {
+        this.write = write;
+        this.record = record;
+        this.dot = dot;
+        this.context = context;
+    }
+
+    @Override
+    public Shard shard() {
+        return write.shard();
+    }
+
+    @Override
+    public ShardStore store() {
+        return write.store();
+    }
+
+    @Override
+    public Key key() {
+        return write.key();
+    }
+
+    @Override
+    public KeyRecord record() {
+        return record;
+    }
+
+    @Override
+    public WriteKind kind() {
+        return WriteKind.FOREGROUND;
+    }
+
+    @Override
+    public Phases phases() {
+        return write.request().phases();
+    }
+
+    @Override
+    public long slowNanos() {
+        return write.slowNanos();
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return write.deadlineNanos();
+    }
+
+    @Override
+    public void onQuorum(QuorumResult result, Replication.Round round) {
+        write.onResult().accept(resultOf(result, round));
+    }
+
+    private WriteResult resultOf(QuorumResult result, Replication.Round round) {
+        if (result.failure() != null) {
+            shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missOf(result));
+            return Failures.missed(result, round.core().replicas(), round.route());
+        }
+        LiveView view = shard().view(record, write.bucket());
+        boolean body = write.request().options().returnBody();
+        return new WriteResult.Written(
+                dot,
+                body ? record.context() : context,
+                view.etag(),
+                body ? view : null,
+                round.core().achieved(round.route().epoch()));
+    }
+}
