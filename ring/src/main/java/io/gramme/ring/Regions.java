@@ -105,6 +105,11 @@ public final class Regions {
         return all.size();
     }
 
+    /** The largest N of any region. */
+    public int mostReplicas() {
+        return all.stream().mapToInt(Region::replicas).max().orElseThrow();
+    }
+
     public boolean isSeveral() {
         return !others.isEmpty();
     }

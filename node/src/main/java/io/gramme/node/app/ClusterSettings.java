@@ -122,7 +122,7 @@ final class ClusterSettings {
                 .orElseGet(ClusterSecret::none);
     }
 
-    /** Returns this node's configured values for the settings that are fixed at bootstrap. */
+    /** Returns this node's configured values for the settings that bootstrap uses. */
     static RingStore.ConfiguredShape wish(GrammeConfig config) {
         return new RingStore.ConfiguredShape(
                 config.replication().partitions(), config.replication().n());

@@ -71,7 +71,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
         return new HttpAssembly.StaticServices(
                 config.node().name(),
                 settings,
-                new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
+                new AdminServices.Quorum(replication.r(), replication.w()),
                 connectionsPerLoop,
                 metrics::http,
                 metrics::scrape,

@@ -26,7 +26,7 @@ final class NodeMaps {
     NodeMaps(GrammeConfig config, NodePorts ports, NodeDisk disk, Shared shared) {
         buckets = new BucketRegistry(
                 map(ports, shared, NodeDisk.Cell.BUCKETS),
-                config.replication().n(),
+                () -> replicas(shared.board(), config),
                 () -> level(shared.board()),
                 disk.buckets());
         tokens = new AccessTokenRegistry(
@@ -39,6 +39,11 @@ final class NodeMaps {
                         spread(ports, shared, "buckets")),
                 new MetadataReplicator(
                         tokens.map(), tokens.kind(), shared.membership(), spread(ports, shared, "tokens")));
+    }
+
+    private static int replicas(ClusterViewPublisher board, GrammeConfig config) {
+        Ring ring = board.current().ring();
+        return ring == null ? config.replication().n() : ring.regions().mostReplicas();
     }
 
     private static int level(ClusterViewPublisher board) {

@@ -230,8 +230,8 @@ final class NodeShard {
     private static CoordinatorSettings settings(GrammeConfig config) {
         GrammeConfig.Replication replication = config.replication();
         return new CoordinatorSettings(
-                replication.r(),
-                replication.w(),
+                replication.r().orElse(CoordinatorSettings.MAJORITY),
+                replication.w().orElse(CoordinatorSettings.MAJORITY),
                 replication.pr(),
                 replication.pw(),
                 replication.sloppy(),

@@ -181,7 +181,7 @@ public final class SimNodes {
                         (int) config.limits().maxValueBytes(),
                         Version.TEXT,
                         config.listen().allowedOrigins()),
-                new AdminServices.Quorum(replication.n(), replication.r(), replication.w()),
+                new AdminServices.Quorum(replication.r(), replication.w()),
                 config.limits().connections(),
                 metrics::http,
                 metrics::scrape,

@@ -81,11 +81,10 @@ class BootstrapIT {
     }
 
     @Test
-    void refusesToStartWithADifferentQOrNAndLogsBothValues(RealCluster cluster) {
+    void refusesToStartWithADifferentQAndLogsBothValues(RealCluster cluster) {
         RealNode node = cluster.node(1);
         node.kill();
         refuses(node, "replication.partitions", "512", "256");
-        refuses(node, "replication.n", "2", "3");
     }
 
     private static void refuses(RealNode node, String key, String wrong, String founded) {

@@ -94,11 +94,10 @@ final class ConfigBuilder {
     }
 
     private Replication replication() {
-        int n = values.get(Schema.N);
         return new Replication(
-                n,
-                values.get(Schema.R).orElse(majority(n)),
-                values.get(Schema.W).orElse(majority(n)),
+                values.get(Schema.N),
+                values.get(Schema.R),
+                values.get(Schema.W),
                 values.get(Schema.PR),
                 values.get(Schema.PW),
                 values.get(Schema.SLOPPY),

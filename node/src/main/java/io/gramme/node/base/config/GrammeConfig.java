@@ -144,9 +144,15 @@ public record GrammeConfig(
         }
     }
 
-    /** Replication and quorums. Q, N and the hash function are fixed at bootstrap. */
+    /**
+     * Replication and quorums. Q and the hash function are fixed at bootstrap.
+     *
+     * @param n the replication factor of a new cluster; an existing cluster has it in its ring
+     * @param r empty for a majority of the replica set
+     * @param w empty for a majority of the replica set
+     */
     public record Replication(
-            int n, int r, int w, int pr, int pw, boolean sloppy, int partitions, int hedgeReadsFrom) {}
+            int n, OptionalInt r, OptionalInt w, int pr, int pw, boolean sloppy, int partitions, int hedgeReadsFrom) {}
 
     /** The timeouts for a whole request and for one replica's response. */
     public record Timeouts(Duration request, Duration replica) {}

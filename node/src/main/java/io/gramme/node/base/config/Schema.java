@@ -164,7 +164,7 @@ final class Schema {
             "replication.r",
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),
             "majority",
-            "Default number of responses that a read waits for, at most `n`; `majority` of 3 is 2.");
+            "Default number of responses that a read waits for, at most `n`; `majority` follows the size of the replica set.");
     static final Setting<OptionalInt> W = add(
             "replication.w",
             ValueTypes.or("majority", ValueTypes.whole(1, 7)),

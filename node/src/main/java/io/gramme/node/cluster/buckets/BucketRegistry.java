@@ -39,18 +39,18 @@ public final class BucketRegistry {
     /** The feature level from which every node can decode {@code expiryEvents}, whether it is true or false. */
     private static final int EXPIRY_EVENTS_LEVEL = 4;
 
-    private final int replicas;
+    private final IntSupplier replicas;
     private final IntSupplier level;
     private final SerialExecutor control;
     private final List<ShardBuckets> shards = new ArrayList<>();
     private final MetadataMap<BucketName, BucketEntry> map;
 
     /**
-     * @param replicas N, the upper bound of r, w, pr and pw
+     * @param replicas supplies the largest N of any region, the upper bound of r, w, pr and pw
      * @param level supplies the cluster's current feature level; called on the control loop
      * @param stored the cell's contents at startup
      */
-    public BucketRegistry(MetadataMap.Ports ports, int replicas, IntSupplier level, Optional<byte[]> stored) {
+    public BucketRegistry(MetadataMap.Ports ports, IntSupplier replicas, IntSupplier level, Optional<byte[]> stored) {
         this.replicas = replicas;
         this.level = level;
         this.control = ports.loops().get(0);
@@ -143,15 +143,18 @@ public final class BucketRegistry {
             return "availability and latency can be set once all nodes run this release and the cluster is at feature level "
                     + OBJECTIVES_LEVEL + "; run gramme cluster upgrade";
         }
-        String count = count("r", wanted.r(), 1);
-        count = count == null ? count("w", wanted.w(), 1) : count;
-        count = count == null ? count("pr", wanted.pr(), 0) : count;
-        return count == null ? count("pw", wanted.pw(), 0) : count;
+        BucketSettings old = before.settings();
+        String count = count("r", old.r(), wanted.r(), 1);
+        count = count == null ? count("w", old.w(), wanted.w(), 1) : count;
+        count = count == null ? count("pr", old.pr(), wanted.pr(), 0) : count;
+        return count == null ? count("pw", old.pw(), wanted.pw(), 0) : count;
     }
 
-    private @Nullable String count(String setting, @Nullable Integer value, int least) {
-        boolean fits = value == null || (value >= least && value <= replicas);
-        return fits ? null : setting + " is " + value + ", allowed " + least + ".." + replicas;
+    /** A value from before N was lowered may stay, so that it does not block changes of the other settings. */
+    private @Nullable String count(String setting, @Nullable Integer old, @Nullable Integer value, int least) {
+        int most = replicas.getAsInt();
+        boolean fits = value == null || value.equals(old) || (value >= least && value <= most);
+        return fits ? null : setting + " is " + value + ", allowed " + least + ".." + most;
     }
 
     private static String fixed(@Nullable Siblings siblings) {

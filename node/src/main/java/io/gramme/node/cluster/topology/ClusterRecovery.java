@@ -3,8 +3,11 @@ package io.gramme.node.cluster.topology;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Membership.RingHolder;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
+import io.gramme.ring.Region;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.Recovery;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -20,8 +24,9 @@ import java.util.stream.Collectors;
  * Carries out {@code cluster recover}. If the lost members include a majority of the voters, it bypasses consensus,
  * which is dangerous. Otherwise the voters decide it, but only where a plan is not sufficient: if a partition has lost
  * the majority of its owners, or if strong keys are enabled, whose owners wait for every other owner that is not
- * declared lost. Without lost members, it only lets those owners go on that report that they wait for it. Confined to
- * the control loop.
+ * declared lost. Without lost members, it only lets those owners go on that report that they wait for it. A whole region
+ * is dropped here only if the voters have no majority without it; otherwise a plan does that. Confined to the control
+ * loop.
  */
 final class ClusterRecovery {
     /** How often to wait for a newer ring that a live member reports. It is fetched once a second. */
@@ -43,11 +48,27 @@ final class ClusterRecovery {
     }
 
     void run(List<String> names, Consumer<PlanResult> onAnswer) {
-        run(names, onAnswer, WAITS);
+        onNewestRing(
+                (ring, member) -> names.contains(member.name()),
+                ring -> resolve(ring, names, onAnswer),
+                onAnswer,
+                WAITS);
+    }
+
+    void loseRegion(String name, Consumer<PlanResult> onAnswer) {
+        onNewestRing(
+                (ring, member) -> ring.regions()
+                        .byName(name)
+                        .filter(region -> region.id() == member.region())
+                        .isPresent(),
+                ring -> loseRegion(ring, name, onAnswer),
+                onAnswer,
+                WAITS);
     }
 
     /** Starts from the newest ring of any survivor, because an older one may name owners that have missed writes. */
-    private void run(List<String> names, Consumer<PlanResult> onAnswer, int waitsLeft) {
+    private void onNewestRing(
+            BiPredicate<Ring, Member> isLost, Consumer<Ring> then, Consumer<PlanResult> onAnswer, int waitsLeft) {
         Ring ring = changer.ring();
         if (ring == null) {
             onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
@@ -56,20 +77,46 @@ final class ClusterRecovery {
         RingHolder ahead = changer.membership().holdersAfter(ring.epoch()).stream()
                 .filter(holder -> ring.members()
                         .byId(holder.node())
-                        .filter(member -> names.contains(member.name()))
+                        .filter(member -> isLost.test(ring, member))
                         .isEmpty())
                 .findFirst()
                 .orElse(null);
         if (ahead == null) {
-            resolve(ring, names, onAnswer);
+            then.accept(ring);
         } else if (waitsLeft > 0) {
-            timers.schedule(WAIT_MILLIS, () -> run(names, onAnswer, waitsLeft - 1));
+            timers.schedule(WAIT_MILLIS, () -> onNewestRing(isLost, then, onAnswer, waitsLeft - 1));
         } else {
             String holder = ring.members().byId(ahead.node()).map(Member::name).orElse("node " + ahead.node());
             onAnswer.accept(new PlanResult.Refused(
                     "conflict",
                     holder + " has ring " + ahead.epoch() + ", and this node could not fetch it to replace ring "
                             + ring.epoch() + "; run the command on " + holder));
+        }
+    }
+
+    private void loseRegion(Ring ring, String name, Consumer<PlanResult> onAnswer) {
+        Region region = ring.regions().byName(name).orElse(null);
+        if (ring.level().number() < Regions.LEVEL) {
+            onAnswer.accept(EditResolver.olderMembers(ring));
+            return;
+        }
+        if (region == null) {
+            onAnswer.accept(EditResolver.unknownRegion(ring, name));
+            return;
+        }
+        PlanResult.Refused running = RegionLoss.whileRunning(changer, ring, region);
+        Change change = Recovery.loseRegion(ring, region.id(), changer.unreliable(ring));
+        if (running != null) {
+            onAnswer.accept(running);
+        } else if (change instanceof Change.Changed changed) {
+            Set<Integer> lost =
+                    ring.members().in(region.id()).stream().map(Member::index).collect(Collectors.toSet());
+            Consumer<PlanResult> reporting = reporting(ring, lost, onAnswer);
+            Epoch epoch = changed.next().epoch();
+            changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
+            changer.keeper().onceAt(epoch, () -> reporting.accept(new PlanResult.Decided(epoch)));
+        } else {
+            onAnswer.accept(PlanService.refused(((Change.Refused) change).refusal()));
         }
     }
 

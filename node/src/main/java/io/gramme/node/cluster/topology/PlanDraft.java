@@ -2,6 +2,8 @@ package io.gramme.node.cluster.topology;
 
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.RingChanges;
@@ -47,17 +49,33 @@ sealed interface PlanDraft {
         private static final int MANY_INDICES = 3_000;
 
         PlanView view(List<String> edits, SizeEstimates sizes, long bytesPerSecond) {
-            PlanCost cost = PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
-            return new PlanView(
-                    etag, plan.base().epoch(), edits, cost, warnings(cost, sizes.freeBytes()), needsAllowFewer);
+            boolean removes =
+                    RegionLoss.droppedBy(plan) != null || plan.region().state() == RegionState.LEAVING;
+            PlanCost cost = removes && plan.changedMembers().isEmpty()
+                    ? new PlanCost(0, 0, 0, List.of(), List.of())
+                    : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
+            List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
+            if (!cost.loads().isEmpty()) {
+                warnings.addAll(warnings(cost, sizes.freeBytes()));
+            }
+            return new PlanView(etag, plan.base().epoch(), regionName(), edits, cost, warnings, needsAllowFewer);
+        }
+
+        private String regionName() {
+            Region dropped = RegionLoss.droppedBy(plan);
+            if (dropped != null) {
+                return dropped.name();
+            }
+            return plan.regions().isSeveral() ? plan.region().name() : "";
         }
 
         private List<String> warnings(PlanCost cost, Map<Integer, Long> freeBytes) {
             List<String> warnings = new ArrayList<>();
-            int replicas = plan.base().shape().replicas();
-            int activeInRing = plan.members().activeInRing().size();
+            int replicas = plan.region().replicas();
+            int activeInRing = plan.activeMembers().size();
             if (activeInRing < replicas) {
-                warnings.add("only " + activeInRing + " nodes would be left and N is " + replicas
+                warnings.add("only " + activeInRing + " nodes would be "
+                        + (plan.addsRegion() ? "in the region" : "left") + " and N is " + replicas
                         + ": every partition would have fewer than N owners; commit with --allow-fewer");
             }
             int poor = rowsWithFewZones(plan);
@@ -89,10 +107,8 @@ sealed interface PlanDraft {
 
         /** Counts the replica sets that span fewer zones than the number of zones and owners allows. */
         private static int rowsWithFewZones(Plan plan) {
-            long there = plan.members().activeInRing().stream()
-                    .map(Member::zone)
-                    .distinct()
-                    .count();
+            long there =
+                    plan.activeMembers().stream().map(Member::zone).distinct().count();
             int rows = 0;
             for (int p = 0; p < plan.wanted().partitions(); p++) {
                 Set<String> zones = new HashSet<>();
@@ -102,9 +118,7 @@ sealed interface PlanDraft {
                 }
                 long possible = Math.min(
                         there,
-                        Math.min(
-                                plan.base().shape().zones(),
-                                plan.wanted().row(p).size()));
+                        Math.min(plan.region().zones(), plan.wanted().row(p).size()));
                 rows += zones.size() < possible ? 1 : 0;
             }
             return rows;

@@ -1,109 +1,110 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.cluster.membership.JoinCandidates;
-import io.gramme.ring.Member;
-import io.gramme.ring.Ring;
-import io.gramme.ring.plan.Edit;
-import io.gramme.ring.plan.JoiningNode;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-
-/** One ring change requested by an operator. Nodes are given by name or id. */
+/** One ring change requested by an operator. Nodes are given by name or id, and regions by name. */
 public sealed interface PlanEdit {
-    record Join(String node) implements PlanEdit {}
-
-    record Leave(String node) implements PlanEdit {}
-
-    record Replace(String node, String by) implements PlanEdit {}
-
-    /** @param weight in hundredths, as stored in the ring */
-    record Weight(String node, int weight) implements PlanEdit {}
-
-    record Zone(String node, String zone) implements PlanEdit {}
+    /** The node or region that the edit changes. Of several edits of one kind and subject, the last one counts. */
+    String subject();
 
     /** The edit as shown to operators. */
-    default String text() {
-        if (this instanceof Join join) {
-            return "join " + join.node;
-        } else if (this instanceof Leave leave) {
-            return "leave " + leave.node;
-        } else if (this instanceof Replace replace) {
-            return "replace " + replace.node + " by " + replace.by;
-        } else if (this instanceof Weight weight) {
-            return "weight of " + weight.node + " " + weight.weight / 100.0;
+    String text();
+
+    /** An edit of an existing member. */
+    sealed interface OfMember extends PlanEdit {
+        String node();
+
+        @Override
+        default String subject() {
+            return node();
         }
-        Zone zone = (Zone) this;
-        return "zone of " + zone.node + " " + zone.zone;
     }
 
-    /** Whether the other edit is of the same kind and for the same node. */
-    default boolean concernsSameAs(PlanEdit other) {
-        return getClass() == other.getClass()
-                && Objects.equals(member(), other.member())
-                && (member() != null || Objects.equals(joiningNode(), other.joiningNode()));
+    /** An edit of a whole region. */
+    sealed interface OfRegion extends PlanEdit {
+        String region();
+
+        @Override
+        default String subject() {
+            return region();
+        }
     }
 
-    /** Resolves the names against the ring, or returns {@code null} if one is unknown. */
-    default @Nullable Edit edit(Ring ring, JoinCandidates joinCandidates) {
-        if (this instanceof Join join) {
-            JoiningNode joiningNode = joinCandidates.find(join.node);
-            return joiningNode == null ? null : new Edit.Join(joiningNode);
+    record Join(String node) implements PlanEdit {
+        @Override
+        public String subject() {
+            return node;
         }
-        if (this instanceof Replace replace) {
-            JoiningNode joiningNode = joinCandidates.find(replace.by);
-            Integer old = index(ring, replace.node);
-            return joiningNode == null || old == null ? null : new Edit.Replace(old, joiningNode);
+
+        @Override
+        public String text() {
+            return "join " + node;
         }
-        if (this instanceof Leave leave) {
-            Integer node = index(ring, leave.node);
-            return node == null ? null : new Edit.Leave(node);
-        }
-        if (this instanceof Weight weight) {
-            Integer node = index(ring, weight.node);
-            return node == null ? null : new Edit.Weight(node, weight.weight);
-        }
-        Zone zone = (Zone) this;
-        Integer node = index(ring, zone.node);
-        return node == null ? null : new Edit.Zone(node, zone.zone);
     }
 
-    /** Explains why the names could not be resolved. */
-    default String unknown(Ring ring) {
-        String member = member();
-        String joiningNode = joiningNode();
-        if (member != null && index(ring, member) == null) {
-            return "the ring has no member " + member;
-        } else if (joiningNode != null && index(ring, joiningNode) != null) {
-            return joiningNode + " is already a ring member";
+    record Leave(String node) implements OfMember {
+        @Override
+        public String text() {
+            return "leave " + node;
         }
-        return "no node " + joiningNode
-                + " is waiting to join the ring; gramme cluster status lists the nodes that are";
     }
 
-    private @Nullable String joiningNode() {
-        if (this instanceof Join join) {
-            return join.node;
+    record Replace(String node, String by) implements OfMember {
+        @Override
+        public String text() {
+            return "replace " + node + " by " + by;
         }
-        return this instanceof Replace replace ? replace.by : null;
     }
 
-    private @Nullable String member() {
-        if (this instanceof Replace replace) {
-            return replace.node;
-        } else if (this instanceof Leave leave) {
-            return leave.node;
-        } else if (this instanceof Weight weight) {
-            return weight.node;
+    /** @param weight in hundredths, as stored in the ring */
+    record Weight(String node, int weight) implements OfMember {
+        @Override
+        public String text() {
+            return "weight of " + node + " " + weight / 100.0;
         }
-        return this instanceof Zone zone ? zone.node : null;
     }
 
-    private static @Nullable Integer index(Ring ring, String name) {
-        for (Member member : ring.members().all()) {
-            if (member.name().equals(name) || member.id().toString().equals(name)) {
-                return member.index();
-            }
+    record Zone(String node, String zone) implements OfMember {
+        @Override
+        public String text() {
+            return "zone of " + node + " " + zone;
         }
-        return null;
+    }
+
+    /** Adds a region with all live nodes that wait to join and announce that region. */
+    record AddRegion(String region, int replicas) implements OfRegion {
+        @Override
+        public String text() {
+            return "add region " + region + " with N=" + replicas;
+        }
+    }
+
+    /** Changes a region's replication factor. */
+    record Replicas(String region, int replicas) implements OfRegion {
+        @Override
+        public String text() {
+            return "set N=" + replicas + " in region " + region;
+        }
+    }
+
+    record RenameRegion(String region, String name) implements OfRegion {
+        @Override
+        public String text() {
+            return "rename region " + region + " to " + name;
+        }
+    }
+
+    /** Makes a region the home region. */
+    record Home(String region) implements OfRegion {
+        @Override
+        public String text() {
+            return "make " + region + " the home region";
+        }
+    }
+
+    /** @param lost whether to drop the region at once, without the writes that only it has */
+    record RemoveRegion(String region, boolean lost) implements OfRegion {
+        @Override
+        public String text() {
+            return "remove " + (lost ? "lost " : "") + "region " + region;
+        }
     }
 }

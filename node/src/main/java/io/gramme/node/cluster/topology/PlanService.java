@@ -36,7 +36,12 @@ public final class PlanService {
      * changes nothing and returns a warning.
      */
     public void stage(PlanEdit edit, Consumer<PlanResult> onAnswer) {
-        staging.stage(edit, onAnswer);
+        stage(List.of(edit), onAnswer);
+    }
+
+    /** Adds either all of these edits to the staged plan or none. */
+    public void stage(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
+        staging.stage(List.copyOf(edits), onAnswer);
     }
 
     /** Returns the staged plan, recomputed if the ring has changed. */
@@ -92,6 +97,11 @@ public final class PlanService {
             onLost(commit);
             return;
         }
+        PlanResult.Refused returned = RegionLoss.check(changer, commit.staged.plan());
+        if (returned != null) {
+            commit.onAnswer.accept(returned);
+            return;
+        }
         changer.propose(ring -> RingChanges.commit(ring, commit.staged.plan(), changer.unreliable(ring)), proposed -> {
             if (proposed instanceof ProposalResult.Decided decided) {
                 forget(commit.staged);
@@ -125,7 +135,7 @@ public final class PlanService {
         }
     }
 
-    /** Drops all target replica sets, so partitions stay with their current owners. */
+    /** Drops the target replica sets of all regions, so partitions stay with their current owners. */
     public void cancelMoves(Consumer<PlanResult> onAnswer) {
         decide(ring -> RingChanges.cancel(ring, changer.unreliable(ring)), onAnswer, TRIES);
     }
@@ -190,6 +200,15 @@ public final class PlanService {
      * @param names the lost members; may be empty if strong keys are enabled
      */
     public void recover(List<String> names, Consumer<PlanResult> onAnswer) {
-        new ClusterRecovery(changer, timers, (step, onDecided) -> decide(step, onDecided, TRIES)).run(names, onAnswer);
+        recovery().run(names, onAnswer);
+    }
+
+    /** Drops a lost region without which the voters have no majority; see {@link ClusterRecovery}. */
+    public void recoverWithoutRegion(String region, Consumer<PlanResult> onAnswer) {
+        recovery().loseRegion(region, onAnswer);
+    }
+
+    private ClusterRecovery recovery() {
+        return new ClusterRecovery(changer, timers, (step, onDecided) -> decide(step, onDecided, TRIES));
     }
 }

@@ -10,17 +10,24 @@ import java.util.List;
  *
  * @param etag identifies this exact plan for this exact ring
  * @param base the epoch of the ring for which it was computed
+ * @param region the name of the region that the plan changes; empty if the cluster has and keeps only one
  * @param edits the requested edits, as text
  * @param cost the resulting moves; bytes and seconds are estimated from this node's partitions
  * @param warnings issues to review before committing
  * @param needsAllowFewer whether replica sets would have fewer than N owners
  */
 public record PlanView(
-        String etag, Epoch base, List<String> edits, PlanCost cost, List<String> warnings, boolean needsAllowFewer) {
+        String etag,
+        Epoch base,
+        String region,
+        List<String> edits,
+        PlanCost cost,
+        List<String> warnings,
+        boolean needsAllowFewer) {
     /** Returns a copy with an additional warning. */
     PlanView warning(String more) {
         List<String> all = new ArrayList<>(warnings);
         all.add(more);
-        return new PlanView(etag, base, edits, cost, List.copyOf(all), needsAllowFewer);
+        return new PlanView(etag, base, region, edits, cost, List.copyOf(all), needsAllowFewer);
     }
 }

@@ -42,7 +42,7 @@ public final class RingStore {
 
     private record Awaiting(Epoch epoch, Runnable task) {}
 
-    /** This node's configured values of the settings that bootstrap fixes. */
+    /** This node's configured values of the settings that bootstrap uses. Only Q is fixed afterwards. */
     public record ConfiguredShape(int partitions, int replicas) {
         /** Describes the mismatch with a cluster's ring for the operator, or returns {@code null} if there is none. */
         public @Nullable String differenceFrom(Ring ring) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,8 +50,8 @@ public final class StagedPlan {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    void stage(PlanEdit edit, Consumer<PlanResult> onAnswer) {
-        inTurn(() -> stageNow(edit, onAnswer), onAnswer);
+    void stage(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
+        inTurn(() -> stageNow(edits, onAnswer), onAnswer);
     }
 
     void show(Consumer<PlanResult> onAnswer) {
@@ -104,24 +105,26 @@ public final class StagedPlan {
                 "conflict", "the staged plan was cleared or committed during this request; repeat the request");
     }
 
-    private void stageNow(PlanEdit edit, Consumer<PlanResult> onAnswer) {
-        if (isStaged(edit)) {
+    private void stageNow(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
+        List<PlanEdit> fresh = edits.stream().filter(edit -> !isStaged(edit)).toList();
+        if (fresh.isEmpty()) {
+            String text = edits.stream().map(PlanEdit::text).collect(Collectors.joining(", "));
             showNow(answer -> onAnswer.accept(
                     answer instanceof PlanResult.Staged shown
-                            ? new PlanResult.Staged(shown.plan().warning(edit.text() + " was already staged"))
+                            ? new PlanResult.Staged(shown.plan().warning(text + " was already staged"))
                             : answer));
         } else {
             List<PlanEdit> more = new ArrayList<>(staged);
-            more.add(edit);
+            more.addAll(fresh);
             plan(more, onAnswer);
         }
     }
 
-    /** Whether the edit repeats the latest one of its kind for its node; a later weight overrides an earlier one. */
+    /** Whether the edit repeats the latest one of its kind for its subject; a later weight overrides an earlier one. */
     private boolean isStaged(PlanEdit edit) {
         PlanEdit last = null;
         for (PlanEdit each : staged) {
-            last = each.concernsSameAs(edit) ? each : last;
+            last = each.getClass() == edit.getClass() && each.subject().equals(edit.subject()) ? each : last;
         }
         return edit.equals(last);
     }
@@ -146,15 +149,15 @@ public final class StagedPlan {
             onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
-        List<Edit> edits = new ArrayList<>();
+        EditResolver resolver = new EditResolver(ring, joinCandidates);
         for (PlanEdit each : wanted) {
-            Edit edit = each.edit(ring, joinCandidates);
-            if (edit == null) {
-                onAnswer.accept(new PlanResult.Refused("unknown-node", each.text() + ": " + each.unknown(ring)));
+            PlanResult.Refused refused = resolver.add(each);
+            if (refused != null) {
+                onAnswer.accept(refused);
                 return;
             }
-            edits.add(edit);
         }
+        List<Edit> edits = resolver.edits();
         planning = true;
         long since = clearings;
         worker.run(() -> PlanDraft.of(ring, edits), outcome -> {
@@ -169,13 +172,18 @@ public final class StagedPlan {
     }
 
     private void onPlanned(List<PlanEdit> wanted, PlanDraft planned, Consumer<PlanResult> onAnswer) {
-        if (planned instanceof PlanDraft.Valid valid) {
-            staged = wanted;
-            draft = valid;
-            describe(valid, onAnswer);
-        } else {
+        if (!(planned instanceof PlanDraft.Valid valid)) {
             onAnswer.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
+            return;
         }
+        PlanResult.Refused refused = RegionLoss.check(rings, valid.plan());
+        if (refused != null) {
+            onAnswer.accept(refused);
+            return;
+        }
+        staged = wanted;
+        draft = valid;
+        describe(valid, onAnswer);
     }
 
     private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onAnswer) {

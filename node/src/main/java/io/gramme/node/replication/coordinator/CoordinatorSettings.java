@@ -3,8 +3,8 @@ package io.gramme.node.replication.coordinator;
 /**
  * A node's default quorums and replica timeouts.
  *
- * @param r responses that a read needs, unless the request or the bucket sets R
- * @param w acknowledgements that a write needs, unless the request or the bucket sets W
+ * @param r responses that a read needs, unless the request or the bucket sets R; may be {@link #MAJORITY}
+ * @param w acknowledgements that a write needs, unless the request or the bucket sets W; may be {@link #MAJORITY}
  * @param pr how many of R must be owners
  * @param pw how many of W must be owners
  * @param sloppy whether fallbacks may replace unreachable owners
@@ -23,7 +23,10 @@ public record CoordinatorSettings(
         int slowMillis,
         int hedgeReadsFrom,
         int maxValueBytes) {
-    /** N=3, R=W=2, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
+    /** As R or W: a majority of the replica set, whatever its size is. */
+    public static final int MAJORITY = 0;
+
+    /** Majorities, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
     public static final CoordinatorSettings DEFAULT =
-            new CoordinatorSettings(2, 2, 0, 0, true, 1_500, 250, 1_000, 1 << 20);
+            new CoordinatorSettings(MAJORITY, MAJORITY, 0, 0, true, 1_500, 250, 1_000, 1 << 20);
 }

@@ -58,7 +58,7 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
             return;
         }
         int majority = route.preferences().current().size() / 2 + 1;
-        ConsistencyLevel level = new ConsistencyLevel(majority, majority, false);
+        ConsistencyLevel level = new ConsistencyLevel(majority, majority, false, true);
         ReadOperation.Query query = new ReadOperation.Query(key, level, ReadCore.Options.DURABLE, budgetMillis, phases);
         new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store))).start();
     }

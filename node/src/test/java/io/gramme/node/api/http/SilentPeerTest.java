@@ -24,6 +24,7 @@ import io.vertx.core.MultiMap;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +54,7 @@ class SilentPeerTest {
                 List::of,
                 List::of,
                 List::of,
-                new AdminServices.Quorum(3, 2, 2),
+                new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 cluster.clock(0),
                 new SeededRandomness(1));

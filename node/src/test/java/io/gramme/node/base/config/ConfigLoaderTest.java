@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class ConfigLoaderTest {
@@ -21,7 +22,9 @@ class ConfigLoaderTest {
     @Test
     void everythingHasADefault() {
         GrammeConfig config = loaded("", Map.of(), Map.of()).config();
-        assertThat(config.replication()).isEqualTo(new GrammeConfig.Replication(3, 2, 2, 0, 0, true, 256, 1000));
+        assertThat(config.replication())
+                .isEqualTo(new GrammeConfig.Replication(
+                        3, OptionalInt.empty(), OptionalInt.empty(), 0, 0, true, 256, 1000));
         assertThat(config.timeouts().request()).isEqualTo(Duration.ofSeconds(2));
         assertThat(config.timeouts().replica()).isEqualTo(Duration.ofMillis(1_500));
         assertThat(config.storage().segmentBytes()).isEqualTo(64L << 20);
@@ -135,8 +138,8 @@ class ConfigLoaderTest {
         Map<String, String> environment = Map.of("GRAMME_REPLICATION_W", "2", "GRAMME_REPLICATION_PR", "2");
         Loaded loaded = loaded(file, environment, Map.of("replication.pr", "3"));
         assertThat(loaded.config().replication().n()).isEqualTo(3);
-        assertThat(loaded.config().replication().r()).isEqualTo(1);
-        assertThat(loaded.config().replication().w()).isEqualTo(2);
+        assertThat(loaded.config().replication().r()).hasValue(1);
+        assertThat(loaded.config().replication().w()).hasValue(2);
         assertThat(loaded.config().replication().pr()).isEqualTo(3);
         assertThat(loaded.shown())
                 .contains(
@@ -148,12 +151,9 @@ class ConfigLoaderTest {
 
     @Test
     void quorumsFollowTheCopiesUnlessTheyAreNamed() {
-        GrammeConfig.Replication one =
-                loaded("", Map.of(), Map.of("replication.n", "1")).config().replication();
-        assertThat(List.of(one.r(), one.w())).containsExactly(1, 1);
         GrammeConfig.Replication five =
                 loaded("", Map.of(), Map.of("replication.n", "5")).config().replication();
-        assertThat(List.of(five.r(), five.w())).containsExactly(3, 3);
+        assertThat(List.of(five.r(), five.w())).containsOnly(OptionalInt.empty());
         Loaded weak = loaded("", Map.of(), Map.of("replication.r", "1"));
         assertThat(weak.warnings()).singleElement().asString().contains("may miss");
         assertThat(load("", Map.of(), Map.of("replication.pw", "4"))).isInstanceOf(Rejected.class);

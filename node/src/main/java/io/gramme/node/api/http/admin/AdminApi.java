@@ -265,9 +265,10 @@ public final class AdminApi {
             json.put("epoch", HttpExchange.text(ring.epoch()));
             json.put("level", ring.level().number());
             json.put("strongKeys", ring.hasStrongKeys());
-            json.put("n", services.quorum().n());
-            json.put("r", services.quorum().r());
-            json.put("w", services.quorum().w());
+            int replicas = ring.shape().replicas();
+            json.put("n", replicas);
+            json.put("r", services.quorum().reads(replicas));
+            json.put("w", services.quorum().writes(replicas));
             ClusterHealth now = watch.look(view, ring);
             json.put("healthy", now.isHealthy());
             putHealth(json, now);

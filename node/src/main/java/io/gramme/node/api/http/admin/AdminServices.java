@@ -8,6 +8,7 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.plan.JoiningNode;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
  * @param hints the pending hints by target node
  * @param unjoinedNodes the live nodes that have not joined the ring
  * @param unjoinedWithKeys the names of those that hold keys
- * @param quorum the effective N, R and W, for display
+ * @param quorum the default R and W, for display
  */
 public record AdminServices(
         ClusterViews views,
@@ -36,6 +37,14 @@ public record AdminServices(
         HttpSettings settings,
         Clock clock,
         Randomness randomness) {
-    /** The number of replicas, of responses that a read needs, and of acknowledgements that a write needs. */
-    public record Quorum(int n, int r, int w) {}
+    /** The configured R and W; empty for a majority. */
+    public record Quorum(OptionalInt r, OptionalInt w) {
+        int reads(int replicas) {
+            return Math.min(replicas, r.orElse(replicas / 2 + 1));
+        }
+
+        int writes(int replicas) {
+            return Math.min(replicas, w.orElse(replicas / 2 + 1));
+        }
+    }
 }

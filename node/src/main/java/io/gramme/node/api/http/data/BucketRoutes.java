@@ -89,12 +89,12 @@ public final class BucketRoutes {
                 exchange.problem(Problem.noRing());
                 return;
             }
-            int replicas = ring.shape().replicas();
-            if (json.has("n") && json.path("n").asInt() != replicas) {
-                exchange.problem(Problem.invalidParameter("n is fixed for the whole cluster at bootstrap: it is "
-                        + replicas + ", not " + json.path("n")));
+            if (json.has("n") && json.path("n").asInt() != ring.shape().replicas()) {
+                exchange.problem(Problem.invalidParameter("n is the same for all buckets: it is "
+                        + ring.shape().replicas() + ", not " + json.path("n") + "; gramme plan region set changes it"));
                 return;
             }
+            int replicas = ring.regions().mostReplicas();
             BucketDocument document = BucketDocument.apply(BucketSettings.NONE, json, replicas);
             if (document.problem() != null) {
                 exchange.problem(Problem.invalidParameter(document.problem()));

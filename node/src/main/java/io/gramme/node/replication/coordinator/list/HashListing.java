@@ -152,12 +152,7 @@ final class HashListing {
                     ? request.from().hash()
                     : partitions.firstHash(partition);
             int[] owners = ring.current(partition).toArray();
-            int needed = Quorums.listing(
-                    request.r(),
-                    bucket,
-                    shard.settings,
-                    owners.length,
-                    ring.shape().replicas());
+            int needed = Quorums.listing(request.r(), bucket, shard.settings, ring, partition);
             PartitionListing listing = new PartitionListing(partition, owners, needed, from);
             open.addLast(listing);
             askRound(listing);

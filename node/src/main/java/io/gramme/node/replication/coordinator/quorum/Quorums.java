@@ -14,9 +14,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a request's consistency level from the request, then the bucket, then the node's defaults. For a replica set
- * smaller than N, the default is a majority of the set. An explicit R or W that exceeds the replica set is rejected,
- * not lowered.
+ * Resolves a request's consistency level from the request, then the bucket, then the node's defaults. A request's R or
+ * W that exceeds the replica set is rejected, not lowered. The values of a bucket or a node are lowered to N, because
+ * they outlast a change of N and apply in regions with different N. If there are fewer than N nodes, the default is
+ * always a majority of the replica set.
  */
 public final class Quorums {
     /** Either a consistency level or a failure. */
@@ -30,13 +31,15 @@ public final class Quorums {
     private Quorums() {}
 
     public static Result read(ReadRequest request, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        Named named = new Named("r", first(request.r(), bucket.r()), first(request.pr(), bucket.pr()));
+        int limit = limit(route.ring(), route.partition());
+        Named named = new Named("r", first(request.r(), bucket.r(), limit), first(request.pr(), bucket.pr(), limit));
         return resolve(named, new ConsistencyLevel(settings.r(), settings.pr(), sloppy(bucket, settings)), route);
     }
 
     public static Result write(
             WriteRequest.Options options, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        Named named = new Named("w", first(options.w(), bucket.w()), first(options.pw(), bucket.pw()));
+        int limit = limit(route.ring(), route.partition());
+        Named named = new Named("w", first(options.w(), bucket.w(), limit), first(options.pw(), bucket.pw(), limit));
         return resolve(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
     }
 
@@ -49,7 +52,7 @@ public final class Quorums {
         Named named = new Named("w", first(asked.count(), bucket.w()), first(asked.owners(), bucket.pw()));
         ConsistencyLevel level =
                 lowered(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
-        return new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy());
+        return new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy(), level.majority());
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */
@@ -70,25 +73,41 @@ public final class Quorums {
         return value == null ? null : Integer.valueOf(Math.min(value, most));
     }
 
-    /** Returns the owners that must respond per partition of a listing. The caller rejects an excessive value. */
+    /** Returns the owners that must respond for a partition of a listing. The caller rejects an excessive value. */
     public static int listing(
-            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, int row, int replicas) {
-        Integer named = first(r, bucket.r());
-        int byDefault = row < replicas ? row / 2 + 1 : Math.min(settings.r(), row);
+            @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Ring ring, int partition) {
+        Integer named = first(r, bucket.r(), limit(ring, partition));
+        int row = ring.current(partition).size();
+        int byDefault = isMajority(settings.r(), ring, partition) ? row / 2 + 1 : Math.min(settings.r(), row);
         return Math.max(1, named != null ? named : byDefault);
     }
 
     /** Like {@link #listing}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
     public static int names(@Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         int row = route.preferences().current().size();
-        Integer pr = bucket.pr();
+        Integer pr = atMost(bucket.pr(), limit(route.ring(), route.partition()));
         return Math.max(
-                listing(r, bucket, settings, row, route.ring().shape().replicas()),
+                listing(r, bucket, settings, route.ring(), route.partition()),
                 pr != null ? pr : Math.min(settings.pr(), row));
+    }
+
+    /** The highest valid quorum: N, or the size of a replica set that has not shrunk to N yet. */
+    private static int limit(Ring ring, int partition) {
+        return Math.max(ring.shape().replicas(), ring.current(partition).size());
     }
 
     private static @Nullable Integer first(@Nullable Integer request, @Nullable Integer bucket) {
         return request != null ? request : bucket;
+    }
+
+    private static @Nullable Integer first(@Nullable Integer request, @Nullable Integer bucket, int limit) {
+        return first(request, atMost(bucket, limit));
+    }
+
+    /** Whether a node's default R or W stands for a majority of the partition's replica set. */
+    private static boolean isMajority(int configured, Ring ring, int partition) {
+        return configured == CoordinatorSettings.MAJORITY
+                || ring.ownership().intended(partition).size() < ring.shape().replicas();
     }
 
     /** Whether fallbacks count towards the quorums of a bucket. */
@@ -100,7 +119,7 @@ public final class Quorums {
     private static Result resolve(Named named, ConsistencyLevel defaults, Route route) {
         Ring ring = route.ring();
         int row = route.preferences().current().size();
-        int replicas = ring.shape().replicas();
+        int replicas = limit(ring, route.partition());
         Integer count = named.count();
         Integer owners = named.owners();
         if ((count != null && (count < 1 || count > replicas))
@@ -116,10 +135,12 @@ public final class Quorums {
                     "the partition has " + row + " owners, fewer than N=" + replicas + "; " + most + " were requested";
             return refused(Reason.NOT_ENOUGH_REPLICAS, most, row, detail, route);
         }
-        int byDefault = row < replicas ? row / 2 + 1 : Math.min(defaults.count(), row);
+        boolean majority = count == null && isMajority(defaults.count(), ring, route.partition());
+        int byDefault = majority ? row / 2 + 1 : Math.min(defaults.count(), row);
         int needed = count != null ? count : byDefault;
         int primaries = owners != null ? owners : Math.min(defaults.owners(), row);
-        return new Result(new ConsistencyLevel(Math.max(needed, primaries), primaries, defaults.sloppy()), null);
+        return new Result(
+                new ConsistencyLevel(Math.max(needed, primaries), primaries, defaults.sloppy(), majority), null);
     }
 
     private static Result refused(Reason reason, int needed, int got, String detail, Route route) {

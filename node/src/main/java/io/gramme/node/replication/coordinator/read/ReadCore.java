@@ -73,11 +73,11 @@ public final class ReadCore {
     }
 
     ReadCore(
-            ConsistencyLevel level,
+            ConsistencyLevel requested,
             PreferenceList preferences,
             Options options,
             ToLongFunction<KeyRecord> versionHash) {
-        this.level = level;
+        this.level = requested.in(preferences.current());
         this.preferences = preferences;
         this.options = options;
         this.versionHash = versionHash;

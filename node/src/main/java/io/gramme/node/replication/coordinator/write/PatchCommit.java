@@ -173,8 +173,9 @@ final class PatchCommit {
             fail(Invariants.present(quorum.failure(), "a quorum without level and failure"));
             return;
         }
-        ConsistencyLevel needed =
-                unreadable ? new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy()) : level;
+        ConsistencyLevel needed = unreadable
+                ? new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy(), level.majority())
+                : level;
         CausalContext context = lead.patch.removes() ? request.context() : null;
         read(needed, new ReadCore.Options(false, context, true), lead.write.leftMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged merged) {

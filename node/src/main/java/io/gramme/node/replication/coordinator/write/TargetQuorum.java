@@ -10,6 +10,7 @@ import java.util.List;
 
 /**
  * Tracks the second quorum of a write to a moving partition: W and PW must also be reached in the target replica set.
+ * The default W there is that set's own majority, which the reads after the switch intersect even if the set grows.
  * If they cannot be, the record is resent to the current owners with the "target missed" mark, and W of those are
  * sufficient. The partition then switches only after another comparison. Pure; owned by one write.
  */
@@ -25,7 +26,8 @@ final class TargetQuorum {
     TargetQuorum(ConsistencyLevel level, PreferenceList preferences, QuorumTracker<SentReplica> sent) {
         this.sent = sent;
         this.acked = new SlotTally(preferences.target(), 4);
-        this.ackedNeeded = Math.min(level.count(), preferences.target().size());
+        this.ackedNeeded = Math.min(
+                level.in(preferences.target()).count(), preferences.target().size());
         this.ownersNeeded = Math.min(level.owners(), preferences.target().size());
         this.marked = new SlotTally(preferences.current(), 4);
         this.markedNeeded = level.count();

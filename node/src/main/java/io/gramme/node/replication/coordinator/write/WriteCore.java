@@ -38,8 +38,8 @@ final class WriteCore {
     private boolean slow;
     private boolean answered;
 
-    WriteCore(ConsistencyLevel level, PreferenceList preferences) {
-        this.level = level;
+    WriteCore(ConsistencyLevel requested, PreferenceList preferences) {
+        this.level = requested.in(preferences.current());
         this.preferences = preferences;
         this.sent = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
         this.target = preferences.target().isEmpty() ? null : new TargetQuorum(level, preferences, sent);
