@@ -1,0 +1,193 @@
+package io.gramme.ring.change;
+
+import static io.gramme.ring.RegionFixture.index;
+import static io.gramme.ring.RegionFixture.node;
+import static io.gramme.ring.RegionFixture.nodesOf;
+import static io.gramme.ring.RegionFixture.ring;
+import static io.gramme.ring.RegionFixture.seats;
+import static io.gramme.ring.RingFixture.changed;
+import static io.gramme.ring.RingFixture.commit;
+import static io.gramme.ring.RingFixture.plan;
+import static io.gramme.ring.RingFixture.refused;
+import static io.gramme.ring.RingFixture.switchAll;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.ring.Refusal;
+import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import io.gramme.ring.RingFixture;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.RingCodec;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.Plan;
+import io.gramme.ring.plan.PlanRequest;
+import io.gramme.ring.plan.Planner;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RegionChangesTest {
+    private static final int EU = 0;
+    private static final int US = 1;
+    private static final Set<Integer> NONE = Set.of();
+
+    private static Refusal refusal(Ring ring, Edit... edits) {
+        return refused(Planner.plan(ring, PlanRequest.of(edits)));
+    }
+
+    private static Ring withUsFilling() {
+        return commit(
+                ring(3), new Edit.AddRegion("us", 2), new Edit.Join(node(100, "us")), new Edit.Join(node(101, "us")));
+    }
+
+    @Test
+    void ownersAndFallbacksStayInTheirRegion() {
+        Ring us = ring(4, 5).in(US);
+        for (int p = 0; p < 16; p++) {
+            assertThat(nodesOf(us, US))
+                    .containsExactlyInAnyOrder(
+                            IntStream.concat(Arrays.stream(us.current(p).toArray()), Arrays.stream(us.fallbacks(p)))
+                                    .boxed()
+                                    .toArray(Integer[]::new));
+            assertThat(us.ownersEverywhere(p)).hasSize(6).contains(us.current(p).toArray());
+        }
+    }
+
+    @Test
+    void dividesTheVotersAmongTheServingRegions() {
+        assertThat(seats(ring(3, 3))).containsExactly(3L, 2L);
+        assertThat(seats(ring(3, 1))).containsExactly(3L, 0L);
+        assertThat(seats(ring(2, 3))).containsExactly(2L, 1L);
+        assertThat(seats(ring(1, 3))).containsExactly(1L, 0L);
+        assertThat(seats(ring(3, 3, 3))).containsExactly(2L, 2L, 1L);
+        assertThat(seats(ring(2, 1, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(seats(commit(ring(3, 3), new Edit.Home(US)))).containsExactly(2L, 3L);
+        assertThat(seats(withUsFilling())).containsExactly(3L, 0L);
+    }
+
+    @Test
+    void aRegionThatIsCutOffKeepsItsVoters() {
+        Ring ring = ring(5, 3);
+        Ring next =
+                changed(RingChanges.readdress(ring, index(ring, "n0"), RingFixture.addresses(9), nodesOf(ring, US)));
+
+        assertThat(next.group()).isEqualTo(ring.group());
+    }
+
+    @Test
+    void addingARegionMakesOlderCoordinatorsStaleEverywhere() {
+        Ring ring = withUsFilling();
+
+        assertThat(ring.in(US).region().state()).isEqualTo(RegionState.FILLING);
+        for (int p = 0; p < 16; p++) {
+            assertThat(ring.in(US).current(p).size()).isEqualTo(2);
+            assertThat(ring.current(p)).isEqualTo(ring(3).current(p));
+            assertThat(ring.changedAt(p)).isEqualTo(ring.epoch().packed());
+        }
+        Ring open = changed(RegionChanges.open(ring, US, NONE));
+        assertThat(open.in(US).region().isServing()).isTrue();
+        assertThat(seats(open)).containsExactly(3L, 2L);
+    }
+
+    @Test
+    void addsOneRegionAtATime() {
+        assertThat(refusal(withUsFilling(), new Edit.AddRegion("za", 1), new Edit.Join(node(200, "za")))
+                        .text())
+                .contains("region us is filling");
+    }
+
+    @Test
+    void aRemovedHomeRegionLeavesNothingBehind() {
+        Ring ring = ring(3, 3);
+        Ring leaving = commit(ring, new Edit.RemoveRegion(EU, false));
+        assertThat(leaving.regions().home().name()).isEqualTo("us");
+        assertThat(seats(leaving)).containsExactly(0L, 3L);
+
+        Ring after = changed(RegionChanges.drop(leaving, EU, NONE));
+        assertThat(after.regions().names()).isEqualTo("us");
+        assertThat(after.members().departed()).hasSize(3);
+        assertThat(after.ownership().current())
+                .isEqualTo(ring.in(US).ownership().current());
+        assertThat(refusal(after, new Edit.RemoveRegion(US, true)).reason()).isEqualTo(Reason.NO_NODES);
+    }
+
+    @Test
+    void aLostRegionNeedsANewTermOnlyIfItHeldTheMajority() {
+        Ring ring = changed(RingChanges.enableStrongKeys(ring(3, 3), NONE));
+        assertThat(refused(Recovery.loseRegion(ring, US, NONE)).reason()).isEqualTo(Reason.GROUP_HAS_MAJORITY);
+        assertThat(commit(ring, new Edit.RemoveRegion(US, true)).level()).isEqualTo(ring.level());
+
+        Ring after = changed(Recovery.loseRegion(ring, EU, NONE));
+        assertThat(after.epoch()).isEqualTo(ring.epoch().nextTerm());
+        assertThat(after.group().nodes()).containsExactlyInAnyOrderElementsOf(nodesOf(ring, US));
+        assertThat(after.level().strongSince()).isEqualTo(after.epoch().number());
+    }
+
+    @Test
+    void aPlanChangesOnlyTheRegionOfItsNodes() {
+        Ring ring = ring(3, 3);
+        Ring next = commit(ring, new Edit.Join(node(103, "us")));
+
+        assertThat(next.ownership()).isEqualTo(ring.ownership());
+        assertThat(next.in(US).ownership().pending()).isPositive();
+        assertThat(refusal(ring, new Edit.Join(node(3, "eu")), new Edit.Join(node(103, "us")))
+                        .text())
+                .contains("eu and us");
+        assertThat(refusal(ring, new Edit.Join(node(3, ""))).text()).contains("node.region");
+        assertThat(refusal(ring, new Edit.Join(node(3, "za"))).text()).contains("plan region add");
+        assertThat(refusal(ring, new Edit.Replace(index(ring, "n0"), node(103, "us")))
+                        .text())
+                .contains("eu and us");
+    }
+
+    @Test
+    void aPlanIsSupersededByAChangeOfTheRegions() {
+        Ring ring = ring(3, 3);
+        Plan plan = plan(ring, new Edit.Join(node(103, "us")));
+
+        assertThat(plan.fits(commit(ring, new Edit.RenameRegion(EU, "west")))).isFalse();
+        assertThat(plan.fits(commit(ring, new Edit.Replicas(EU, 2)))).isFalse();
+        assertThat(plan.fits(changed(RingChanges.enableStrongKeys(ring, NONE)))).isTrue();
+    }
+
+    @Test
+    void changesNThroughLongerOrShorterTargets() {
+        Ring growing = commit(ring(5), new Edit.Replicas(EU, 5));
+        assertThat(growing.current(0).size()).isEqualTo(3);
+        assertThat(growing.target(0).size()).isEqualTo(5);
+        assertThat(changed(RingChanges.cancel(growing, NONE)).shape().replicas())
+                .isEqualTo(3);
+
+        Ring shrinking = commit(switchAll(growing), new Edit.Replicas(EU, 2));
+        assertThat(changed(RingChanges.cancel(shrinking, NONE)).shape().replicas())
+                .isEqualTo(5);
+        assertThat(switchAll(shrinking).current(0).size()).isEqualTo(2);
+    }
+
+    @Test
+    void refusesAnNThatIsInvalidOrTooLargeOrTooEarly() {
+        assertThat(refusal(ring(3), new Edit.Replicas(EU, 8)).text()).contains("allowed 1..7");
+        assertThat(refusal(ring(3), new Edit.Replicas(EU, 4)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
+        assertThat(refusal(RingFixture.ring(16, 3, 5, 1), new Edit.Replicas(EU, 5))
+                        .text())
+                .contains("feature level 4");
+    }
+
+    @Test
+    void theEncodingDoesNotDependOnTheViewpoint() {
+        Ring moving = commit(commit(ring(3, 4, 1), new Edit.Home(US)), new Edit.Replicas(US, 2));
+        for (Ring ring : List.of(moving, withUsFilling(), commit(ring(3, 3), new Edit.RemoveRegion(EU, false)))) {
+            byte[] bytes = RingCodec.encode(ring.in(EU));
+
+            assertThat(bytes[0]).isEqualTo((byte) 4);
+            assertThat(RingCodec.encode(ring.in(US))).isEqualTo(bytes);
+            assertThat(RingCodec.decode(bytes)).isEqualTo(new Decoded.Valid<>(ring.atHome()));
+            for (int length = 0; length < bytes.length; length++) {
+                assertThat(RingCodec.decode(Arrays.copyOf(bytes, length))).isInstanceOf(Decoded.Invalid.class);
+            }
+        }
+    }
+}
