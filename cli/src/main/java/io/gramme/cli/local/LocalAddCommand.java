@@ -6,10 +6,12 @@ import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Starts an additional node in a local cluster. The node joins the ring only through a plan. */
 @Command(
@@ -22,6 +24,13 @@ final class LocalAddCommand implements Callable<Integer> {
 
     private final LocalCommand local;
 
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "The node's region, existing or new. Required if the cluster has several regions.")
+    @Nullable
+    String region;
+
     LocalAddCommand(CliContext tool, LocalCommand local) {
         this.tool = tool;
         this.local = local;
@@ -29,11 +38,10 @@ final class LocalAddCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Path directory = local.directory;
-        LocalCluster known = LocalCluster.open(directory)
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCodes.NOT_FOUND, "there is no local cluster in " + directory, "gramme local up"));
-        LocalCluster grown = LocalCluster.grow(directory, known);
+        LocalCluster known = local.existing();
+        List<String> regions = LocalRegions.of(local.directory).names(known.nodes());
+        String name = regionAmong(regions);
+        LocalCluster grown = LocalCluster.grow(local.directory, known, name);
         LocalNode added = grown.nodes().get(grown.nodes().size() - 1);
         grown.start(added);
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
@@ -44,8 +52,23 @@ final class LocalAddCommand implements Callable<Integer> {
                 () -> waitingFor(http, added));
         tool.console().done(added.name() + " is ready at " + added.data() + "; it has not joined the ring yet");
         String where = local.endpointOption(grown);
-        tool.console().next("gramme plan join " + added.name() + where + "; gramme plan commit" + where);
+        String edit =
+                name.isEmpty() || regions.contains(name) ? "join " + added.name() : "region add " + name + " --n 1";
+        tool.console().next("gramme plan " + edit + where + "; gramme plan commit" + where);
         return ExitCodes.OK;
+    }
+
+    private String regionAmong(List<String> regions) {
+        if (region != null) {
+            return LocalRegions.checkedName(region);
+        }
+        if (regions.size() > 1) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "the cluster has the regions " + String.join(", ", regions),
+                    "name the new node's region with --region");
+        }
+        return regions.isEmpty() ? "" : regions.get(0);
     }
 
     /** A node that has not joined the ring is ready once it has fetched the ring. */

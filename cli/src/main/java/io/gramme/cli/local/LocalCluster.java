@@ -75,11 +75,24 @@ public final class LocalCluster {
 
     /** Creates the directories and configuration files, without starting any node. */
     public static LocalCluster create(Path directory, int count, int basePort) throws IOException {
+        return create(directory, count, List.of(), basePort);
+    }
+
+    /** @param regions the regions, which get equal numbers of consecutive nodes; empty for a cluster without any */
+    static LocalCluster create(Path directory, int count, List<String> regions, int basePort) throws IOException {
         LocalCluster cluster = new LocalCluster(directory, count, count, basePort);
+        Files.deleteIfExists(directory.resolve(LocalRegions.FILE));
+        LocalRegions wan = LocalRegions.of(directory);
+        int each = count / Math.max(1, regions.size());
         for (LocalNode node : cluster.nodes) {
-            LocalNodeFile.create(node, cluster.nodes, Math.min(3, count));
+            String region = regions.isEmpty() ? "" : regions.get((node.number() - 1) / each);
+            LocalNodeFile.create(node, cluster.nodes, Math.min(3, each), region, !regions.isEmpty());
+            if (!regions.isEmpty()) {
+                wan.place(node, region);
+            }
         }
         Properties kept = new Properties();
+        kept.setProperty("replicas", Integer.toString(Math.min(3, each)));
         kept.setProperty("nodes", Integer.toString(count));
         kept.setProperty("basePort", Integer.toString(basePort));
         kept.setProperty(ENABLE_STRONG, "true");
@@ -94,8 +107,8 @@ public final class LocalCluster {
                 "A local Gramme cluster: gramme local status|stop|start|down --dir .");
     }
 
-    /** Adds the directory and configuration file of one more node, without starting it. */
-    static LocalCluster grow(Path directory, LocalCluster known) throws IOException {
+    /** Adds the directory and configuration file of one more node, in a region or none, without starting it. */
+    static LocalCluster grow(Path directory, LocalCluster known, String region) throws IOException {
         Properties kept = kept(directory).orElseGet(Properties::new);
         int count = known.nodes.size() + 1;
         int basePort = Integer.parseInt(kept.getProperty("basePort"));
@@ -106,7 +119,11 @@ public final class LocalCluster {
         }
         LocalCluster grown = new LocalCluster(known.directory, count, known.initialMembers, basePort);
         LocalNode added = grown.nodes.get(count - 1);
-        LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas));
+        LocalRegions wan = LocalRegions.of(directory);
+        LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas), region, !wan.isEmpty());
+        if (!wan.isEmpty()) {
+            wan.place(added, region);
+        }
         kept.setProperty("nodes", Integer.toString(count));
         kept.setProperty("founders", Integer.toString(known.initialMembers));
         kept.setProperty("replicas", replicas);
@@ -156,7 +173,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Waits until all running nodes are ready and consider each other alive.
+     * Waits until all running nodes are ready and consider each other alive, unless a cut separates them.
      *
      * @param credentials for nodes that require authentication
      * @throws CommandFailure on timeout, or if a process exits, in which case the message includes the end of its log
@@ -181,12 +198,16 @@ public final class LocalCluster {
 
     /** Returns the first unmet condition. Ready nodes are removed from the queue and not polled again. */
     private String firstMissing(NodeHttp http, Deque<LocalNode> waiting, List<LocalNode> started) {
+        LocalRegions wan = LocalRegions.of(directory);
         while (!waiting.isEmpty()) {
             LocalNode node = waiting.element();
             if (node.process().isEmpty()) {
                 throw node.folder().ended(node.name());
             }
-            String missing = missing(http, node, started);
+            String missing = missing(
+                    http,
+                    node,
+                    started.stream().filter(other -> wan.canReach(node, other)).toList());
             if (!missing.isEmpty()) {
                 return missing;
             }
@@ -250,6 +271,7 @@ public final class LocalCluster {
             deleteAll(node.directory());
         }
         Files.deleteIfExists(directory.resolve(LocalClusterFile.NAME));
+        Files.deleteIfExists(directory.resolve(LocalRegions.FILE));
         try {
             Files.deleteIfExists(directory);
         } catch (DirectoryNotEmptyException someoneElses) {

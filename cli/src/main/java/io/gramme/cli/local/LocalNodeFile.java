@@ -25,25 +25,30 @@ final class LocalNodeFile {
      * Writes the file of a new node.
      *
      * @param seeds the nodes that it contacts to discover the cluster
+     * @param region the node's region, or empty
+     * @param emulated whether the cluster has an emulated network between its regions
      */
-    static void create(LocalNode node, List<LocalNode> seeds, int replicas) throws IOException {
+    static void create(LocalNode node, List<LocalNode> seeds, int replicas, String region, boolean emulated)
+            throws IOException {
         List<String> addresses =
                 seeds.stream().map(one -> '"' + one.address(2) + '"').toList();
         Files.createDirectories(node.directory());
         Files.writeString(node.configuration(), """
                 cluster: {name: local, seeds: [%s], bootstrapExpect: %d}
-                node: {name: %s, zone: a, dataDir: %s, shards: 1}
+                node: {name: %s, %szone: a, dataDir: %s, shards: 1}
                 listen: {data: "%s", admin: "%s", peer: "%s"}
                 replication: {n: %d}
-                """.formatted(
+                %s""".formatted(
                         String.join(", ", addresses),
                         seeds.size(),
                         node.name(),
+                        region.isEmpty() ? "" : "region: \"" + region + "\", ",
                         quoted(here(node)),
                         node.address(0),
                         node.address(1),
                         node.address(2),
-                        replicas));
+                        replicas,
+                        emulated ? "regions: {emulation: ../../" + LocalRegions.FILE + "}\n" : ""));
     }
 
     /**

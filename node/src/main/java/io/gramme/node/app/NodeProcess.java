@@ -27,6 +27,7 @@ import io.gramme.node.base.traces.Spans;
 import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
 import io.gramme.node.cluster.transport.ClusterSecret;
+import io.gramme.node.cluster.transport.Datagrams;
 import io.gramme.node.cluster.transport.HandshakePolicy;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
@@ -34,6 +35,7 @@ import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.cluster.transport.vertx.VertxSockets;
+import io.gramme.node.cluster.transport.wire.EmulatedWan;
 import io.gramme.node.cluster.transport.wire.HostNames;
 import io.gramme.node.cluster.transport.wire.ShardPorts;
 import io.gramme.node.cluster.transport.wire.TransportConfig;
@@ -96,6 +98,7 @@ final class NodeProcess {
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
     private final VertxSockets sockets;
+    private @Nullable EmulatedWan wan;
     private final @Nullable TraceExport traces;
     private OpenFiles.Shares shares = OpenFiles.Shares.NONE;
     private @Nullable CertificateWatch certificate;
@@ -255,6 +258,7 @@ final class NodeProcess {
         HttpTls tls = new HttpTls(config.tls().mode());
         HttpServers servers = new HttpServers(vertx, contexts, parts, shares.operators(), tls);
         Address early = listenWhileOpening(servers, tls);
+        wan = WanFile.open(config, loops.get(0), background::execute);
         Node node = Node.open(
                 config,
                 ports(disk.apply(new NioFiles(directory))),
@@ -425,10 +429,11 @@ final class NodeProcess {
             shards.add(new ShardPorts(
                     loop,
                     loop,
-                    own.network(sockets.network()),
+                    own.network(wan == null ? sockets.network() : wan.network(sockets.network(), loop)),
                     new KryoCodec(),
                     randomness.fork("wire" + shards.size())));
         }
+        Datagrams datagrams = wan == null ? sockets.datagrams() : wan.datagrams(sockets.datagrams(), loops.get(0));
         SystemRandomness challenges = new SystemRandomness();
         return new WireTransport(
                 new io.gramme.node.cluster.transport.wire.NodePorts(
@@ -442,7 +447,7 @@ final class NodeProcess {
                         metrics.transport(),
                         TransportConfig.DEFAULTS.withConnections(Math.max(LEAST_PEERS, perLoop(shares.peers())))),
                 shards,
-                names.get(Shards.CONTROL).datagrams(sockets.datagrams()),
+                names.get(Shards.CONTROL).datagrams(datagrams),
                 hello);
     }
 

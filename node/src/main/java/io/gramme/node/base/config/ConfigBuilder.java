@@ -41,7 +41,10 @@ final class ConfigBuilder {
                 storage(),
                 new Hints(values.get(Schema.HINTS_MAX_AGE), values.get(Schema.HINTS_MAX_BYTES)),
                 repair(),
-                new GrammeConfig.Regions(values.get(Schema.REGIONS_MAX_LAG), values.get(Schema.REGIONS_THROTTLE)),
+                new GrammeConfig.Regions(
+                        values.get(Schema.REGIONS_MAX_LAG),
+                        values.get(Schema.REGIONS_THROTTLE),
+                        values.get(Schema.REGIONS_EMULATION)),
                 gossip(),
                 new Upgrade(values.get(Schema.UPGRADE_AUTO)),
                 new Limits(

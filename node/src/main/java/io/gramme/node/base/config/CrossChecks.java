@@ -38,6 +38,7 @@ final class CrossChecks {
         tls();
         exposure();
         traces();
+        emulation();
         withoutEffect();
         return List.copyOf(warnings);
     }
@@ -50,6 +51,17 @@ final class CrossChecks {
                         || values.isSet(Schema.TRACES_HEADERS)
                         || values.isSet(Schema.TRACES_RATIO))) {
             warnings.add("traces.exporter is not set, so nothing is traced; set it to otlp or zipkin");
+        }
+    }
+
+    private void emulation() {
+        if (values.readable(Schema.REGIONS_EMULATION)
+                && values.get(Schema.REGIONS_EMULATION).isPresent()
+                && values.readable(Schema.PEER)
+                && !values.get(Schema.PEER).isLoopback()) {
+            values.refuse(
+                    Schema.REGIONS_EMULATION,
+                    "is only for a cluster on one machine; remove it, or set listen.peer to a loopback address");
         }
     }
 

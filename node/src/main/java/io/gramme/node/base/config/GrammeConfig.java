@@ -206,8 +206,9 @@ public record GrammeConfig(
      *
      * @param maxLag the replication lag above which the cluster is reported as unhealthy
      * @param throttleBytesPerSecond this node's maximum rate for catching up and filling other regions
+     * @param emulation the file that describes an emulated network between regions, relative to the data directory
      */
-    public record Regions(Duration maxLag, long throttleBytesPerSecond) {}
+    public record Regions(Duration maxLag, long throttleBytesPerSecond, Optional<String> emulation) {}
 
     /** Failure detection. */
     public record Gossip(Duration interval, Duration probeInterval, Duration probeTimeout, int suspicionMultiplier) {}

@@ -272,6 +272,12 @@ final class Schema {
             "32MiB/s",
             "Maximum rate at which this node sends stored data to other regions, to fill a new region or to catch"
                     + " up after an outage. It does not limit the replication of new writes.");
+    static final Setting<Optional<String>> REGIONS_EMULATION = add(
+            "regions.emulation",
+            ValueTypes.optionalPath(),
+            "",
+            "File through which `gramme local` delays and cuts the network between regions, relative to the data"
+                    + " directory. Allowed only with a loopback peer address.");
 
     static final Setting<Duration> GOSSIP_INTERVAL =
             add("gossip.interval", ValueTypes.duration("20ms", "10s"), "200ms", "Time between two rounds of gossip.");

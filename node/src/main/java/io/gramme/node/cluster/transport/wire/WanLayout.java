@@ -1,0 +1,55 @@
+package io.gramme.node.cluster.transport.wire;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The emulated wide-area network of a cluster on one machine, as {@code gramme local} describes it in a properties file:
+ *
+ * <pre>
+ * region.7072=eu
+ * region.7372=us
+ * roundTripMillis=100
+ * cut=us
+ * </pre>
+ *
+ * @param regions the region of each peer port
+ * @param roundTripMillis the time that is added to a round trip between two regions
+ * @param cut the regions that are cut off from all others
+ */
+public record WanLayout(Map<Integer, String> regions, long roundTripMillis, Set<String> cut) {
+    private static final String REGION = "region.";
+
+    /** Throws {@link IllegalArgumentException} if a port or the round trip is not a number. */
+    public static WanLayout of(Properties file) {
+        Map<Integer, String> regions = new HashMap<>();
+        for (String name : file.stringPropertyNames()) {
+            if (name.startsWith(REGION)) {
+                regions.put(
+                        Integer.valueOf(name.substring(REGION.length())),
+                        file.getProperty(name).strip());
+            }
+        }
+        long roundTrip =
+                Long.parseUnsignedLong(file.getProperty("roundTripMillis", "0").strip());
+        Set<String> cut = Arrays.stream(file.getProperty("cut", "").split(",", -1))
+                .map(String::strip)
+                .collect(Collectors.toUnmodifiableSet());
+        return new WanLayout(Map.copyOf(regions), roundTrip, cut);
+    }
+
+    /** Whether the two peer ports are in different regions. A port that is not listed is local to all. */
+    boolean crosses(int from, int to) {
+        return regions.containsKey(from)
+                && regions.containsKey(to)
+                && !regions.get(from).equals(regions.get(to));
+    }
+
+    boolean isCut(int from, int to) {
+        return crosses(from, to) && (cut.contains(regions.get(from)) || cut.contains(regions.get(to)));
+    }
+}
