@@ -33,7 +33,7 @@ class FrozenCodesTest {
             none, otlp, zipkin
             alive, suspect, dead, left
             alive, suspect, dead, left, unknown
-            client, replica
+            client, replica, cross_region
             disk full, hints full, too large, overloaded, stopped, unreadable
             disk_full, queue_full, compaction_behind
             equal, repaired, failed, postponed
@@ -44,7 +44,7 @@ class FrozenCodesTest {
             value, deleted, expired, purged
             group, interval
             hints, repair, transfer, compaction, purge
-            inflight, queue_delay, deadline, draining
+            inflight, queue_delay, deadline, draining, cross_region
             keep, lww
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
@@ -63,7 +63,7 @@ class FrozenCodesTest {
             owner_silent, owner_differs, owner_not_now, member_silent, hints_kept, data_unpushed
             on, optional, off
             precondition-failed 1, fenced 2, not-a-number 3, lock-held 4, lock-lost 5, conflict 6
-            read, read-hint, write, write-hint, forward, repair
+            read, read-hint, write, write-hint, forward, repair, relay, relay-read
             read, write, admin
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
             certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery

@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * Limits the number of requests in flight on one shard. Client requests and replica requests have separate limits: a
  * replica request has already been admitted by its coordinator, so rejecting it wastes more work, and clients must not
- * be able to starve it.
+ * be able to starve it. Client requests that wait for other regions have a third limit, so that a slow link cannot fill
+ * the places of local requests.
  *
  * <p>Confined to the shard's event loop.
  */
@@ -24,6 +25,7 @@ public final class AdmissionGate {
     private final List<Runnable> drainListeners = new ArrayList<>();
     private int clients;
     private int replicas;
+    private int crossRegion;
     private int shedInARow;
     private boolean draining;
 
@@ -61,14 +63,34 @@ public final class AdmissionGate {
         return true;
     }
 
+    /**
+     * Moves an admitted client request to the limit for requests that wait for other regions, which is as large as the
+     * limit for clients. If it returns {@code true}, the request must leave as {@link Kind#CROSS_REGION}.
+     */
+    public boolean crossRegions() {
+        if (crossRegion >= clientLimit) {
+            metrics.shed(Shed.CROSS_REGION);
+            return false;
+        }
+        leave(Kind.CLIENT);
+        crossRegion++;
+        metrics.admitted(Kind.CROSS_REGION);
+        return true;
+    }
+
     /** Records that an admitted request has finished. */
     public void leave(Kind kind) {
         if (kind == Kind.CLIENT) {
             clients--;
-        } else {
+        } else if (kind == Kind.REPLICA) {
             replicas--;
+        } else {
+            crossRegion--;
         }
-        Invariants.check(clients >= 0 && replicas >= 0, "more %s requests finished than were admitted", kind);
+        Invariants.check(
+                clients >= 0 && replicas >= 0 && crossRegion >= 0,
+                "more %s requests finished than were admitted",
+                kind);
         metrics.ended(kind);
     }
 
@@ -110,6 +132,6 @@ public final class AdmissionGate {
 
     /** The number of client requests in flight. */
     public int clients() {
-        return clients;
+        return clients + crossRegion;
     }
 }

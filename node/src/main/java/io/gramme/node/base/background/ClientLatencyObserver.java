@@ -37,6 +37,11 @@ final class ClientLatencyObserver implements CoordinatorMetrics {
     }
 
     @Override
+    public void finishedAcrossRegions(Operation operation, Result result, long nanos) {
+        behind.finishedAcrossRegions(operation, result, nanos);
+    }
+
+    @Override
     public void quorumMissed(Operation operation, Miss miss) {
         behind.quorumMissed(operation, miss);
     }

@@ -23,7 +23,8 @@ final class LoadSheddingObserver implements AdmissionMetrics {
     public void shed(Shed reason) {
         behind.shed(reason);
         long now = clock.monotonicNanos();
-        if (reason != Shed.DRAINING && (!reported || now - toldNanos >= AT_MOST_EVERY_NANOS)) {
+        boolean overloaded = reason != Shed.DRAINING && reason != Shed.CROSS_REGION;
+        if (overloaded && (!reported || now - toldNanos >= AT_MOST_EVERY_NANOS)) {
             reported = true;
             toldNanos = now;
             onShed.run();

@@ -20,7 +20,9 @@ public interface AdmissionMetrics {
     /** The origin of a request. */
     enum Kind implements Label {
         CLIENT("client"),
-        REPLICA("replica");
+        REPLICA("replica"),
+        /** A client request that waits for other regions. */
+        CROSS_REGION("cross_region");
 
         private final String text;
 
@@ -39,7 +41,9 @@ public interface AdmissionMetrics {
         INFLIGHT("inflight"),
         QUEUE_DELAY("queue_delay"),
         DEADLINE("deadline"),
-        DRAINING("draining");
+        DRAINING("draining"),
+        /** Too many requests are waiting for other regions, which does not indicate local overload. */
+        CROSS_REGION("cross_region");
 
         private final String text;
 

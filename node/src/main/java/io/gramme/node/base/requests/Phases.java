@@ -35,6 +35,7 @@ public final class Phases {
     private final @Nullable OpenSpan span;
     private long begunNanos = NOT_YET;
     private long reachedNanos = NOT_YET;
+    private boolean crossesRegions;
     private @Nullable PendingReplicaRequest newest;
 
     /**
@@ -70,7 +71,11 @@ public final class Phases {
         /** A write forwarded to another coordinator, because this node cannot coordinate it. */
         FORWARD("forward"),
         /** A read repair of a stale owner. */
-        REPAIR("repair");
+        REPAIR("repair"),
+        /** A write to the gateway of another region, for which the client waits. */
+        RELAY("relay"),
+        /** A read from the gateway of another region. */
+        RELAY_READ("relay-read");
 
         private final String text;
 
@@ -106,6 +111,16 @@ public final class Phases {
     /** Records that the coordinator has reached R or W, or has given up. */
     public void reached(long nowNanos) {
         reachedNanos = nowNanos;
+    }
+
+    /** Records that the request was admitted to wait for other regions. */
+    public void markCrossRegion() {
+        crossesRegions = true;
+    }
+
+    /** Whether the request was admitted to wait for other regions. */
+    public boolean crossesRegions() {
+        return crossesRegions;
     }
 
     /** Returns the span of the coordination, or {@code null} if the request is not traced. */

@@ -14,6 +14,7 @@ public sealed interface Message
                 Refusal,
                 ReplicaMessage,
                 ForwardMessage,
+                RelayMessage,
                 RingMessage,
                 RegisterMessage,
                 GossipMessage,

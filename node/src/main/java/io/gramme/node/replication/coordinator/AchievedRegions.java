@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.ring.Ring;
 import java.util.List;
 
 /**
@@ -14,6 +15,11 @@ public record AchievedRegions(List<String> reached, int total) {
         if (reached.isEmpty() || reached.size() > total) {
             throw new IllegalArgumentException("reached " + reached + " of " + total + " regions");
         }
+    }
+
+    /** Returns the result of a request that involved only the region from which the ring is seen. */
+    public static AchievedRegions onlyLocal(Ring ring) {
+        return new AchievedRegions(List.of(ring.region().name()), ring.regions().size());
     }
 
     /** The name of the coordinator's region. */

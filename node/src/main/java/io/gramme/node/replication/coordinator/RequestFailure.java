@@ -44,6 +44,11 @@ public record RequestFailure(
         return new RequestFailure(reason, needed, got, failed, known, detail, context, etag, retryAfterMillis, epoch);
     }
 
+    /** Whether nodes in other regions are among those that failed. */
+    public boolean concernsOtherRegions() {
+        return failed.stream().anyMatch(node -> node.region() != null);
+    }
+
     /**
      * The name of a node that failed, with a short reason.
      *

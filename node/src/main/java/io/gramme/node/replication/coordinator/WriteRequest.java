@@ -59,6 +59,10 @@ public record WriteRequest(
         return new WriteRequest(key, mutation, context, id, options, millis, requestId, phases);
     }
 
+    public WriteRequest withOptions(Options others) {
+        return new WriteRequest(key, mutation, context, id, others, budgetMillis, requestId, phases);
+    }
+
     @Override
     public WriteResult failed(RequestFailure failure) {
         return failure;

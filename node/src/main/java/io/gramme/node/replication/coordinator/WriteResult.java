@@ -20,5 +20,9 @@ public sealed interface WriteResult permits WriteResult.Written, RequestFailure 
             CausalContext context,
             String etag,
             @Nullable LiveView view,
-            AchievedQuorum achieved) implements WriteResult {}
+            AchievedQuorum achieved) implements WriteResult {
+        public Written in(AchievedRegions regions) {
+            return new Written(dot, context, etag, view, achieved.in(regions));
+        }
+    }
 }

@@ -13,6 +13,7 @@ import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.access.Grant;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
@@ -45,8 +46,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     /** An operation that cannot run. */
     record Invalid(Problem problem) implements Work {}
 
-    /** @param r the read quorum, or {@code null} for the default */
-    record Read(@Nullable Integer r) implements Work {}
+    /** A read with its quorum and regions; {@code null} stands for the default. */
+    record Read(@Nullable Integer r, @Nullable RegionQuorum regions) implements Work {}
 
     record Write(
             Mutation mutation,
@@ -78,8 +79,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             "ifMatch",
             "ifNoneMatch",
             "idempotencyKey");
-    private static final Set<String> PLAIN_MEMBERS =
-            Set.of("sort", "sortBase64", "r", "w", "pw", "context", "siblings", "force", "patch", "sequence");
+    private static final Set<String> PLAIN_MEMBERS = Set.of(
+            "sort", "sortBase64", "r", "w", "pw", "regions", "context", "siblings", "force", "patch", "sequence");
     private static final Set<String> STRONG_MEMBERS = Set.of("amount", "fence", "since", "repeat");
     private static final List<String> VALUE_MEMBERS = List.of("value", "text", "base64", "contentType", "metadata");
     private static final List<String> PATCH_MEMBERS = List.of("patch", "sequence");
@@ -167,10 +168,11 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             }
         }
         if (name.equals("get")) {
-            Query query = new Query(integers(json, "r"));
+            Query query = new Query(quorum(json, "r"));
             Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
+            RegionQuorum regions = query.regions();
             check(query.problem());
-            return new Read(r);
+            return new Read(r, regions);
         }
         ContextHeader context = ContextHeader.of(terms.tokens, key, optional(json, "context"));
         Conditions conditions = Conditions.ofWrite(optional(json, "ifMatch"), optional(json, "ifNoneMatch"));
@@ -250,13 +252,22 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
 
     /** Converts a write's members to the query parameters of the same names. A delete ignores {@code ttl}. */
     private static Query parameters(JsonNode json, boolean takesTtl) throws Refused {
-        Map<String, String> parameters = integers(json, "w", "pw");
+        Map<String, String> parameters = quorum(json, "w", "pw");
         parameters.put("siblings", json.has("siblings") ? text(json, "siblings") : "keep");
         parameters.put("force", Boolean.toString(json.path("force").asBoolean(false)));
         if (takesTtl && json.has("ttl")) {
             parameters.put("ttl", json.path("ttl").asText());
         }
         return new Query(parameters);
+    }
+
+    /** Returns the member {@code regions} and the given counts as text. */
+    private static Map<String, String> quorum(JsonNode json, String... counts) throws Refused {
+        Map<String, String> texts = integers(json, counts);
+        if (json.has("regions")) {
+            texts.put("regions", text(json, "regions"));
+        }
+        return texts;
     }
 
     /** Returns the members as text. Any value that is not a JSON integer is quoted, so that the parser rejects it. */

@@ -15,6 +15,7 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -209,8 +210,8 @@ public final class BatchRoutes {
                         "the earlier results of this batch already exceed 32 MiB; read this key in another batch";
                 end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
             } else if (operation.work() instanceof BatchOperation.Read get) {
-                ReadRequest request =
-                        new ReadRequest(key, get.r(), null, left(), false, null, exchange.requestId(), phases[at]);
+                ReadRequest request = new ReadRequest(
+                        key, get.r(), null, left(), false, null, exchange.requestId(), phases[at], get.regions());
                 execute(at, request, result -> read(operation, key, result));
             } else if (operation.work() instanceof BatchOperation.Write write) {
                 WriteRequest request = write.request(key, left(), exchange.requestId(), phases[at]);
@@ -313,6 +314,10 @@ public final class BatchRoutes {
             json.put("durable", written.achieved().durable());
             json.put("owners", written.achieved().owners());
             json.put("hinted", written.achieved().hinted());
+            AchievedRegions regions = written.achieved().regions();
+            if (regions != null) {
+                json.put("regions", regions.reached().size());
+            }
             return json;
         }
 

@@ -13,7 +13,11 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.replication.coordinator.RegionStatus;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,16 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 public final class DataApi {
+    private static final List<String> DATA_PATHS = List.of(
+            KvPath.VALUES,
+            KvPath.ITEMS,
+            KvPath.STRONG,
+            KvPath.LOCKS,
+            SweepRoutes.COUNT,
+            SweepRoutes.CLEAR,
+            ChangeRoutes.PATH,
+            BatchRoutes.PATH);
+
     private final DataServices services;
     private final HttpMetrics metrics;
     private final RequestIds requestIds;
@@ -90,7 +104,7 @@ public final class DataApi {
         if (path.startsWith(BucketRoutes.ALL + "/")) {
             trail.follow(exchange, BucketRoutes.ALL + "/");
         }
-        if (!access.enter(exchange)) {
+        if (!access.enter(exchange) || isClosed(exchange, path)) {
             return;
         }
         if (path.startsWith(KvPath.VALUES)) {
@@ -120,6 +134,17 @@ public final class DataApi {
         } else {
             nothingHere(exchange);
         }
+    }
+
+    /** Rejects a request for data if this node's region is filling or leaving. The ring and settings stay available. */
+    private boolean isClosed(HttpExchange exchange, String path) {
+        Ring known = services.views().current().ring();
+        RequestFailure closed = known == null ? null : RegionStatus.refusal(known);
+        if (closed == null || DATA_PATHS.stream().noneMatch(path::startsWith)) {
+            return false;
+        }
+        exchange.problem(Problem.of(closed));
+        return true;
     }
 
     private static void nothingHere(HttpExchange exchange) {

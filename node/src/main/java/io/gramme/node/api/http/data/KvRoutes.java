@@ -8,6 +8,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * writes to {@link KvWrites}.
  */
 public final class KvRoutes {
-    private static final Set<String> READ_PARAMETERS = Set.of("r", "pr", "timeout", "sibling", "consistent");
+    private static final Set<String> READ_PARAMETERS = Set.of("r", "pr", "regions", "timeout", "sibling", "consistent");
 
     private final DataServices services;
     private final KvWrites writes;
@@ -129,6 +130,7 @@ public final class KvRoutes {
         Integer pr = query.number("pr", 0, DataServices.MAX_QUORUM);
         int budget = services.budgetMillis(query);
         boolean consistent = query.flag("consistent");
+        RegionQuorum regions = regionsOf(exchange, query);
         Dot sibling = siblingOf(query);
         if (query.has("sibling") && sibling == null) {
             exchange.problem(Problem.invalidParameter("sibling is not a valid sibling tag"));
@@ -144,13 +146,26 @@ public final class KvRoutes {
             return;
         }
         ReadRequest request = new ReadRequest(
-                key, r, pr, budget, consistent, after.context(), exchange.requestId(), phases(exchange, key));
+                key, r, pr, budget, consistent, after.context(), exchange.requestId(), phases(exchange, key), regions);
         Watches.Watch watch = sibling == null ? watches.enter(exchange) : null;
         if (watch == null) {
             services.coordinator().execute(request, exchange.safely(result -> answer(exchange, key, sibling, result)));
         } else {
             watch(exchange, request, watch);
         }
+    }
+
+    /** A watch polls its key, so it reads only the local region, whatever the bucket's default is. */
+    private static @Nullable RegionQuorum regionsOf(HttpExchange exchange, Query query) {
+        RegionQuorum regions = query.regions();
+        if (query.has("sibling") || Watches.secondsOf(exchange) == 0) {
+            return regions;
+        }
+        if (regions != null && regions != RegionQuorum.LOCAL) {
+            query.fault("regions=" + regions.text() + " does not apply to a watch, which reads only the local region;"
+                    + " omit the parameter or Prefer: wait");
+        }
+        return RegionQuorum.LOCAL;
     }
 
     private static Phases phases(HttpExchange exchange, Key key) {

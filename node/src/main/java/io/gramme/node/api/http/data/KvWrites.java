@@ -26,9 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves PUT, PATCH, DELETE and POST of values. */
 final class KvWrites {
-    private static final Set<String> PUT_PARAMETERS = Set.of("w", "pw", "timeout", "ttl", "returnbody", "siblings");
-    private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "timeout", "ttl");
-    private static final Set<String> DELETE_PARAMETERS = Set.of("w", "pw", "timeout", "force");
+    private static final Set<String> PUT_PARAMETERS =
+            Set.of("w", "pw", "regions", "timeout", "ttl", "returnbody", "siblings");
+    private static final Set<String> POST_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "ttl");
+    private static final Set<String> DELETE_PARAMETERS = Set.of("w", "pw", "regions", "timeout", "force");
 
     private final DataServices services;
 

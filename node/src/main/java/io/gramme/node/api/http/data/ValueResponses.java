@@ -8,6 +8,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
@@ -40,6 +41,11 @@ public final class ValueResponses {
     void achieved(HttpExchange exchange, AchievedQuorum achieved, boolean write) {
         exchange.epoch(achieved.epoch());
         exchange.put(Headers.REPLIES, achieved.replies() + "/" + achieved.asked());
+        AchievedRegions regions = achieved.regions();
+        if (regions != null) {
+            exchange.put(
+                    Headers.REGIONS, regions.reached().size() + "/" + regions.total() + "; local=" + regions.local());
+        }
         if (write) {
             exchange.put(
                     Headers.DURABLE,

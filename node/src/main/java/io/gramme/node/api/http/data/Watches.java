@@ -50,10 +50,15 @@ public final class Watches {
         return 0;
     }
 
+    /** Returns the time for which a request asks to watch its key; 0 if it is a plain read. */
+    static int secondsOf(HttpExchange exchange) {
+        return exchange.header(HttpHeaders.IF_NONE_MATCH) == null ? 0 : seconds(exchange.header("Prefer"));
+    }
+
     /** Registers a watch. Returns {@code null} if the request does not ask to wait, or the limit has been reached. */
     @Nullable
     Watch enter(HttpExchange exchange) {
-        int seconds = exchange.header(HttpHeaders.IF_NONE_MATCH) == null ? 0 : seconds(exchange.header("Prefer"));
+        int seconds = secondsOf(exchange);
         if (seconds == 0 || waiting >= MOST) {
             return null;
         }

@@ -36,7 +36,8 @@ record WriteOptions(
         String siblings = query.text("siblings", "keep");
         boolean reject = "reject".equals(siblings);
         Preconditions required = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject);
-        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, query.flag("returnbody"));
+        WriteRequest.Options options =
+                new WriteRequest.Options(w, pw, required, query.flag("returnbody"), query.regions());
         boolean force = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {
@@ -61,8 +62,7 @@ record WriteOptions(
 
     /** Returns these options with a request for the key's state after the write. */
     WriteOptions returningBody() {
-        WriteRequest.Options asked = new WriteRequest.Options(options.w(), options.pw(), options.preconditions(), true);
-        return new WriteOptions(asked, context, expiryMillis, force, problem);
+        return new WriteOptions(options.returningBody(), context, expiryMillis, force, problem);
     }
 
     Mutation put(Content value) {

@@ -12,6 +12,7 @@ public final class Headers {
     static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
+    public static final CharSequence REGIONS = HttpHeaders.createOptimized("Gramme-Regions");
     public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");
     public static final CharSequence TTL = HttpHeaders.createOptimized("Gramme-Ttl");
     public static final CharSequence EXPIRES = HttpHeaders.createOptimized("Gramme-Expires");

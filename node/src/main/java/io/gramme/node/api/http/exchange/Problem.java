@@ -132,7 +132,12 @@ public record Problem(
         List<FailedNode> failed = known == null ? List.of() : known.failed();
         if (!failed.isEmpty()) {
             var array = json.putArray("failed");
-            failed.forEach(node -> array.addObject().put("node", node.node()).put("reason", node.reason()));
+            for (FailedNode node : failed) {
+                ObjectNode entry = array.addObject().put("node", node.node()).put("reason", node.reason());
+                if (node.region() != null) {
+                    entry.put("region", node.region());
+                }
+            }
         }
         Outcome ofAttempt = known == null ? Outcome.NONE : known.outcome();
         json.put("outcome", (outcome == null ? ofAttempt : outcome).text());

@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
 import io.gramme.common.text.Units;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Query {
     private static final byte[] NOTHING = {};
+    private static final String REGIONS = "regions";
 
     private final Map<String, String> values = new LinkedHashMap<>();
     private final Set<String> bytesNames;
@@ -62,6 +64,9 @@ public final class Query {
         String value = text(rest);
         if (name == null || value == null) {
             fault("the query has a malformed percent-escape or is not valid UTF-8");
+        } else if (name.equals(REGIONS) && !known.contains(name)) {
+            fault("the parameter regions does not apply to this route; only a read or write of one plain key, item or"
+                    + " document takes it");
         } else if (!known.contains(name)) {
             fault("unknown parameter " + name + "; this route takes " + String.join(", ", new TreeSet<>(known)));
         } else if (values.put(name, value) != null) {
@@ -143,6 +148,16 @@ public final class Query {
         }
         fault(name + "=" + text + " is not a whole number from " + from + " to " + to);
         return null;
+    }
+
+    /** Returns the parameter {@code regions}, or {@code null} if it is absent or invalid. The latter records an error. */
+    public @Nullable RegionQuorum regions() {
+        String text = values.get(REGIONS);
+        RegionQuorum regions = text == null ? null : RegionQuorum.ofText(text);
+        if (text != null && regions == null) {
+            fault("regions=" + text + " is not one of local, majority, each");
+        }
+        return regions;
     }
 
     /** Returns a boolean parsed by {@link Units#truth}. A bare name is true; an absent one is false. */

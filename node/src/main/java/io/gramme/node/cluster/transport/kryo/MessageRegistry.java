@@ -50,6 +50,10 @@ import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
+import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
+import io.gramme.node.cluster.transport.RelayMessage.Relayed;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
@@ -178,6 +182,10 @@ public final class MessageRegistry {
             new Entry<>(276, Peek.class, StrongWire::writePeek, StrongWire::readPeek).fromLevel(4),
             new Entry<>(277, Peeked.class, StrongWire::writePeeked, StrongWire::readPeeked).fromLevel(4),
             new Entry<>(278, Propose.class, StrongWire::writePropose, StrongWire::readPropose).fromLevel(4),
+            new Entry<>(296, Relay.class, RelayWire::writeRelay, RelayWire::readRelay).fromLevel(4),
+            new Entry<>(297, Relayed.class, RelayWire::writeRelayed, RelayWire::readRelayed).fromLevel(4),
+            new Entry<>(298, RelayRead.class, RelayWire::writeRead, RelayWire::readRead).fromLevel(4),
+            new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(4),
             new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(4),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(4),
             new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(4),

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.list;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
@@ -280,7 +281,7 @@ final class HashListing {
             int owners = Quorums.names(request.r(), bucket, shard.settings, route);
             ReadRequest read =
                     new ReadRequest(listed.key(), request.r(), owners, (int) left, false, null, request.requestId());
-            neighbours.coordinator().execute(read, result -> {
+            neighbours.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
                 reading--;
                 onRead(at, result);
                 turn();

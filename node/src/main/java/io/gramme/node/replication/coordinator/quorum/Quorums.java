@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.quorum;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -41,6 +42,20 @@ public final class Quorums {
         int limit = limit(route.ring(), route.partition());
         Named named = new Named("w", first(options.w(), bucket.w(), limit), first(options.pw(), bucket.pw(), limit));
         return resolve(named, new ConsistencyLevel(settings.w(), settings.pw(), sloppy(bucket, settings)), route);
+    }
+
+    /** Returns the regions that a read needs: those of the request, then those of the bucket, or the local one. */
+    public static RegionQuorum readRegions(ReadRequest request, BucketSettings bucket) {
+        return regions(request.regions(), null);
+    }
+
+    /** Like {@link #readRegions}, for a write and its conditions. */
+    public static RegionQuorum writeRegions(WriteRequest.Options options, BucketSettings bucket) {
+        return regions(options.regions(), null);
+    }
+
+    private static RegionQuorum regions(@Nullable RegionQuorum request, @Nullable RegionQuorum bucket) {
+        return request != null ? request : bucket != null ? bucket : RegionQuorum.LOCAL;
     }
 
     /**

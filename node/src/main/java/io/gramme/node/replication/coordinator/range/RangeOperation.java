@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator.range;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -272,7 +273,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
         ReadRequest read = new ReadRequest(key, r, needed, leftMillis, false, null, request.requestId());
-        parts.reader().accept(read, result -> {
+        parts.reader().accept(read.withRegions(RegionQuorum.LOCAL), result -> {
             slot.pending = false;
             if (result instanceof ReadResult.Found found) {
                 slot.listed = Listed.of(key, found.view(), request.detail());

@@ -1,8 +1,12 @@
 package io.gramme.node.replication.coordinator.read;
 
+import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.quorum.QuorumTracker;
 import io.gramme.node.replication.coordinator.quorum.SlotTally;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.ring.Epoch;
+import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a {@link ReadCore} keeps for one queried node. */
@@ -62,6 +66,31 @@ final class QueriedReplica implements QuorumTracker.Replica {
     /** A fallback is always queried for the full record. */
     static QueriedReplica fallback(int node, int[] owners) {
         return new QueriedReplica(node, false, true, owners);
+    }
+
+    /** Returns a record with this digest that one of the replicas is known to hold, or {@code null}. */
+    static @Nullable KeyRecord recordWith(
+            long digest, List<QueriedReplica> replicas, ToLongFunction<KeyRecord> versionHash) {
+        for (QueriedReplica replica : replicas) {
+            KeyRecord record = replica.record;
+            if (record != null && versionHash.applyAsLong(record) == digest) {
+                return record;
+            }
+        }
+        return null;
+    }
+
+    /** Counts the votes of the queried replicas. */
+    static AchievedQuorum achieved(List<QueriedReplica> replicas, Epoch epoch) {
+        int replies = 0;
+        int owners = 0;
+        for (QueriedReplica replica : replicas) {
+            if (replica.voted) {
+                replies++;
+                owners += replica.owner ? 1 : 0;
+            }
+        }
+        return new AchievedQuorum(replies, replicas.size(), owners, 0, 0, epoch);
     }
 
     @Override

@@ -56,13 +56,38 @@ public final class ReadCore {
      * @param readAfter a context that the merged record must cover, or {@code null}
      * @param digests whether digests can be compared; if not, every node is queried for the full record
      * @param durable an owner responds only once its record is as durable as an acknowledged write
+     * @param impatient once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
+     *     them, because the caller can ask other regions
+     * @param included a record from other regions that joins the result and its read repair, or {@code null}
      */
-    public record Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests, boolean durable) {
+    public record Options(
+            boolean consistent,
+            @Nullable CausalContext readAfter,
+            boolean digests,
+            boolean durable,
+            boolean impatient,
+            @Nullable KeyRecord included) {
         public static final Options PLAIN = new Options(false, null, true);
         public static final Options DURABLE = new Options(true, null, true, true);
 
         public Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests) {
             this(consistent, readAfter, digests, false);
+        }
+
+        public Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests, boolean durable) {
+            this(consistent, readAfter, digests, durable, false, null);
+        }
+
+        public Options impatiently() {
+            return new Options(consistent, readAfter, digests, durable, true, included);
+        }
+
+        public Options including(@Nullable KeyRecord record) {
+            return record == null ? this : new Options(consistent, readAfter, digests, durable, impatient, record);
+        }
+
+        Options withoutDigests() {
+            return new Options(consistent, readAfter, false, false, impatient, included);
         }
     }
 
@@ -81,6 +106,7 @@ public final class ReadCore {
         this.preferences = preferences;
         this.options = options;
         this.versionHash = versionHash;
+        this.merged = options.included();
         this.votes = new QuorumTracker<>(
                 level, preferences, FALLBACKS_PER_OWNER * preferences.current().size());
         this.written = new SlotTally(preferences.current(), 4);
@@ -294,23 +320,15 @@ public final class ReadCore {
         long mergedHash = versionHash.applyAsLong(known);
         for (QueriedReplica replica : votes.replicas()) {
             if (replica.state == State.DIGEST && !replica.voted) {
-                KeyRecord same = replica.digest == mergedHash ? known : seen(replica.digest);
+                KeyRecord same = replica.digest == mergedHash
+                        ? known
+                        : QueriedReplica.recordWith(replica.digest, votes.replicas(), versionHash);
                 if (same != null) {
                     replica.record = same;
                     vote(replica);
                 }
             }
         }
-    }
-
-    private @Nullable KeyRecord seen(long digest) {
-        for (QueriedReplica other : votes.replicas()) {
-            KeyRecord record = other.record;
-            if (record != null && versionHash.applyAsLong(record) == digest) {
-                return record;
-            }
-        }
-        return null;
     }
 
     private boolean anyInState(State state) {
@@ -336,6 +354,8 @@ public final class ReadCore {
         if (fetchUnknown(effects) || votes.isReachable()) {
             if (!anyInState(State.PENDING)) {
                 lastResort(effects);
+            } else if (slow && options.impatient() && votes.isReached()) {
+                fail(Reason.STALE, votes.count(), effects);
             }
             return;
         }
@@ -458,7 +478,7 @@ public final class ReadCore {
 
     private void fail(QuorumResult result, List<ReadEffect> effects) {
         phase = Phase.ANSWERED;
-        effects.add(new Answer(result, null));
+        effects.add(new Answer(result, result.failure() == Reason.STALE ? merged : null));
     }
 
     /** Whether no response is pending. */
@@ -477,14 +497,6 @@ public final class ReadCore {
 
     /** Returns the counts achieved so far. */
     AchievedQuorum achieved(Epoch epoch) {
-        int replies = 0;
-        int owners = 0;
-        for (QueriedReplica replica : votes.replicas()) {
-            if (replica.voted) {
-                replies++;
-                owners += replica.owner ? 1 : 0;
-            }
-        }
-        return new AchievedQuorum(replies, votes.replicas().size(), owners, 0, 0, epoch);
+        return QueriedReplica.achieved(votes.replicas(), epoch);
     }
 }

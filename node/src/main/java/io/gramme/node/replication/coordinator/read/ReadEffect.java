@@ -12,6 +12,6 @@ sealed interface ReadEffect {
     /** Send the merged record to a stale owner and report the result. */
     record Repair(int node, KeyRecord merged) implements ReadEffect {}
 
-    /** Respond to the client with the merged record, which is {@code null} if no replica has one. */
+    /** Respond to the client with the merged record, which is {@code null} if no replica has one or R was missed. */
     record Answer(QuorumResult result, @Nullable KeyRecord merged) implements ReadEffect {}
 }

@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -80,9 +81,8 @@ public final class ReadOperation implements RequestTimer.Timed {
         this.consistent = query.options().consistent();
         this.onRead = onRead;
         ShardStore store = shard.store();
-        ReadCore.Options options = store != null
-                ? query.options()
-                : new ReadCore.Options(consistent, query.options().readAfter(), false);
+        ReadCore.Options options =
+                store != null ? query.options() : query.options().withoutDigests();
         this.core = new ReadCore(
                 query.level(),
                 route.preferences(),
@@ -123,7 +123,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     public void start(int spareSlots) {
         QuorumResult refusal = core.refusal();
         if (refusal != null) {
-            miss(refusal);
+            miss(refusal, null);
             return;
         }
         shard.timer.add(this);
@@ -347,12 +347,15 @@ public final class ReadOperation implements RequestTimer.Timed {
             onRead.accept(new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())));
             return;
         }
-        miss(result);
+        boolean stale = result.failure() == RequestFailure.Reason.STALE;
+        miss(result, stale ? new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())) : null);
     }
 
-    private void miss(QuorumResult result) {
-        shard.ports.metrics().quorumMissed(Operation.GET, Failures.missOf(result));
-        onRead.accept(new QuorumRead.Missed(Failures.missed(result, core.replicas(), route)));
+    private void miss(QuorumResult result, QuorumRead.@Nullable Merged uncovered) {
+        if (uncovered == null || !query.options().impatient()) {
+            shard.ports.metrics().quorumMissed(Operation.GET, Failures.missOf(result));
+        }
+        onRead.accept(new QuorumRead.Missed(Failures.missed(result, core.replicas(), route), uncovered));
     }
 
     @Override

@@ -1,11 +1,190 @@
 package io.gramme.node.replication.coordinator.relay;
 
-/** Sends one shard's writes to the other regions. Confined to the shard's event loop. */
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.Relayed;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.relay.RelayLog.Miss;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one shard's writes to the other regions, and limits what may wait for them. There is no queue and no hint: a
+ * relay that cannot be sent now, or fails, is reported to the {@link RelayLog} as missed. Confined to the shard's event
+ * loop.
+ */
 public final class Relays {
-    RelayLog log = RelayLog.NONE;
+    /**
+     * The limit on the records of unacknowledged relays. Each region has an equal share, so that a cut does not affect
+     * the others. Large records use one half of it and small ones the other, so that neither displaces the other. The
+     * last record may overshoot its half.
+     */
+    static final int MAX_WAITING_BYTES = 16 << 20;
+
+    private static final int LARGE_BYTES = 64 << 10;
+    /** The approximate heap that a relay needs besides its record. */
+    private static final int OVERHEAD_BYTES = 512;
+    /** The time after which a relay is missed, unless its client waits longer. */
+    private static final long LIFETIME_NANOS = 5_000_000_000L;
+
+    final Shard shard;
+    final GatewayChoice gateways;
+
+    private final Map<Account, Long> waitingBytes = new HashMap<>();
+    private final Map<Integer, Ring> rings = new HashMap<>();
+    private @Nullable Ring ringsOf;
+    private RelayLog log = RelayLog.NONE;
+
+    private record Account(int region, boolean large) {}
+
+    /** A record to relay, in encoded form, with the W and PW that the client named. */
+    record Parcel(int partition, Key key, byte[] wire, NamedQuorum quorum) {}
+
+    public Relays(Shard shard) {
+        this.shard = shard;
+        this.gateways = new GatewayChoice(shard);
+    }
 
     /** Sets the recipient of reports on relays. Call before serving. */
     public void reportTo(RelayLog next) {
         log = next;
+    }
+
+    /** Relays an encoded record to every other region, in the background. */
+    public void send(Route route, Key key, byte[] wire) {
+        Parcel parcel = new Parcel(route.partition(), key, wire, NamedQuorum.DEFAULT);
+        for (Region region : route.ring().regions().others()) {
+            relay(region, parcel, null, () -> {});
+        }
+    }
+
+    /**
+     * Starts the relay of a write to one region.
+     *
+     * @param onEnd called once, possibly within this call
+     */
+    GatewayCall relay(Region region, Parcel parcel, GatewayCall.@Nullable Client client, Runnable onEnd) {
+        return relay(region, parcel, client, log.sent(region.id(), parcel.partition), onEnd);
+    }
+
+    /** Like {@link #relay}, for the result of a read. It is not a new write, so it does not affect the lag. */
+    GatewayCall writeBack(Region region, Parcel parcel, GatewayCall.Client client, Runnable onEnd) {
+        return relay(region, parcel, client, RelayLog.Entry.NONE, onEnd);
+    }
+
+    private GatewayCall relay(
+            Region region, Parcel parcel, GatewayCall.@Nullable Client client, RelayLog.Entry entry, Runnable onEnd) {
+        long now = shard.nowNanos();
+        long deadline = now + Math.max(LIFETIME_NANOS, client == null ? 0 : client.deadlineNanos() - now);
+        Account account = new Account(region.id(), parcel.wire.length >= LARGE_BYTES);
+        boolean fits =
+                parcel.wire.length <= WireLimits.MAX_BODY_BYTES && waitingBytes.getOrDefault(account, 0L) < share();
+        GatewayCall call = new GatewayCall(
+                this,
+                new GatewayCall.Target(region, parcel.partition, parcel.wire.length, deadline, client),
+                new Delivery(parcel, account, fits, entry, onEnd));
+        charge(account, parcel.wire.length + OVERHEAD_BYTES);
+        if (fits) {
+            call.start();
+        } else {
+            call.abandon("too many relays waiting");
+        }
+        return call;
+    }
+
+    private long share() {
+        Ring ring = shard.ports.views().current().ring();
+        return MAX_WAITING_BYTES
+                / 2
+                / Math.max(1, ring == null ? 1 : ring.regions().size() - 1);
+    }
+
+    private void charge(Account account, long bytes) {
+        waitingBytes.merge(account, bytes, (before, added) -> before + added == 0 ? null : before + added);
+    }
+
+    private final class Delivery implements GatewayCall.Exchange {
+        private final Account account;
+        private final boolean fits;
+        private final RelayLog.Entry entry;
+        private final Runnable onEnd;
+        /** Released at the end, because the request to a silent gateway keeps the call reachable for longer. */
+        private @Nullable Parcel parcel;
+
+        Delivery(Parcel parcel, Account account, boolean fits, RelayLog.Entry entry, Runnable onEnd) {
+            this.parcel = parcel;
+            this.account = account;
+            this.fits = fits;
+            this.entry = entry;
+            this.onEnd = onEnd;
+        }
+
+        @Override
+        public Request request(ReplicaSetVersion rows) {
+            Parcel sent = Invariants.present(parcel, "the relay has not ended");
+            entry.transmitted(sent.wire.length);
+            return new Relay(sent.partition, rows, sent.quorum, sent.key, sent.wire);
+        }
+
+        @Override
+        public boolean accept(Reply reply) {
+            return reply instanceof Relayed relayed && relayed.stored();
+        }
+
+        @Override
+        public void onEnd(GatewayCall call) {
+            charge(account, -(Invariants.present(parcel, "a relay ends once").wire.length + OVERHEAD_BYTES));
+            parcel = null;
+            if (call.isAnswered()) {
+                entry.answered();
+            } else {
+                entry.missed(!fits ? Miss.DROPPED : call.wasSent() ? Miss.FAILED : Miss.UNREACHABLE);
+            }
+            onEnd.run();
+        }
+    }
+
+    /**
+     * Lets an admitted client request wait for other regions, under the separate limit for that. Idempotent.
+     *
+     * @return the failure to respond with, or {@code null} if the request may wait
+     */
+    public @Nullable RequestFailure admit(Phases phases, Route route) {
+        boolean inFlight = phases.reachedNanos() == Phases.NOT_YET;
+        if (!phases.crossesRegions() && inFlight && shard.ports.gate().crossRegions()) {
+            phases.markCrossRegion();
+        }
+        return phases.crossesRegions()
+                ? null
+                : Failures.refused(
+                        Reason.OVERLOADED,
+                        "too many requests on this node are waiting for other regions",
+                        shard.ports.gate().retryAfterMillis(),
+                        route);
+    }
+
+    /** Returns the current ring as a region sees it, or {@code null} if the region no longer exists. */
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    public @Nullable Ring ringIn(int region) {
+        Ring ring = shard.ports.views().current().ring();
+        if (ring != ringsOf) {
+            rings.clear();
+            ringsOf = ring;
+        }
+        return ring == null || ring.regions().byId(region) == null ? null : rings.computeIfAbsent(region, ring::in);
     }
 }

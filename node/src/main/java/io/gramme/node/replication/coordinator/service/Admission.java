@@ -34,8 +34,13 @@ final class Admission {
         return result -> {
             long now = shard.nowNanos();
             request.phases().reached(now);
-            shard.ports.gate().leave(Kind.CLIENT);
-            shard.ports.metrics().finished(request.operation(), kindOf(result), now - began);
+            if (request.phases().crossesRegions()) {
+                shard.ports.gate().leave(Kind.CROSS_REGION);
+                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), now - began);
+            } else {
+                shard.ports.gate().leave(Kind.CLIENT);
+                shard.ports.metrics().finished(request.operation(), kindOf(result), now - began);
+            }
             onResult.accept(result);
         };
     }

@@ -11,6 +11,8 @@ import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.read.SpareOwners;
+import io.gramme.node.replication.coordinator.relay.Relays;
+import io.gramme.node.replication.coordinator.relay.WideRead;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
@@ -20,9 +22,11 @@ import java.util.function.Consumer;
 /** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
 final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     private final Shard shard;
+    private final Relays relays;
     private final SpareOwners spareOwners;
 
-    ReadHandler(Shard shard) {
+    ReadHandler(Shard shard, Relays relays) {
+        this.relays = relays;
         this.shard = shard;
         this.spareOwners = new SpareOwners(shard.settings.hedgeReadsFrom(), shard::outstanding);
     }
@@ -36,20 +40,25 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
             onResult.accept(Invariants.present(quorum.failure(), "a quorum without level and failure"));
             return;
         }
+        int spare = spareOwners.choose(
+                route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
+        Consumer<QuorumRead> onRead = outcome -> {
+            ReadResult result = resultOf(outcome, bucket);
+            long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
+            shard.ports
+                    .recent()
+                    .asked(request.key(), false, bytes, request.phases().begunNanos());
+            onResult.accept(result);
+        };
+        if (route.ring().regions().isSeveral()) {
+            ReadRequest resolved = request.withRegions(Quorums.readRegions(request, bucket));
+            new WideRead(relays, route, resolved, level, onRead).start(spare);
+            return;
+        }
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
-        int spare = spareOwners.choose(
-                route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
-        new ReadOperation(shard, route, query, outcome -> {
-                    ReadResult result = resultOf(outcome, bucket);
-                    long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
-                    shard.ports
-                            .recent()
-                            .asked(request.key(), false, bytes, request.phases().begunNanos());
-                    onResult.accept(result);
-                })
-                .start(spare);
+        new ReadOperation(shard, route, query, onRead).start(spare);
     }
 
     private static long bytes(ReadResult.Found found) {

@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
@@ -74,13 +75,14 @@ public final class ShardCoordinator {
         this.shard = new Shard(ports, settings);
         this.admission = new Admission(shard);
         this.gateway = new Gateway(shard);
-        this.relays = new Relays();
-        this.writes = new WriteHandler(shard, admission);
-        register(ReadRequest.class, new ReadHandler(shard));
+        this.relays = new Relays(shard);
+        this.writes = new WriteHandler(shard, admission, relays);
+        register(ReadRequest.class, new ReadHandler(shard, relays));
         register(WriteRequest.class, writes);
         this.replicas = new ReplicaService(shard);
         this.explainer = new Explainer(shard);
         replicas.listen();
+        new RelayService(shard, replicas, gateway, relays).listen();
         this.scanner = new Scanner(shard);
         explainer.listen();
         scanner.listen();
@@ -132,8 +134,11 @@ public final class ShardCoordinator {
     /** Lists one page, using this node's other shards for their partitions. */
     void list(ListRequest request, OtherShards neighbours, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
+        RequestFailure closed = ring == null ? null : RegionStatus.refusal(ring);
         if (ring == null) {
             onResult.accept(Admission.starting());
+        } else if (closed != null) {
+            onResult.accept(closed);
         } else if (request.r() != null && request.r() > ring.shape().replicas()) {
             onResult.accept(RequestFailure.of(
                     Reason.INVALID_PARAMETER,
@@ -216,8 +221,11 @@ public final class ShardCoordinator {
 
     private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
         Route route = shard.route(request.key());
+        RequestFailure closed = route == null ? null : RegionStatus.refusal(route.ring());
         if (route == null) {
             finish.accept(request.failed(Admission.starting()));
+        } else if (closed != null) {
+            finish.accept(request.failed(closed));
         } else if (request.key().isItem() && !CollectionLevel.isReached(route.ring())) {
             finish.accept(request.failed(CollectionLevel.notReached(route.ring())));
         } else if (request.key().isStrong() && !route.ring().hasStrongKeys()) {
@@ -235,6 +243,11 @@ public final class ShardCoordinator {
     /** The entry point for records from other regions. */
     public Gateway gateway() {
         return gateway;
+    }
+
+    /** Sends this shard's records to the other regions. */
+    public Relays relays() {
+        return relays;
     }
 
     /** Sets the recipient of reports on this shard's relays. Call before serving. */

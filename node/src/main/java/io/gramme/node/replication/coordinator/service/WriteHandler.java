@@ -13,11 +13,13 @@ import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -42,10 +44,10 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     private final Admission admission;
     private final LocalWrites local;
 
-    WriteHandler(Shard shard, Admission admission) {
+    WriteHandler(Shard shard, Admission admission, Relays relays) {
         this.shard = shard;
         this.admission = admission;
-        this.local = new LocalWrites(shard);
+        this.local = new LocalWrites(shard, relays);
     }
 
     @Override
@@ -54,6 +56,9 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         shard.ports.recent().asked(request.key(), true, bytes, request.phases().begunNanos());
         ShardStore store = shard.store();
         RequestFailure unfit = request.mutation() instanceof Mutation.Patch ? unfitForPatch(request, route) : null;
+        if (unfit == null) {
+            unfit = local.admit(request, route);
+        }
         if (unfit != null) {
             onResult.accept(unfit);
         } else if (store != null
@@ -131,7 +136,13 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
             return;
         }
-        local.start(store, route, request, finish);
+        RequestFailure closed = RegionStatus.refusal(route.ring());
+        RequestFailure refusal = closed != null ? closed : local.admit(request, route);
+        if (refusal != null) {
+            finish.accept(refusal);
+        } else {
+            local.start(store, route, request, finish);
+        }
     }
 
     /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */

@@ -169,7 +169,7 @@ public final class Shard {
      * Whether a node may be tried: membership considers it reachable, or no attempt failed within the last second. The
      * failure detector alone therefore never causes a request to be rejected.
      */
-    boolean isUsable(int node) {
+    public boolean isUsable(int node) {
         return ports.views().current().peer(node).reachable() || !failures.failedLately(node, nowNanos());
     }
 

@@ -4,6 +4,8 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.relay.RelayedWrite;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -12,6 +14,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
 
 /** The version that a client's write created, or that an earlier attempt of it did. Turns the quorum into a result. */
 final class ClientVersion implements Replication.Subject {
@@ -19,6 +22,8 @@ final class ClientVersion implements Replication.Subject {
     private final KeyRecord record;
     private final Dot dot;
     private final CausalContext context;
+    /** Created only in a cluster of several regions. */
+    private @Nullable RelayedWrite relayed;
 
     /** @param context the context to return to the client */
     ClientVersion(ClientWrite write, KeyRecord record, Dot dot, CausalContext context) {
@@ -69,8 +74,24 @@ final class ClientVersion implements Replication.Subject {
     }
 
     @Override
+    public void onRoute(Route route, byte[] wire) {
+        if (relayed == null && route.ring().regions().isSeveral()) {
+            relayed = new RelayedWrite(write.relays(), write.request(), write.regions(), write.deadlineNanos());
+        }
+        if (relayed != null) {
+            relayed.send(route, wire);
+        }
+    }
+
+    @Override
     public void onQuorum(QuorumResult result, Replication.Round round) {
-        write.onResult().accept(resultOf(result, round));
+        WriteResult local = resultOf(result, round);
+        if (relayed != null && local instanceof WriteResult.Written written) {
+            relayed.complete(written, round.route(), write.onResult());
+        } else {
+            write.onResult().accept(local);
+        }
+        write.onLocalEnd().run();
     }
 
     private WriteResult resultOf(QuorumResult result, Replication.Round round) {

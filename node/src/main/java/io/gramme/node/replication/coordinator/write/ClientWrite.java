@@ -1,29 +1,57 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's write, together with the state that all its steps need.
  *
  * @param bucket the bucket's settings at the start of the write
  * @param startNanos the start time
+ * @param elsewhere the key's record in all regions that the write's conditions concern, or {@code null} if it was not
+ *     read or there is none
+ * @param onLocalEnd called when replication in this region has a result, even if the client waits for other regions
  */
 record ClientWrite(
         Shard shard,
+        Relays relays,
         ShardStore store,
         WriteRequest request,
         BucketSettings bucket,
         long startNanos,
-        Consumer<WriteResult> onResult) {
-    static ClientWrite of(Shard shard, ShardStore store, WriteRequest request, Consumer<WriteResult> onResult) {
+        @Nullable KeyRecord elsewhere,
+        Consumer<WriteResult> onResult,
+        Runnable onLocalEnd) {
+    static ClientWrite of(LocalWrites local, ShardStore store, WriteRequest request, Consumer<WriteResult> onResult) {
+        Shard shard = local.shard;
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
-        return new ClientWrite(shard, store, request, bucket, shard.nowNanos(), onResult);
+        return new ClientWrite(shard, local.relays, store, request, bucket, shard.nowNanos(), null, onResult, () -> {});
+    }
+
+    /** Returns this write after a read from other regions. Its start time is reset, so that its replicas do not seem slow. */
+    ClientWrite after(@Nullable KeyRecord read) {
+        WriteRequest rest = request.withBudget((int) Math.max(1, leftMillis()));
+        return new ClientWrite(shard, relays, store, rest, bucket, shard.nowNanos(), read, onResult, onLocalEnd);
+    }
+
+    /** Returns a write with this one's times that stands for several patches. */
+    ClientWrite shared(WriteRequest common, Consumer<WriteResult> onCommonResult, Runnable onCommitEnd) {
+        return new ClientWrite(
+                shard, relays, store, common, bucket, startNanos, elsewhere, onCommonResult, onCommitEnd);
+    }
+
+    RegionQuorum regions() {
+        return Quorums.writeRegions(request.options(), bucket);
     }
 
     Key key() {

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -25,10 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
+ * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client named the regions)
  * </pre>
  */
 public final class ForwardCodec {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_REGIONS = 2;
     private static final int TOMBSTONE = 1;
     private static final int CONTEXT = 2;
     private static final int IF_NONE_MATCH_ANY = 4;
@@ -51,7 +54,11 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions required = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
-        sink.raw(VERSION);
+        RegionQuorum regions = options.regions();
+        sink.raw(regions == null ? VERSION : VERSION_WITH_REGIONS);
+        if (regions != null) {
+            sink.text(regions.text());
+        }
         sink.bytes(request.key().bucketField());
         sink.bytes(request.key().nameField());
         sink.raw((content.tombstone() ? TOMBSTONE : 0)
@@ -87,10 +94,11 @@ public final class ForwardCodec {
     public static WriteRequest decode(byte[] body, int budgetMillis, Phases phases) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
-        if (version != VERSION) {
-            throw new MalformedRecordException(
-                    "unsupported forwarded write version " + version + ", expected " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_REGIONS) {
+            throw new MalformedRecordException("unsupported forwarded write version " + version + ", expected "
+                    + VERSION + " or " + VERSION_WITH_REGIONS);
         }
+        RegionQuorum regions = version == VERSION ? null : regions(source);
         Key key = key(source);
         int flags = source.raw();
         CausalContext context = has(flags, CONTEXT) ? ContextCodec.read(source) : null;
@@ -107,8 +115,17 @@ public final class ForwardCodec {
                 has(flags, PATCH) ? patch(content, source.varint(1) == 1) : Mutation.of(content, has(flags, FORCE));
         source.end();
         Preconditions required = new Preconditions(tags, has(flags, IF_NONE_MATCH_ANY), has(flags, REJECT_SIBLINGS));
-        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY));
+        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY), regions);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
+    }
+
+    private static RegionQuorum regions(ByteSource source) throws MalformedRecordException {
+        String text = source.text(MAX_TAG_BYTES);
+        RegionQuorum regions = RegionQuorum.ofText(text);
+        if (regions == null) {
+            throw new MalformedRecordException("forwarded write for the regions '" + text + "'");
+        }
+        return regions;
     }
 
     private static Mutation patch(Content content, boolean sequenced) throws MalformedRecordException {

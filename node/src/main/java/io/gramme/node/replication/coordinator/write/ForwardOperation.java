@@ -6,7 +6,9 @@ import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
+import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -191,19 +193,28 @@ public final class ForwardOperation {
     private void ask(int node, long leftMillis) {
         byte[] bytes = body;
         if (bytes == null) {
-            bytes = ForwardCodec.encode(request, id);
+            bytes = ForwardCodec.encode(forOtherMembers(), id);
             body = bytes;
         }
         shard.ports.metrics().forwarded();
         Asked asked = new Asked(node);
         pending++;
-        long budget = Math.min(leftMillis, shard.settings.replicaMillis());
+        long budget =
+                request.phases().crossesRegions() ? leftMillis : Math.min(leftMillis, shard.settings.replicaMillis());
         Forward forward = new Forward(route.partition(), bytes);
         shard.ask(route, node, Shard.traced(route, asked.asked, forward), budget, asked);
         if (next < candidates.size() && mayRepeat) {
             long patience = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
             asked.patience = shard.ports.timers().schedule(patience, asked::onPatience);
         }
+    }
+
+    /** Below feature level 4, the cluster has one region, and its members may not know the option. */
+    private WriteRequest forOtherMembers() {
+        return request.options().regions() == null
+                        || MessageRegistry.maySend(Relay.class, route.ring().level())
+                ? request
+                : request.withOptions(request.options().withRegions(null));
     }
 
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
@@ -251,7 +262,10 @@ public final class ForwardOperation {
             try {
                 WriteResult result =
                         reply instanceof Forwarded forwarded ? ForwardedCodec.decode(forwarded.body()) : null;
-                if (result instanceof RequestFailure failure && (followed || mayPassOn(failure))) {
+                if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
+                    // Another coordinator would fare no better, and its time would run out before it could report why.
+                    finish(doubtful ? failure.withOutcome(Outcome.UNKNOWN) : failure);
+                } else if (result instanceof RequestFailure failure && (followed || mayPassOn(failure))) {
                     full |= failure.reason() == Reason.DISK_FULL;
                     follow(failure.detail());
                 } else if (result != null) {

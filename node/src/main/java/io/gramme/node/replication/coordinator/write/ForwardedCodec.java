@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
@@ -23,9 +24,13 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The wire format of a forwarded write's result. The first byte is the format version. */
+/**
+ * The wire format of a forwarded write's result. The first byte is the format version. Version 2 adds the regions that
+ * were reached or failed, so it occurs only in a cluster of several.
+ */
 public final class ForwardedCodec {
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_REGIONS = 2;
     private static final int WRITTEN = 0;
     private static final int WRITTEN_WITH_BODY = 1;
     private static final int FAILED = 2;
@@ -37,10 +42,17 @@ public final class ForwardedCodec {
 
     public static byte[] encode(WriteResult result) {
         ByteSink sink = new ByteSink(256);
-        sink.raw(VERSION);
         if (result instanceof WriteResult.Written written) {
+            AchievedRegions regions = written.achieved().regions();
+            sink.raw(regions == null ? VERSION : VERSION_WITH_REGIONS);
             write(written, sink);
+            if (regions != null) {
+                sink.varint(regions.total());
+                sink.varint(regions.reached().size());
+                regions.reached().forEach(sink::text);
+            }
         } else if (result instanceof RequestFailure failure) {
+            sink.raw(failure.concernsOtherRegions() ? VERSION_WITH_REGIONS : VERSION);
             write(failure, sink);
         }
         return sink.toByteArray();
@@ -78,6 +90,9 @@ public final class ForwardedCodec {
         for (FailedNode node : failure.failed()) {
             sink.text(node.node());
             sink.text(node.reason());
+            if (failure.concernsOtherRegions()) {
+                sink.text(node.region() == null ? "" : node.region());
+            }
         }
         sink.text(onWire(failure.outcome().text()));
         sink.text(shortened(failure.detail()));
@@ -107,10 +122,15 @@ public final class ForwardedCodec {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
         int kind = source.raw();
-        if (version != VERSION || kind > FAILED) {
+        boolean withRegions = version == VERSION_WITH_REGIONS;
+        if ((version != VERSION && !withRegions) || kind > FAILED) {
             throw new MalformedRecordException("unsupported forwarded result: version " + version + ", kind " + kind);
         }
-        WriteResult result = kind == FAILED ? readFailure(source) : readWritten(kind == WRITTEN_WITH_BODY, source);
+        WriteResult result =
+                kind == FAILED ? readFailure(withRegions, source) : readWritten(kind == WRITTEN_WITH_BODY, source);
+        if (withRegions && result instanceof WriteResult.Written written) {
+            result = written.in(readRegions(source));
+        }
         source.end();
         return result;
     }
@@ -141,13 +161,29 @@ public final class ForwardedCodec {
         return siblings;
     }
 
-    private static RequestFailure readFailure(ByteSource source) throws MalformedRecordException {
+    private static AchievedRegions readRegions(ByteSource source) throws MalformedRecordException {
+        int total = (int) source.varint(MAX_COUNT);
+        List<String> reached = new ArrayList<>();
+        for (int left = source.count(1); left > 0; left--) {
+            reached.add(source.text(MAX_TEXT));
+        }
+        try {
+            return new AchievedRegions(reached, total);
+        } catch (IllegalArgumentException invalid) {
+            throw new MalformedRecordException(String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    private static RequestFailure readFailure(boolean withRegions, ByteSource source) throws MalformedRecordException {
         Reason reason = constant(Reason.values(), Reason::text, source);
         int needed = (int) source.varint(MAX_COUNT);
         int got = (int) source.varint(MAX_COUNT);
         List<FailedNode> failed = new ArrayList<>();
         for (int left = source.count(2); left > 0; left--) {
-            failed.add(new FailedNode(source.text(MAX_TEXT), source.text(MAX_TEXT)));
+            failed.add(new FailedNode(
+                    source.text(MAX_TEXT),
+                    source.text(MAX_TEXT),
+                    withRegions ? emptyAsNull(source.text(MAX_TEXT)) : null));
         }
         Outcome outcome = constant(Outcome.values(), Outcome::text, source);
         String detail = source.text(MAX_TEXT);

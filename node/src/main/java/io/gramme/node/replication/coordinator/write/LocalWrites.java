@@ -1,10 +1,13 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.RecordStore;
@@ -12,26 +15,48 @@ import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the writes that this node coordinates. Confined to the shard's event loop. */
 public final class LocalWrites {
     private static final int AGAIN_MILLIS = 1_000;
 
     final Shard shard;
+    final Relays relays;
     private final PatchQueues patches;
 
-    public LocalWrites(Shard shard) {
+    public LocalWrites(Shard shard, Relays relays) {
+        this.relays = relays;
         this.shard = shard;
         this.patches = new PatchQueues(shard);
     }
 
-    public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        if (holdsUnchecked(store, request.key())) {
-            onResult.accept(Failures.refused(Reason.OVERLOADED, "not repaired yet", AGAIN_MILLIS, route));
-            return;
+    /**
+     * Counts a write that needs other regions under the separate limit for such requests, before anything is applied.
+     *
+     * @return the failure to respond with, or {@code null} if the write may proceed
+     */
+    public @Nullable RequestFailure admit(WriteRequest request, Route route) {
+        if (!route.ring().regions().isSeveral()) {
+            return null;
         }
-        ClientWrite write = ClientWrite.of(shard, store, request, onResult);
-        if (request.changesDocument(write.bucket())) {
+        BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
+        return Quorums.writeRegions(request.options(), bucket) == RegionQuorum.LOCAL
+                ? null
+                : relays.admit(request.phases(), route);
+    }
+
+    public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        ClientWrite write = ClientWrite.of(this, store, request, onResult);
+        if (route.ring().regions().isSeveral()) {
+            new WideConditions(this, write, route).start();
+        } else {
+            coordinate(write, route);
+        }
+    }
+
+    void coordinate(ClientWrite write, Route route) {
+        if (write.request().changesDocument(write.bucket())) {
             patches.submit(write, route);
         } else {
             new WriteOperation(write, route, () -> patches.submit(write, route)).start();

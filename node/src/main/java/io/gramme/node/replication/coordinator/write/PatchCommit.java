@@ -192,7 +192,7 @@ final class PatchCommit {
         ReadOperation.Query query = new ReadOperation.Query(
                 lead.write.key(),
                 level,
-                options,
+                options.including(lead.write.elsewhere()),
                 (int) Math.max(1, budgetMillis),
                 lead.request().phases());
         new ReadOperation(shard, route, query, onRead).start();
@@ -315,20 +315,17 @@ final class PatchCommit {
     /** Returns the write that stands for all patches in the record, and passes its result to each. */
     private ClientWrite shared(List<PendingPatch> contained) {
         WriteRequest request = lead.request();
-        WriteRequest.Options own = request.options();
         WriteRequest withBody = new WriteRequest(
                 request.key(),
                 request.mutation(),
                 null,
                 null,
-                new WriteRequest.Options(own.w(), own.pw(), own.preconditions(), true),
+                request.options().returningBody(),
                 request.budgetMillis(),
                 request.requestId(),
                 request.phases());
-        return new ClientWrite(shard, store, withBody, lead.write.bucket(), lead.write.startNanos(), result -> {
-            contained.forEach(patch -> patch.answer(resultOf(patch, result)));
-            onEnd.run();
-        });
+        return lead.write.shared(
+                withBody, result -> contained.forEach(patch -> patch.answer(resultOf(patch, result))), onEnd);
     }
 
     private static WriteResult resultOf(PendingPatch patch, WriteResult shared) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -15,6 +16,7 @@ import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.RequestTag;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.Patch;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A patch, put or delete of a document, from its arrival at the coordinator to its one response. */
@@ -67,7 +69,18 @@ final class PendingPatch implements RequestTimer.Timed {
         return isUnconditional()
                 && other.isUnconditional()
                 && level.equals(other.level)
-                && needsRead() == other.needsRead();
+                && needsRead() == other.needsRead()
+                && needsSameRegions(other);
+    }
+
+    private boolean needsSameRegions(PendingPatch other) {
+        WriteRequest.Options own = request().options();
+        WriteRequest.Options theirs = other.request().options();
+        boolean sameQuorum = Objects.equals(own.w(), theirs.w()) && Objects.equals(own.pw(), theirs.pw());
+        return write.regions() == other.write.regions()
+                && (write.regions() == RegionQuorum.LOCAL || sameQuorum)
+                && write.elsewhere() == null
+                && other.write.elsewhere() == null;
     }
 
     private boolean isUnconditional() {

@@ -122,7 +122,7 @@ final class WriteOperation {
         ReadOperation.Query query = new ReadOperation.Query(
                 write.key(),
                 level,
-                ReadCore.Options.PLAIN,
+                ReadCore.Options.PLAIN.including(write.elsewhere()),
                 budget,
                 write.request().phases());
         new ReadOperation(shard, route, query, onRead).start();

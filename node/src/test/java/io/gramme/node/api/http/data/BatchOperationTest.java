@@ -77,7 +77,7 @@ class BatchOperationTest {
 
     @Test
     void validatesTheReadQuorum() throws VerbatimJson.Unreadable {
-        assertThat(read("get", "'r':2")).isEqualTo(new BatchOperation.Read(2));
+        assertThat(read("get", "'r':2")).isEqualTo(new BatchOperation.Read(2, null));
         assertThat(problem("get", "'r':'2'")).extracting(Problem::type).isEqualTo("invalid-parameter");
     }
 

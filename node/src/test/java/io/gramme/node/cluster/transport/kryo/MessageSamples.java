@@ -28,6 +28,7 @@ import io.gramme.node.cluster.transport.GossipMessage.TcpPing;
 import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.NamedQuorum;
 import io.gramme.node.cluster.transport.PurgeMessage.Holding;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
@@ -46,6 +47,7 @@ import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
+import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
@@ -190,6 +192,10 @@ final class MessageSamples {
                     60_000),
             new FeedMessage.HeldRequest(7, Key.of("b", "k"), -2),
             new FeedMessage.Held(true),
+            new RelayMessage.Relay(7, ROWS, new NamedQuorum(3, null), Key.of("b", "k"), new byte[] {1, 2}),
+            new RelayMessage.Relayed(true),
+            new RelayMessage.RelayRead(7, ROWS, new NamedQuorum(null, 0), true, 9, Key.of("b", "k"), new byte[] {3}),
+            new RelayMessage.RegionCopy(RelayMessage.CopyStatus.DIFFERENT, new byte[] {1, 2}),
             new FeedMessage.DurableRead(new ReplicaRead(7, ROWS, ReadMode.FULL, Key.of("b", "k"))),
             new ClockRequest(),
             new ClockReply(0x0123456789L),

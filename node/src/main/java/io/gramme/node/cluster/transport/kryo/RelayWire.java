@@ -1,0 +1,96 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
+import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
+import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
+import io.gramme.node.cluster.transport.RelayMessage.Relayed;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import org.jspecify.annotations.Nullable;
+
+/** Serializes the messages between regions' coordinators and gateways. The field order must never change. */
+final class RelayWire {
+    private static final CopyStatus[] STATUSES = CopyStatus.values();
+
+    private RelayWire() {}
+
+    static void writeRelay(Output output, Relay relay) {
+        output.writeVarInt(relay.partition(), true);
+        BoundedInput.writeEpoch(output, relay.rows().ring());
+        writeQuorum(output, relay.quorum());
+        BoundedInput.writeKey(output, relay.key());
+        BoundedInput.writeBytes(output, relay.record());
+        BoundedInput.writeAgeAtEnd(output, relay.rows());
+    }
+
+    static Relay readRelay(Input input) {
+        int partition = input.readVarInt(true);
+        Epoch ring = BoundedInput.epoch(input);
+        NamedQuorum quorum = readQuorum(input);
+        Key key = BoundedInput.key(input);
+        byte[] record = BoundedInput.body(input);
+        return new Relay(partition, BoundedInput.rowsAtEnd(input, ring), quorum, key, record);
+    }
+
+    static void writeRelayed(Output output, Relayed reply) {
+        output.writeBoolean(reply.stored());
+    }
+
+    static Relayed readRelayed(Input input) {
+        return new Relayed(BoundedInput.flag(input));
+    }
+
+    static void writeRead(Output output, RelayRead read) {
+        output.writeVarInt(read.partition(), true);
+        BoundedInput.writeEpoch(output, read.rows().ring());
+        writeQuorum(output, read.quorum());
+        output.writeBoolean(read.consistent());
+        output.writeLong(read.known());
+        BoundedInput.writeKey(output, read.key());
+        BoundedInput.writeBytes(output, read.readAfter());
+        BoundedInput.writeAgeAtEnd(output, read.rows());
+    }
+
+    static RelayRead readRead(Input input) {
+        int partition = input.readVarInt(true);
+        Epoch ring = BoundedInput.epoch(input);
+        NamedQuorum quorum = readQuorum(input);
+        boolean consistent = BoundedInput.flag(input);
+        long known = input.readLong();
+        Key key = BoundedInput.key(input);
+        byte[] readAfter = BoundedInput.body(input);
+        return new RelayRead(partition, BoundedInput.rowsAtEnd(input, ring), quorum, consistent, known, key, readAfter);
+    }
+
+    static void writeCopy(Output output, RegionCopy copy) {
+        output.writeByte(copy.status().code());
+        BoundedInput.writeBytes(output, copy.record());
+    }
+
+    static RegionCopy readCopy(Input input) {
+        CopyStatus status = BoundedInput.constant(input, STATUSES);
+        return new RegionCopy(status, BoundedInput.body(input));
+    }
+
+    private static void writeQuorum(Output output, NamedQuorum quorum) {
+        writeOptional(output, quorum.count());
+        writeOptional(output, quorum.owners());
+    }
+
+    private static NamedQuorum readQuorum(Input input) {
+        return new NamedQuorum(readOptional(input), readOptional(input));
+    }
+
+    private static void writeOptional(Output output, @Nullable Integer value) {
+        output.writeByte(value == null ? 0 : value + 1);
+    }
+
+    private static @Nullable Integer readOptional(Input input) {
+        int value = input.readByteUnsigned();
+        return value == 0 ? null : Integer.valueOf(value - 1);
+    }
+}

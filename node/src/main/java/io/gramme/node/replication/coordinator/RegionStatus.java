@@ -1,0 +1,40 @@
+package io.gramme.node.replication.coordinator;
+
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a node's region serves clients. A filling region lacks data, and a leaving one must take no new writes. */
+public final class RegionStatus {
+    private static final int RETRY_MILLIS = 1_000;
+
+    private RegionStatus() {}
+
+    /** Returns the failure of every data request in the ring's region, or {@code null} if the region is serving. */
+    public static @Nullable RequestFailure refusal(Ring ring) {
+        Region region = ring.region();
+        if (region.state() == RegionState.SERVING) {
+            return null;
+        }
+        String serving = ring.regions().others().stream()
+                .filter(other -> other.state() == RegionState.SERVING)
+                .map(Region::name)
+                .collect(Collectors.joining(", "));
+        String detail = "the region " + region.name() + " is " + region.state().text()
+                + " and does not serve clients; use a region that does: " + serving;
+        return new RequestFailure(
+                RequestFailure.Reason.REGION_NOT_SERVING,
+                0,
+                0,
+                List.of(),
+                Outcome.NONE,
+                detail,
+                null,
+                null,
+                RETRY_MILLIS,
+                ring.epoch());
+    }
+}

@@ -1,0 +1,44 @@
+package io.gramme.node.replication.coordinator.relay;
+
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Regions;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * The other regions whose quorums count for a request, and how many of them it needs besides its own. Pure.
+ *
+ * <p>A filling region lacks old data, so it counts for no read. Nor does it count towards the majority of a write,
+ * which must overlap that of a read. A leaving region counts until it is dropped, because until then it may hold the
+ * only copies of its own writes.
+ */
+record RegionGoal(List<Region> counted, int needed) {
+    static RegionGoal ofWrite(Regions regions, RegionQuorum quorum) {
+        return quorum == RegionQuorum.EACH
+                ? new RegionGoal(regions.others(), regions.others().size())
+                : ofRead(regions, quorum);
+    }
+
+    static RegionGoal ofRead(Regions regions, RegionQuorum quorum) {
+        List<Region> counted = regions.others().stream()
+                .filter(region -> region.state() != RegionState.FILLING)
+                .toList();
+        int needed = switch (quorum) {
+            case LOCAL -> 0;
+            case MAJORITY -> (counted.size() + 1) / 2;
+            case EACH -> counted.size();
+        };
+        return new RegionGoal(counted, needed);
+    }
+
+    /** The number of counted regions whose ids pass the test. */
+    int count(IntPredicate test) {
+        return (int) counted.stream().filter(region -> test.test(region.id())).count();
+    }
+
+    boolean isMetBy(IntPredicate test) {
+        return count(test) >= needed;
+    }
+}

@@ -1,0 +1,286 @@
+package io.gramme.node.replication.coordinator.relay;
+
+import io.gramme.common.bytes.ByteSink;
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.requests.Phases.ReplicaAction;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
+import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
+import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
+import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedRegions;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.read.QuorumRead;
+import io.gramme.node.replication.coordinator.read.ReadCore;
+import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.ContextCodec;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.ring.Region;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read in a cluster of several regions. Confined to the shard's event loop.
+ *
+ * <ol>
+ *   <li>It reads R local replicas. A local read ends here, unless the result lacks versions that its session has seen.
+ *   <li>It sends the result's version hash to the other regions, whose gateways read R replicas and return their record
+ *       only if it differs. It waits for the required number of regions, and for the session's versions.
+ *   <li>If that brought new versions, it repairs the local replicas by reading them again with the merged record
+ *       included.
+ *   <li>A consistent read waits for that repair, and then for the regions that it needs to store the record too.
+ * </ol>
+ */
+public final class WideRead {
+    private static final byte[] NO_CONTEXT = {};
+
+    private final Relays relays;
+    private final Shard shard;
+    private final Route route;
+    private final ReadRequest request;
+    private final ConsistencyLevel level;
+    private final RegionQuorum regions;
+    private final RegionGoal goal;
+    private final long deadlineNanos;
+    private final Consumer<QuorumRead> onRead;
+    private final List<Question> questions = new ArrayList<>(0);
+
+    private @Nullable KeyRecord local;
+    private @Nullable KeyRecord merged;
+
+    /**
+     * @param request a request whose regions are resolved, so that {@code null} means the local one
+     * @param level the local quorum
+     * @param onRead receives the result. A stale result is {@link QuorumRead.Missed#uncovered} only if every region
+     *     responded
+     */
+    public WideRead(
+            Relays relays, Route route, ReadRequest request, ConsistencyLevel level, Consumer<QuorumRead> onRead) {
+        this.relays = relays;
+        this.shard = relays.shard;
+        this.route = route;
+        this.request = request;
+        this.level = level;
+        this.regions = Objects.requireNonNullElse(request.regions(), RegionQuorum.LOCAL);
+        this.goal = RegionGoal.ofRead(route.ring().regions(), regions);
+        this.deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+        this.onRead = onRead;
+    }
+
+    /** @param spareSlots see {@link ReadOperation#start(int)} */
+    public void start(int spareSlots) {
+        ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
+        ReadOperation.Query query = new ReadOperation.Query(
+                request.key(),
+                level,
+                goal.counted().isEmpty() ? options : options.impatiently(),
+                request.budgetMillis(),
+                request.phases());
+        new ReadOperation(shard, route, query, this::onLocal).start(spareSlots);
+    }
+
+    private void onLocal(QuorumRead outcome) {
+        QuorumRead.Merged read =
+                outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
+        if (outcome instanceof QuorumRead.Merged enough && goal.needed() == 0) {
+            onRead.accept(new QuorumRead.Merged(
+                    enough.merged(), enough.achieved().in(AchievedRegions.onlyLocal(route.ring()))));
+        } else if (read == null || goal.counted().isEmpty()) {
+            onRead.accept(outcome);
+        } else {
+            RequestFailure refusal = relays.admit(request.phases(), route);
+            if (refusal == null) {
+                askRegions(read);
+            } else {
+                onRead.accept(new QuorumRead.Missed(refusal));
+            }
+        }
+    }
+
+    private void askRegions(QuorumRead.Merged read) {
+        KeyRecord known = read.merged();
+        local = known;
+        merged = known;
+        ShardStore store = shard.store();
+        long hash = known == null || store == null ? 0 : store.records().versionHash(known);
+        CausalContext wanted = request.readAfter();
+        byte[] readAfter = wanted == null || isCovered() ? NO_CONTEXT : encode(wanted);
+        // A short timeout of the client must not make a gateway appear to have failed.
+        long now = shard.nowNanos();
+        long end = now + Math.max(deadlineNanos - now, shard.settings.replicaMillis() * 1_000_000L);
+        int bytes = known == null ? 0 : (int) Math.min(RecordCodec.sizeBound(known), Integer.MAX_VALUE);
+        RegionWait wait = new RegionWait(shard, route, goal, deadlineNanos);
+        for (Region region : goal.counted()) {
+            GatewayCall.Target target =
+                    new GatewayCall.Target(region, route.partition(), bytes, end, client(ReplicaAction.RELAY_READ));
+            Question question = new Question(target, wait, hash, readAfter);
+            questions.add(question);
+            wait.add(question.call);
+            question.call.start();
+        }
+        wait.await(this::isCovered, () -> onRegions(wait, read.achieved()));
+    }
+
+    private static byte[] encode(CausalContext context) {
+        ByteSink sink = new ByteSink(64);
+        ContextCodec.write(context, sink);
+        return sink.toByteArray();
+    }
+
+    private GatewayCall.Client client(ReplicaAction action) {
+        return new GatewayCall.Client(request.phases(), action, deadlineNanos);
+    }
+
+    private boolean isCovered() {
+        CausalContext wanted = request.readAfter();
+        KeyRecord known = merged;
+        return wanted == null
+                || wanted.isEmpty()
+                || (known != null && known.context().covers(wanted));
+    }
+
+    /** The read from one other region. */
+    private final class Question implements GatewayCall.Exchange {
+        final Region region;
+        final GatewayCall call;
+        private final RegionWait wait;
+        private final long hash;
+        private final byte[] readAfter;
+
+        @Nullable
+        KeyRecord record;
+
+        Question(GatewayCall.Target target, RegionWait wait, long hash, byte[] readAfter) {
+            this.region = target.region();
+            this.call = new GatewayCall(relays, target, this);
+            this.wait = wait;
+            this.hash = hash;
+            this.readAfter = readAfter;
+        }
+
+        @Override
+        public Request request(ReplicaSetVersion rows) {
+            NamedQuorum quorum = new NamedQuorum(request.r(), request.pr());
+            return new RelayRead(route.partition(), rows, quorum, request.consistent(), hash, request.key(), readAfter);
+        }
+
+        @Override
+        public boolean accept(Reply reply) {
+            if (!(reply instanceof RegionCopy copy) || copy.status() == CopyStatus.QUORUM_MISSED) {
+                return false;
+            }
+            if (copy.status() == CopyStatus.SAME) {
+                record = local;
+            } else if (copy.status() == CopyStatus.DIFFERENT) {
+                try {
+                    KeyRecord theirs = RecordCodec.decode(copy.record());
+                    record = theirs;
+                    merged = merged == null ? theirs : KeyRecord.merge(merged, theirs);
+                } catch (MalformedRecordException malformed) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public void onEnd(GatewayCall ended) {
+            wait.decide();
+        }
+    }
+
+    private void onRegions(RegionWait wait, AchievedQuorum achieved) {
+        KeyRecord record = merged;
+        QuorumRead.Merged result = new QuorumRead.Merged(record, achieved.in(wait.achieved()));
+        boolean succeeds = wait.isReached() && isCovered();
+        if (succeeds
+                && request.consistent()
+                && record != null
+                && !record.siblings().isEmpty()) {
+            repairLocally(record, true, repaired -> {
+                if (repaired == null) {
+                    writeBack(record, achieved);
+                } else {
+                    onRead.accept(new QuorumRead.Missed(repaired));
+                }
+            });
+            return;
+        }
+        if (record != null && !record.siblings().isEmpty()) {
+            repairLocally(record, false, repaired -> {});
+        }
+        if (succeeds) {
+            onRead.accept(result);
+        } else if (!wait.isReached()) {
+            onRead.accept(new QuorumRead.Missed(wait.missed(Operation.GET, Outcome.NONE, "")));
+        } else {
+            boolean complete = questions.stream().allMatch(question -> question.call.isAnswered());
+            onRead.accept(new QuorumRead.Missed(wait.stale(), complete ? result : null));
+        }
+    }
+
+    /** @param onEnd receives the failure, or {@code null} if there is none */
+    private void repairLocally(KeyRecord record, boolean awaited, Consumer<@Nullable RequestFailure> onEnd) {
+        if (local != null && local.sameVersions(record)) {
+            onEnd.accept(null);
+            return;
+        }
+        int budgetMillis = awaited
+                ? (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)
+                : shard.settings.replicaMillis();
+        ReadOperation.Query query = new ReadOperation.Query(
+                request.key(),
+                level,
+                new ReadCore.Options(awaited, null, true).including(record),
+                budgetMillis,
+                awaited ? request.phases() : new Phases());
+        Route now = Invariants.present(shard.route(request.key()), "a ring is never forgotten");
+        new ReadOperation(
+                        shard,
+                        now,
+                        query,
+                        outcome -> onEnd.accept(outcome instanceof QuorumRead.Missed missed ? missed.failure() : null))
+                .start();
+    }
+
+    /** Stores the record on R owners of each region that returned less, so that no later read of this kind does. */
+    private void writeBack(KeyRecord record, AchievedQuorum achieved) {
+        RegionWait wait = new RegionWait(shard, route, goal, deadlineNanos);
+        Relays.Parcel parcel = null;
+        for (Question question : questions) {
+            if (question.record != null && question.record.sameVersions(record)) {
+                wait.add(question.call);
+            } else if (goal.needed() > 0) {
+                NamedQuorum owners = new NamedQuorum(level.count(), level.count());
+                parcel = parcel != null
+                        ? parcel
+                        : new Relays.Parcel(route.partition(), request.key(), RecordCodec.encode(record), owners);
+                wait.add(relays.writeBack(question.region, parcel, client(ReplicaAction.RELAY), wait::decide));
+            }
+        }
+        wait.await(
+                () -> true,
+                () -> onRead.accept(
+                        wait.isReached()
+                                ? new QuorumRead.Merged(record, achieved.in(wait.achieved()))
+                                : new QuorumRead.Missed(wait.missed(Operation.GET, Outcome.NONE, ""))));
+    }
+}
