@@ -58,11 +58,14 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
         Runnable unregister = background.nearCaches().add(name, core);
         NearCacheFeed feed = new NearCacheFeed(bucket.on(background.users()), options.heartbeat(), core);
         requests.listener().onNearCacheOpened(text, stats);
+        // The feed of one region does not report when a change becomes visible in another.
+        Runnable unfollow = requests.regions().onChange((from, to) -> feed.start());
         feed.start();
         Runnable forget = requests.onClose(this::close);
         closed.thenRun(() -> {
             feed.close();
             unregister.run();
+            unfollow.run();
             forget.run();
             requests.listener().onNearCacheClosed(text, stats);
         });

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempts {
     private static final long LEAST_HEDGE_NANOS = 2_000_000L;
+    private static final Duration LOCATING_PAUSE = Duration.ofMillis(20);
     private static final Failure LATE = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
     private final Requests requests;
@@ -133,17 +134,38 @@ final class Attempts {
             fail(outOfTime());
             return;
         }
-        Node node = reserve();
+        Nodes nodes = requests.nodes();
+        GrammeException refusal = nodes.refusal();
+        if (refusal != null) {
+            onRefused(nodes, refusal, remaining);
+            return;
+        }
+        Node node = reserve(nodes);
         if (node == null) {
             queueUp();
             return;
         }
-        send(node, remaining);
+        send(nodes, node, remaining);
         armHedge();
     }
 
-    private @Nullable Node reserve() {
-        Nodes nodes = requests.nodes();
+    /** Waits until the nodes of the client's region are known, or fails if the client's settings do not fit the cluster. */
+    private void onRefused(Nodes nodes, GrammeException refusal, long remainingMillis) {
+        if (refusal.retryable() && remainingMillis > LOCATING_PAUSE.toMillis()) {
+            pauses = true;
+            waitOver = requests.wire().after(LOCATING_PAUSE, () -> {
+                nodes.renew();
+                onPauseOver();
+            });
+            return;
+        }
+        requests.regions().onFailure(nodes);
+        // After an attempt, its failure describes the request's outcome better.
+        last = sent == 0 ? refusal : last;
+        giveUp();
+    }
+
+    private @Nullable Node reserve(Nodes nodes) {
         Set<Node> avoided = call.isRead() ? tried : nodes.withFull(tried);
         if (call.isStrong()) {
             return nodes.reserveProposer(call.key(), avoided);
@@ -158,6 +180,7 @@ final class Attempts {
 
     /** One attempt on one node. Its fields are guarded by the request's lock. */
     private final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable>, Runnable {
+        final Nodes nodes;
         final Node node;
         final long begun;
         boolean isRepeat;
@@ -169,7 +192,8 @@ final class Attempts {
 
         final ClientTracer.@Nullable AttemptSpan trace;
 
-        Attempt(Node node, long begun) {
+        Attempt(Nodes nodes, Node node, long begun) {
+            this.nodes = nodes;
             this.node = node;
             this.begun = begun;
             this.trace = span == null ? null : span.onAttempt(node.address(), call.method(), sent);
@@ -194,8 +218,8 @@ final class Attempts {
     }
 
     /** Sends an attempt to a node on which a slot is already reserved. */
-    private void send(Node node, long remainingMillis) {
-        Attempt attempt = new Attempt(node, requests.wire().nanos());
+    private void send(Nodes nodes, Node node, long remainingMillis) {
+        Attempt attempt = new Attempt(nodes, node, requests.wire().nanos());
         Key key = call.key();
         if (key != null && call.needsSender()) {
             sender = requests.senders().take(key);
@@ -229,7 +253,7 @@ final class Attempts {
         prompt--;
         late++;
         attempt.node.onLate(attempt.begun, requests.wire().nanos());
-        requests.nodes().onAway();
+        attempt.nodes.onAway();
         if (prompt == 0 && !pauses && !waits) {
             again(LATE);
         }
@@ -255,13 +279,14 @@ final class Attempts {
         if (late || sent >= requests.settings().maxAttempts()) {
             return;
         }
-        Node node = requests.nodes().choose(call.key(), tried);
+        Nodes nodes = requests.nodes();
+        Node node = nodes.choose(call.key(), tried);
         if (node != null
                 && !tried.contains(node)
                 && requests.hedges().tryTake()
                 && node.tryReserve(requests.settings().maxInFlightPerNode())) {
             requests.listener().onHedge();
-            send(node, remaining);
+            send(nodes, node, remaining);
         }
     }
 
@@ -279,21 +304,26 @@ final class Attempts {
         }
         if (answer == null || Problems.isAway(answer)) {
             node.onAway(begun, now);
-            requests.nodes().onAway();
+            attempt.nodes.onAway();
         } else {
             if (Problems.isRetryable(status) || call.isStep()) {
                 node.onAnswer();
                 if (status == Problems.NO_ROOM) {
                     node.onFull(now);
-                    requests.nodes().onFull();
+                    attempt.nodes.onFull();
                 }
             } else {
                 node.onDone(now - begun, now);
             }
             if (call.isPatch()) {
-                node.onPatch(status == 503 || status == 504, now);
+                node.onPatch(Problems.mayLackQuorum(status), now);
             }
-            requests.nodes().onEpoch(answer.header("gramme-ring-epoch"));
+            attempt.nodes.onEpoch(answer.header("gramme-ring-epoch"));
+            if (Problems.mayLackQuorum(status)) {
+                requests.regions().onFailure(attempt.nodes);
+            } else if (status < 300 && !call.isRead() && call.key() != null) {
+                requests.regions().onWritten(attempt.nodes);
+            }
         }
         if (answer != null && call.isRead() && !call.isStep()) {
             requests.latencies().record(now - begun);

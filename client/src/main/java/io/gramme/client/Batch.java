@@ -56,10 +56,25 @@ public final class Batch {
 
     /** Adds a read of all siblings of a key; see {@link AsyncBucket#getAll(Object)}. */
     public <K, V> CompletableFuture<Siblings<V>> get(Bucket<K, V> bucket, K key) {
+        return get(bucket, key, ReadOptions.defaults());
+    }
+
+    /**
+     * Like {@link #get(Bucket, Object)}, with R or regions.
+     *
+     * @throws IllegalArgumentException if the options set PR or a consistent read, which batches do not support
+     */
+    public <K, V> CompletableFuture<Siblings<V>> get(Bucket<K, V> bucket, K key, ReadOptions options) {
+        if (Objects.requireNonNull(options, AsyncBucket.NO_OPTIONS).pr() != null || options.consistent()) {
+            throw new IllegalArgumentException(
+                    "a read in a batch supports only withR and withRegions: send this read as a single request");
+        }
         AsyncBucket<K, V> async = bucket.async();
         CompletableFuture<Siblings<V>> future = new CompletableFuture<>();
         Key full = async.full(key);
-        add(full, true, operation("get", full), future, (result, response) -> {
+        JsonObject json =
+                operation("get", full).put("r", options.r()).put("regions", RegionQuorum.textOf(options.regions()));
+        add(full, true, json, future, (result, response) -> {
             if (BatchResults.isNotFound(result) || BatchResults.status(result) < 400) {
                 future.complete(BatchResults.siblings(result, async.values()));
             } else {
@@ -113,6 +128,11 @@ public final class Batch {
         return get(items.single(), sort);
     }
 
+    /** Adds a read of an item with the options of {@link #get(Bucket, Object, ReadOptions)}. */
+    public <S, V> CompletableFuture<Siblings<V>> get(Items<S, V> items, S sort, ReadOptions options) {
+        return get(items.single(), sort, options);
+    }
+
     /** Calls {@link #put(Items, Object, Object, Context, WriteOptions)} with the bucket's default settings. */
     public <S, V> CompletableFuture<WriteResult> put(Items<S, V> items, S sort, V value, Context context) {
         return put(items.single(), sort, value, context);
@@ -142,8 +162,13 @@ public final class Batch {
 
     /** Adds a read of a document; see {@link Documents#get(Object)}. */
     public <K, V> CompletableFuture<Optional<Versioned<V>>> get(Documents<K, V> documents, K key) {
+        return get(documents, key, ReadOptions.defaults());
+    }
+
+    /** Adds a read of a document with the options of {@link #get(Bucket, Object, ReadOptions)}. */
+    public <K, V> CompletableFuture<Optional<Versioned<V>>> get(Documents<K, V> documents, K key, ReadOptions options) {
         AsyncBucket<K, V> bucket = documents.async().bucket();
-        return get(new Bucket<>(bucket), key).thenApply(bucket::resolved);
+        return get(new Bucket<>(bucket), key, options).thenApply(bucket::resolved);
     }
 
     /** Calls {@link #patch(Documents, Object, Patch, WriteOptions)} with the bucket's default settings. */
@@ -269,7 +294,9 @@ public final class Batch {
         JsonObject json = operation(name, key);
         String id = options.requestId();
         json.put("idempotencyKey", id == null ? calls.requests().wire().newId() : id);
-        return json.put("w", options.w()).put("pw", options.pw());
+        return json.put("w", options.w())
+                .put("pw", options.pw())
+                .put("regions", RegionQuorum.textOf(options.regions()));
     }
 
     private static <K, V> void value(JsonObject json, AsyncBucket<K, V> bucket, V value, WriteOptions options) {

@@ -29,7 +29,12 @@ final class BatchResults {
     static <V> Siblings<V> siblings(Json result, Codec<V> codec) {
         Context context = new Context(result.at("context").text(""));
         return new Siblings<>(
-                Values.siblings(result, codec), context, result.at("etag").text(""));
+                Values.siblings(result, codec), context, result.at("etag").text(""), regions(result));
+    }
+
+    private static Extras regions(Json result) {
+        Json regions = result.at("regions");
+        return RegionsReached.extras(regions.isMissing() ? null : regions.text(""));
     }
 
     static WriteResult written(Json result) {
@@ -39,7 +44,8 @@ final class BatchResults {
                 result.at("durable").number(0),
                 result.at("owners").number(0),
                 result.at("hinted").number(0),
-                "");
+                "",
+                regions(result));
     }
 
     static long version(Json result) {

@@ -138,7 +138,11 @@ record BatchSender(Calls calls) {
     /** Delivers the results, and returns the operations that must be sent again. */
     private List<BatchOperation> deliver(List<BatchOperation> part, Results results) {
         List<BatchOperation> again = new ArrayList<>();
+        RegionRouter regions = calls.requests().regions();
         for (int i = 0; i < part.size(); i++) {
+            if (regions.mayFailOver() && Problems.mayLackQuorum(BatchResults.status(results.all.get(i)))) {
+                regions.onFailure(regions.nodes());
+            }
             try {
                 calls.nearCaches().onEnd(part.get(i), results.all.get(i));
                 if (!part.get(i).onResult(results.all.get(i), results.response)) {

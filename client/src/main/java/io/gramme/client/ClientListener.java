@@ -43,6 +43,12 @@ public interface ClientListener {
     default void onHedge() {}
 
     /**
+     * Called on the callback executor after the client has {@linkplain GrammeClient.Builder#failover failed over} to
+     * another region, or has returned from one.
+     */
+    default void onRegionChanged(String from, String to) {}
+
+    /**
      * Called on the thread that opens a {@link NearCache}. Its hits are not reported one by one, and its other reads
      * are requests of the operation {@code get}.
      *

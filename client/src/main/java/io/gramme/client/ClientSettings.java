@@ -17,6 +17,7 @@ import java.util.Map;
  * @param maxPending the limit on unfinished logical requests; further requests fail immediately
  * @param hedging whether slow reads are also sent to another node
  * @param commonHeaders headers sent with every request, such as the access token
+ * @param regions the client's own region, then those for failover in order; empty if no region is configured
  */
 record ClientSettings(
         List<URI> endpoints,
@@ -26,9 +27,11 @@ record ClientSettings(
         int maxInFlightPerNode,
         int maxPending,
         boolean hedging,
-        Map<String, String> commonHeaders) {
+        Map<String, String> commonHeaders,
+        List<String> regions) {
     ClientSettings {
         endpoints = List.copyOf(endpoints);
+        regions = List.copyOf(regions);
         commonHeaders = Collections.unmodifiableMap(new LinkedHashMap<>(commonHeaders));
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException(

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>The reader leaves a node that fails, that sends nothing for three heartbeats, or that is cut off from most members
  * and has fallen that far behind. It gives up if a node rejects the feed, or if the feed has not started once every
  * known node has been tried and the request timeout has elapsed. A feed that has started is retried indefinitely.
+ *
+ * <p>A cursor belongs to the logs of one region, so a feed that has started stays there when the client fails over.
  */
 final class FeedReader<K, V> {
     /** The queue is full when its pages have this size. The read that fills it can add further pages. */
@@ -50,6 +52,8 @@ final class FeedReader<K, V> {
     private final Runnable onReady;
     private final Queue<ChangePage<K, V>> pages = new ArrayDeque<>();
     private final Set<Node> tried = new HashSet<>();
+    private final long createdNanos;
+    private volatile Nodes nodes;
     private From position;
     private long queuedBytes;
     private @Nullable Attempt current;
@@ -72,6 +76,8 @@ final class FeedReader<K, V> {
         this.requests = bucket.calls().requests();
         this.wire = requests.wire();
         this.path = Paths.CHANGES + Paths.segment(bucket.name());
+        this.nodes = requests.nodes();
+        this.createdNanos = wire.nanos();
         this.position = from;
         this.options = options;
         this.patienceNanos = MISSED_HEARTBEATS * options.heartbeat().toNanos();
@@ -163,19 +169,39 @@ final class FeedReader<K, V> {
     }
 
     private void connect() {
-        requests.nodes().renew();
-        synchronized (this) {
-            if (ended) {
-                return;
-            }
-            Node node = requests.nodes().chooseForFeed(tried);
-            Attempt attempt = new Attempt(node);
+        region().renew();
+        if (!open()) {
+            onReady.run();
+        }
+    }
+
+    private synchronized Nodes region() {
+        nodes = started ? nodes : requests.nodes();
+        return nodes;
+    }
+
+    /** Opens a connection, or waits until the region's nodes are known. Returns {@code false} if that ended the feed. */
+    private synchronized boolean open() {
+        if (ended) {
+            return true;
+        }
+        GrammeException refusal = started ? null : nodes.refusal();
+        if (refusal == null) {
+            Attempt attempt = new Attempt(nodes.chooseForFeed(tried));
             current = attempt;
             if (isFull()) {
                 attempt.stream.pause();
             }
             cancelTimer = wire.after(Duration.ofNanos(patienceNanos), attempt::checkHeartbeat);
+        } else if (refusal.retryable()
+                && wire.nanos() - createdNanos
+                        < requests.settings().requestTimeout().toNanos()) {
+            cancelTimer = wire.after(BACKOFF.before(1, wire.random()).plusMillis(1), this::connect);
+        } else {
+            requests.regions().onFailure(nodes);
+            end(refusal);
         }
+        return !ended;
     }
 
     private RawRequest request() {
@@ -220,7 +246,7 @@ final class FeedReader<K, V> {
 
     /** Whether the node seems to be on the minority side of a network partition, where its feed stalls. */
     private boolean isCutOff(Attempt attempt, ChangePage<K, V> page) {
-        return 2 * page.silent().size() > requests.nodes().memberCount()
+        return 2 * page.silent().size() > nodes.memberCount()
                 && page.behind().compareTo(Duration.ofNanos(patienceNanos)) >= 0
                 && wire.nanos() - attempt.begunNanos >= patienceNanos;
     }
@@ -238,7 +264,7 @@ final class FeedReader<K, V> {
                 now - failingSinceNanos >= requests.settings().requestTimeout().toNanos();
         int status = failure.failure().status();
         boolean rejected = status > 0 && status < 500 && status != Problems.RATE_LIMITED;
-        if (rejected || (!started && lasting && failures >= requests.nodes().count())) {
+        if (rejected || (!started && lasting && failures >= nodes.count())) {
             end(failure);
             return;
         }
@@ -258,10 +284,10 @@ final class FeedReader<K, V> {
 
     private void avoid(Node node) {
         tried.add(node);
-        if (tried.size() >= requests.nodes().count()) {
+        if (tried.size() >= nodes.count()) {
             tried.retainAll(Set.of(node));
         }
-        requests.nodes().onAway();
+        nodes.onAway();
     }
 
     /** One connection. It is created under the reader's lock, and ignored once it is no longer the current one. */
@@ -307,7 +333,7 @@ final class FeedReader<K, V> {
             enqueue(this, page.timed(sendTimes, wire.nanos()));
             onReady.run();
             // A client that only follows a feed must still learn about the nodes to which it can move.
-            requests.nodes().renew();
+            nodes.renew();
         }
 
         @Override

@@ -21,8 +21,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,6 +58,11 @@ public final class GrammeClient implements AutoCloseable {
         this.background = background;
         this.requests = requests;
         this.calls = new Calls(requests, users, new NearCaches(requests.wire(), background));
+        if (requests.regions().mayFailOver()) {
+            requests.regions()
+                    .onChange((from, to) ->
+                            users.execute(() -> requests.listener().onRegionChanged(from, to)));
+        }
     }
 
     /** Returns a builder with the default settings. */
@@ -164,7 +171,12 @@ public final class GrammeClient implements AutoCloseable {
     public RingView ring() {
         Call call = new Call("GET", Nodes.RING, "", requests.settings().commonHeaders(), new byte[0], null);
         CallerThread caller = new CallerThread(requests.wire());
-        return caller.await(calls.on(caller).ask("ring", null, call, requests.nodes()::read));
+        return caller.await(calls.on(caller).ask("ring", null, call, requests.regions()::read));
+    }
+
+    /** Returns the region that receives the requests; empty if none is configured and no node has responded yet. */
+    public Optional<String> region() {
+        return Optional.ofNullable(requests.regions().region());
     }
 
     /**
@@ -188,6 +200,8 @@ public final class GrammeClient implements AutoCloseable {
     /** Configures and creates a {@link GrammeClient}. Each method documents its default. Not thread-safe. */
     public static final class Builder {
         private final List<String> endpoints = new ArrayList<>();
+        private @Nullable String region;
+        private List<String> failover = List.of();
         private boolean isSecure;
         private Duration requestTimeout = Duration.ofSeconds(2);
         private Duration attemptTimeout = Duration.ofSeconds(1);
@@ -238,8 +252,27 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
+         * Confines the client to a region. Its endpoints may then be in any region. By default the client uses the region
+         * of its endpoints, and fails requests with {@link InvalidRequestException} if they are in several.
+         */
+        public Builder region(String name) {
+            region = RegionPreference.checked(name);
+            return this;
+        }
+
+        /**
+         * Sets the regions to use, in order of preference, once the client's own {@link #region} has had no node or no
+         * quorum for three seconds. By default there are none. The client returns when its region has recovered and
+         * caught up. Writes that had not been replicated are not visible in the other region until then.
+         */
+        public Builder failover(String... regions) {
+            failover = Arrays.stream(regions).map(RegionPreference::checked).toList();
+            return this;
+        }
+
+        /**
          * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
-         * {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key}, {@code request-timeout},
+         * {@code region}, {@code failover}, {@code token} or {@code token-file}, {@code ca}, {@code cert}, {@code key}, {@code request-timeout},
          * {@code attempt-timeout}, {@code max-attempts}, {@code max-in-flight-per-node}, {@code max-pending} and
          * {@code hedging}. Durations need a unit, as in {@code 500ms}. Relative paths are resolved against the file's
          * directory.
@@ -442,7 +475,8 @@ public final class GrammeClient implements AutoCloseable {
                     maxInFlightPerNode,
                     maxPending,
                     hedging,
-                    headers);
+                    headers,
+                    RegionPreference.of(region, failover));
         }
     }
 }

@@ -39,6 +39,7 @@ final class KvCall {
     KvCall options(ReadOptions options) {
         return parameter("r", options.r())
                 .parameter("pr", options.pr())
+                .parameter("regions", RegionQuorum.textOf(options.regions()))
                 .parameter("consistent", options.consistent() ? true : null);
     }
 
@@ -47,7 +48,8 @@ final class KvCall {
         String id = options.requestId();
         return header("Idempotency-Key", id == null ? newId : id)
                 .parameter("w", options.w())
-                .parameter("pw", options.pw());
+                .parameter("pw", options.pw())
+                .parameter("regions", RegionQuorum.textOf(options.regions()));
     }
 
     /** Adds the condition and the fencing token of a change of a strong key. */

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * example because its cursor is too old, a token was revoked or the cluster is not upgraded yet, this class empties the
  * cache and opens another from the current time, until it is closed. Thread-safe.
  */
-final class NearCacheFeed implements Flow.Subscriber<ChangePage<?, ?>> {
+final class NearCacheFeed {
     private static final Logger LOG = LoggerFactory.getLogger(NearCache.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(10));
 
@@ -22,7 +22,7 @@ final class NearCacheFeed implements Flow.Subscriber<ChangePage<?, ?>> {
     private final Requests requests;
     private final ChangeOptions options;
     private final NearCacheCore<?> core;
-    private Flow.@Nullable Subscription subscription;
+    private @Nullable Connection current;
     private Runnable cancelRestart = () -> {};
     private long currentAsOfNanos;
     private int failures;
@@ -37,27 +37,57 @@ final class NearCacheFeed implements Flow.Subscriber<ChangePage<?, ?>> {
         this.currentAsOfNanos = requests.wire().nanos();
     }
 
+    /** Opens a feed in the client's current region. If another is open, it is cancelled and the cache is emptied. */
     void start() {
-        bucket.changes(From.now(), options).subscribe(this);
-    }
-
-    @Override
-    public void onSubscribe(Flow.Subscription opened) {
-        boolean wanted;
+        Connection opened = new Connection();
+        Connection before;
         synchronized (this) {
-            subscription = opened;
-            wanted = !closed;
+            if (closed) {
+                return;
+            }
+            before = disconnect();
+            current = opened;
         }
-        if (wanted) {
-            opened.request(Long.MAX_VALUE);
-        } else {
-            opened.cancel();
+        cancel(before);
+        bucket.changes(From.now(), options).subscribe(opened);
+    }
+
+    /** One feed. Its events are ignored once it is no longer the current one. */
+    private final class Connection implements Flow.Subscriber<ChangePage<?, ?>> {
+        private volatile Flow.@Nullable Subscription subscription;
+
+        @Override
+        public void onSubscribe(Flow.Subscription opened) {
+            subscription = opened;
+            if (isCurrent(this)) {
+                opened.request(Long.MAX_VALUE);
+            } else {
+                opened.cancel();
+            }
+        }
+
+        @Override
+        public void onNext(ChangePage<?, ?> page) {
+            onPage(this, page);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            restart(this, String.valueOf(failure.getMessage()));
+        }
+
+        @Override
+        public void onComplete() {
+            restart(this, "the feed has ended");
         }
     }
 
-    @Override
-    public synchronized void onNext(ChangePage<?, ?> page) {
-        if (closed) {
+    private synchronized boolean isCurrent(Connection connection) {
+        return connection == current;
+    }
+
+    private synchronized void onPage(Connection from, ChangePage<?, ?> page) {
+        if (from != current) {
             return;
         }
         List<Key> changed = new ArrayList<>(page.changes().size());
@@ -75,19 +105,12 @@ final class NearCacheFeed implements Flow.Subscriber<ChangePage<?, ?>> {
         }
     }
 
-    @Override
-    public void onError(Throwable failure) {
-        restart(String.valueOf(failure.getMessage()));
-    }
-
-    @Override
-    public void onComplete() {
-        restart("the feed has ended");
-    }
-
-    private synchronized void restart(String reason) {
-        core.onFeedEnded();
-        if (closed || requests.isClosed()) {
+    private synchronized void restart(Connection ended, String reason) {
+        if (ended != current) {
+            return;
+        }
+        disconnect();
+        if (requests.isClosed()) {
             return;
         }
         if (failures++ == 0) {
@@ -101,15 +124,29 @@ final class NearCacheFeed implements Flow.Subscriber<ChangePage<?, ?>> {
     }
 
     void close() {
-        Flow.Subscription last;
+        Connection last;
         synchronized (this) {
             closed = true;
-            last = subscription;
-            cancelRestart.run();
+            last = disconnect();
+        }
+        cancel(last);
+    }
+
+    /** Empties the cache, and returns the connection that the caller must cancel without the lock. */
+    private @Nullable Connection disconnect() {
+        Connection last = current;
+        current = null;
+        cancelRestart.run();
+        if (last != null) {
             core.onFeedEnded();
         }
-        if (last != null) {
-            last.cancel();
+        return last;
+    }
+
+    private static void cancel(@Nullable Connection connection) {
+        Flow.Subscription subscription = connection == null ? null : connection.subscription;
+        if (subscription != null) {
+            subscription.cancel();
         }
     }
 }

@@ -1,11 +1,9 @@
 package io.gramme.client;
 
-import io.gramme.client.transport.NodeNews;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.Wire;
 import io.gramme.ring.Key;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,15 +15,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the ring and the known nodes, which come from the configured endpoints and from the ring. Thread-safe.
+ * Tracks the ring and the known nodes of one region, which come from the configured endpoints and from the ring.
+ * Thread-safe.
  *
  * <p>The ring is refreshed in the background, at most once a second: on first use, every 30 s, when a response carries
  * a different epoch, and when a node does not respond.
  */
-final class Nodes implements NodeNews {
+final class Nodes {
     /** The path of the ring resource. */
     static final String RING = "/v1/ring";
 
@@ -34,8 +34,11 @@ final class Nodes implements NodeNews {
 
     private final ClientSettings settings;
     private final Wire wire;
+    private final RegionRouter router;
+    private final int preference;
     private final Map<URI, Node> known = new LinkedHashMap<>();
     private volatile Routes routes;
+    private volatile @Nullable Supplier<GrammeException> refusal;
     /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
     private volatile boolean someAway;
 
@@ -45,12 +48,17 @@ final class Nodes implements NodeNews {
     private volatile long askedAt;
     private volatile boolean wanted = true;
 
-    Nodes(ClientSettings settings, Wire wire) {
+    /** @param preference the position of the region in {@link ClientSettings#regions}, or 0 if none is configured */
+    Nodes(ClientSettings settings, Wire wire, RegionRouter router, int preference) {
         this.settings = settings;
         this.wire = wire;
+        this.router = router;
+        this.preference = preference;
         this.askedAt = wire.nanos() - STALE_NANOS;
-        for (URI endpoint : settings.endpoints()) {
-            node(endpoint);
+        if (settings.regions().isEmpty()) {
+            for (URI endpoint : settings.endpoints()) {
+                node(endpoint);
+            }
         }
         this.routes = new Routes(null, List.of(), List.copyOf(known.values()));
     }
@@ -71,6 +79,33 @@ final class Nodes implements NodeNews {
             known.put(address, before);
         }
         return before;
+    }
+
+    int preference() {
+        return preference;
+    }
+
+    /**
+     * Returns the reason why no request may be sent, or {@code null}. It is retryable while the region's nodes are not
+     * known yet. If there is none, at least one node is known.
+     */
+    @Nullable
+    GrammeException refusal() {
+        Supplier<GrammeException> reason = refusal;
+        return reason == null ? null : reason.get();
+    }
+
+    /** Refuses requests until the next ring is adopted. */
+    void refuse(Supplier<GrammeException> reason) {
+        refusal = reason;
+    }
+
+    List<URI> addresses() {
+        List<URI> addresses = new ArrayList<>();
+        for (Node node : routes.all) {
+            addresses.add(node.address());
+        }
+        return addresses;
     }
 
     /** Chooses a node for an attempt; returns {@code null} if all are at their in-flight limit. */
@@ -145,7 +180,7 @@ final class Nodes implements NodeNews {
 
     /** Returns the number of known nodes, which is at least 1. */
     int count() {
-        return routes.all.size();
+        return Math.max(1, routes.all.size());
     }
 
     /** Returns the last ring that a node reported, or {@code null}. */
@@ -182,6 +217,15 @@ final class Nodes implements NodeNews {
     void onAway() {
         someAway = true;
         wanted = true;
+        router.onFailure(this);
+    }
+
+    /** Refreshes the ring and the state of the nodes, because requests go to this region from now on. */
+    void onActivated() {
+        someAway = true;
+        wanted = true;
+        renew();
+        roomMade();
     }
 
     /** Records that a node has reported a full disk. */
@@ -189,15 +233,7 @@ final class Nodes implements NodeNews {
         someFull = true;
     }
 
-    /** Also the first event on a new client stream, so the ring is fetched before the first request. */
-    @Override
-    public void onRingChanged(URI node, String epoch) {
-        onEpoch(epoch);
-        renew();
-    }
-
-    @Override
-    public void onDraining(URI address) {
+    void onDraining(URI address) {
         Node node = told(address);
         if (node != null) {
             node.onDraining(wire.nanos());
@@ -205,8 +241,7 @@ final class Nodes implements NodeNews {
         }
     }
 
-    @Override
-    public void onServing(URI address) {
+    void onServing(URI address) {
         Node node = told(address);
         if (node != null) {
             node.onServing();
@@ -243,9 +278,16 @@ final class Nodes implements NodeNews {
 
     /** Refreshes the ring if that is due, and probes unavailable nodes. */
     void renew() {
+        if (routes.all.isEmpty()) {
+            router.askEndpoints();
+            return;
+        }
         long now = wire.nanos();
         if (someAway) {
             probeAway(now);
+        }
+        if (refusal != null) {
+            wanted = true;
         }
         if (!wanted && now - askedAt < STALE_NANOS) {
             return;
@@ -321,10 +363,12 @@ final class Nodes implements NodeNews {
             heard(node, begun, answer);
             if (answer != null && Problems.foreign(answer) == null) {
                 try {
-                    read(new FinalResponse(answer, Outcome.NONE, node.address(), RING));
+                    router.read(new FinalResponse(answer, Outcome.NONE, node.address(), RING));
                 } catch (RuntimeException untold) {
                     wanted = true;
                 }
+            } else {
+                router.askEndpoints();
             }
             roomMade();
         }
@@ -335,45 +379,54 @@ final class Nodes implements NodeNews {
     }
 
     /**
-     * Parses a node's ring response and routes by that ring from now on.
+     * Routes by a ring that a node of this region has returned.
      *
-     * @throws GrammeException if the response does not contain a ring
+     * @param endpoints the configured endpoints that are in this region
      */
-    RingView read(FinalResponse answered) {
-        RawAnswer answer = answered.answer();
-        if (answer.status() != 200) {
-            throw answered.exception();
+    synchronized void adopt(RingView view, List<URI> endpoints) {
+        route(view, endpoints);
+    }
+
+    /**
+     * Adds the addresses that another region's ring lists for this one. They are replaced with the next ring, and the
+     * members of this region's own ring are kept, because the other ring may be older.
+     */
+    synchronized void onListed(List<String> listed, List<URI> endpoints) {
+        List<URI> addresses = new ArrayList<>(endpoints);
+        for (String address : listed) {
+            addresses.add(address(address));
         }
-        String etag = answer.header("etag");
-        try {
-            RingView view = RingView.parse(answer.body(), etag == null ? "" : etag);
-            adopt(view);
-            return view;
-        } catch (IOException e) {
-            throw new TransportException(
-                    Failure.local("bad-ring", "the ring cannot be read: " + e.getMessage(), Outcome.NONE, true));
+        if (!addresses.isEmpty()) {
+            wanted |= routes.ring == null;
+            route(routes.ring, addresses);
         }
     }
 
-    private synchronized void adopt(RingView view) {
-        String scheme = settings.endpoints().get(0).getScheme();
+    private void route(@Nullable RingView view, List<URI> others) {
         List<Node> members = new ArrayList<>();
-        for (RingView.RingMember member : view.members()) {
-            members.add(node(URI.create(scheme + "://" + member.data())));
+        List<List<Node>> table = new ArrayList<>();
+        if (view != null) {
+            for (RingView.RingMember member : view.members()) {
+                members.add(node(address(member.data())));
+            }
+            for (List<Integer> row : view.rows()) {
+                List<Node> nodes = new ArrayList<>(row.size());
+                for (int place : row) {
+                    nodes.add(members.get(place));
+                }
+                table.add(nodes);
+            }
         }
         Set<Node> current = new LinkedHashSet<>(members);
-        for (URI endpoint : settings.endpoints()) {
-            current.add(node(endpoint));
+        for (URI other : others) {
+            current.add(node(other));
         }
         known.values().retainAll(current);
-        List<List<Node>> table = new ArrayList<>();
-        for (List<Integer> row : view.rows()) {
-            List<Node> nodes = new ArrayList<>(row.size());
-            for (int place : row) {
-                nodes.add(members.get(place));
-            }
-            table.add(nodes);
-        }
         routes = new Routes(view, table, List.copyOf(current));
+        refusal = null;
+    }
+
+    private URI address(String hostAndPort) {
+        return URI.create(settings.endpoints().get(0).getScheme() + "://" + hostAndPort);
     }
 }

@@ -41,6 +41,7 @@ final class PatchBatchOperation implements BatchOperation {
         this.text = json.put("idempotencyKey", options.requestId())
                 .put("w", options.w())
                 .put("pw", options.pw())
+                .put("regions", RegionQuorum.textOf(options.regions()))
                 .putJson("patch", patch.json())
                 .toString();
         this.bytes = text.getBytes(StandardCharsets.UTF_8).length + SEQUENCE_BYTES;

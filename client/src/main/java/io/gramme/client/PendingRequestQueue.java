@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingRequestQueue implements Runnable {
     private final Deque<Attempts> line = new ArrayDeque<>();
-    private final Nodes nodes;
+    private final RegionRouter regions;
     private boolean letting;
     private boolean changed;
 
-    PendingRequestQueue(Nodes nodes) {
-        this.nodes = nodes;
+    PendingRequestQueue(RegionRouter regions) {
+        this.regions = regions;
     }
 
     synchronized void add(Attempts last) {
@@ -39,7 +39,7 @@ final class PendingRequestQueue implements Runnable {
             return;
         }
         do {
-            while (!isEmpty() && nodes.hasRoom()) {
+            while (!isEmpty() && regions.nodes().hasRoom()) {
                 Attempts first = next();
                 if (first != null) {
                     first.onTurn();

@@ -17,6 +17,8 @@ final class Problems {
     /** The status for an access token that exceeded its rate limit on a node. */
     static final int RATE_LIMITED = 429;
 
+    private static final String REGION_NOT_SERVING = "region-not-serving";
+
     private Problems() {}
 
     /** Whether a retry, possibly on another node, may succeed. */
@@ -24,7 +26,12 @@ final class Problems {
         return status == RATE_LIMITED || status == 502 || status == 503 || status == 504 || status == NO_ROOM;
     }
 
-    /** Whether the response reports that the node is stopping, drained or not ready yet. */
+    /** Whether the status may mean that the node's region has no quorum. */
+    static boolean mayLackQuorum(int status) {
+        return status == 503 || status == 504;
+    }
+
+    /** Whether the response reports that the node is stopping, drained or not ready yet, or that its region is. */
     static boolean isAway(RawAnswer answer) {
         return answer.status() == 503 && isAway(failure(answer));
     }
@@ -32,7 +39,9 @@ final class Problems {
     /** Like {@link #isAway(RawAnswer)}, for a parsed failure. */
     static boolean isAway(Failure failure) {
         return failure.outcome() == Outcome.NONE
-                && (failure.type().equals("draining") || failure.type().equals("starting"));
+                && (failure.type().equals("draining")
+                        || failure.type().equals("starting")
+                        || failure.type().equals(REGION_NOT_SERVING));
     }
 
     /**
@@ -95,6 +104,7 @@ final class Problems {
             case 503 ->
                 switch (failure.type()) {
                     case "overloaded" -> new OverloadedException(failure);
+                    case REGION_NOT_SERVING -> new RegionNotServingException(failure);
                     case "stale" -> new StaleReadException(failure);
                     default -> new UnavailableException(failure);
                 };

@@ -51,6 +51,11 @@ final class QueuedListener implements ClientListener {
     }
 
     @Override
+    public void onRegionChanged(String from, String to) {
+        tell(listener -> listener.onRegionChanged(from, to));
+    }
+
+    @Override
     public void onNearCacheOpened(String bucket, Supplier<NearCacheStats> stats) {
         tell(listener -> listener.onNearCacheOpened(bucket, stats));
     }

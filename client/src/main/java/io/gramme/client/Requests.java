@@ -22,7 +22,7 @@ final class Requests {
     private final Wire wire;
     private final ClientListener listener;
     private final @Nullable ClientTracer tracer;
-    private final Nodes nodes;
+    private final RegionRouter regions;
     private final RetryBudget retries;
     private final RetryBudget hedges = new RetryBudget(HEDGE_SHARE, MOST_TOKENS);
     private final Latencies latencies = new Latencies();
@@ -45,10 +45,10 @@ final class Requests {
         this.tracer = tracer;
         // Large enough to retry every request that was in flight on a failed node.
         this.retries = new RetryBudget(RETRY_SHARE, Math.max(MOST_TOKENS, settings.maxInFlightPerNode()));
-        this.nodes = new Nodes(settings, wire);
-        this.waiting = new PendingRequestQueue(nodes);
-        nodes.onRoom(waiting);
-        wire.hear(nodes);
+        this.regions = new RegionRouter(settings, wire);
+        this.waiting = new PendingRequestQueue(regions);
+        regions.onRoom(waiting);
+        wire.hear(regions);
     }
 
     /** Starts connecting to nodes before the first request, without blocking. */
@@ -80,7 +80,7 @@ final class Requests {
         }
         retries.onRequest();
         hedges.onRequest();
-        nodes.renew();
+        nodes().renew();
         Attempts attempts = new Attempts(this, call, repeat, deadline, span);
         underWay.add(attempts);
         CompletableFuture<FinalResponse> result = attempts.start();
@@ -144,6 +144,9 @@ final class Requests {
         if (exception instanceof OverloadedException) {
             return new OverloadedException(failure);
         }
+        if (exception instanceof RegionNotServingException) {
+            return new RegionNotServingException(failure);
+        }
         if (exception instanceof StaleReadException) {
             return new StaleReadException(failure);
         }
@@ -181,8 +184,13 @@ final class Requests {
         return tracer;
     }
 
+    /** Returns the nodes of the region in use. */
     Nodes nodes() {
-        return nodes;
+        return regions.nodes();
+    }
+
+    RegionRouter regions() {
+        return regions;
     }
 
     PendingRequestQueue waiting() {

@@ -4,10 +4,12 @@ import io.gramme.client.json.Json;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ring as reported by one node.
@@ -15,11 +17,27 @@ import java.util.Map;
  * @param epoch the identifier of the ring version, as in the {@code Gramme-Ring-Epoch} header
  * @param etag the ETag for conditional requests, or an empty string
  * @param partitions the division of the hash space
- * @param members all ring members
- * @param rows the replica set of each partition, as indexes into {@code members}
+ * @param members the ring members in the region of the reporting node
+ * @param rows the replica set of each partition, in that region, as indexes into {@code members}
+ * @param extras internal to the SDK; holds {@link #regions()}
  */
 public record RingView(
-        String epoch, String etag, Partitions partitions, List<RingMember> members, List<List<Integer>> rows) {
+        String epoch,
+        String etag,
+        Partitions partitions,
+        List<RingMember> members,
+        List<List<Integer>> rows,
+        Extras extras) {
+    private static final String REGIONS = "regions";
+    private static final String DEFAULT_REGION = "default";
+    private static final String SERVING = "serving";
+
+    /** Creates the ring of a cluster with one region. */
+    public RingView(
+            String epoch, String etag, Partitions partitions, List<RingMember> members, List<List<Integer>> rows) {
+        this(epoch, etag, partitions, members, rows, Extras.NONE);
+    }
+
     /**
      * One ring member.
      *
@@ -30,7 +48,59 @@ public record RingView(
      */
     public record RingMember(String name, String zone, String data, String admin, String state) {}
 
-    /** Returns the owners of a key, in the order of its replica set. */
+    /**
+     * One region of the cluster.
+     *
+     * @param id a number that survives renaming and is never reused
+     * @param state filling, serving or leaving
+     * @param n the replication factor in this region
+     * @param home whether this region decides ring changes and strong keys
+     * @param endpoints the host and port of each member's data listener
+     * @param lag the replication lag of the reporting node towards this region, in whole seconds; {@code null} for its
+     *     own region
+     */
+    public record RingRegion(
+            int id,
+            String name,
+            String state,
+            int n,
+            boolean home,
+            List<String> endpoints,
+            @Nullable Duration lag) {}
+
+    private record Regions(RingRegion local, List<RingRegion> all, boolean canServe) {}
+
+    /** Returns the name of the reporting node's region. */
+    public String region() {
+        return local().name();
+    }
+
+    /** Returns all regions. The cluster of an earlier release has one, named {@code default}. */
+    public List<RingRegion> regions() {
+        Regions known = extras.get(REGIONS, Regions.class);
+        return known == null ? List.of(local()) : known.all;
+    }
+
+    RingRegion local() {
+        Regions known = extras.get(REGIONS, Regions.class);
+        if (known != null) {
+            return known.local;
+        }
+        List<String> endpoints = new ArrayList<>();
+        for (RingMember member : members) {
+            endpoints.add(member.data());
+        }
+        return new RingRegion(
+                0, DEFAULT_REGION, SERVING, rows.isEmpty() ? 0 : rows.get(0).size(), true, endpoints, null);
+    }
+
+    /** Whether the reporting node's region accepts requests and has enough live nodes for a majority of N. */
+    boolean canServe() {
+        Regions known = extras.get(REGIONS, Regions.class);
+        return known == null || known.canServe;
+    }
+
+    /** Returns the owners of a key in the reporting node's region, in the order of its replica set. */
     public List<RingMember> owners(Key key) {
         return rows.get(partitions.of(key)).stream().map(members::get).toList();
     }
@@ -70,6 +140,60 @@ public record RingView(
             }
             rows.add(List.copyOf(row));
         }
-        return new RingView(json.at("epoch").text(""), etag, new Partitions(count), members, rows);
+        return new RingView(json.at("epoch").text(""), etag, new Partitions(count), members, rows, regions(json));
+    }
+
+    private static Extras regions(Json json) throws IOException {
+        List<RingRegion> all = new ArrayList<>();
+        RingRegion local = null;
+        for (Json entry : json.at(REGIONS).items()) {
+            RingRegion region = region(entry);
+            all.add(region);
+            local = region.name().equals(json.at("region").text("")) ? region : local;
+        }
+        if (all.isEmpty()) {
+            return Extras.NONE;
+        }
+        if (local == null) {
+            throw new IOException(
+                    "the ring does not list its own region " + json.at("region").text(""));
+        }
+        boolean canServe =
+                local.state().equals(SERVING) && hasQuorum(json.at("members").items(), local.n());
+        return Extras.NONE.with(REGIONS, new Regions(local, List.copyOf(all), canServe));
+    }
+
+    private static RingRegion region(Json entry) {
+        List<String> endpoints = new ArrayList<>();
+        for (Json endpoint : entry.at("endpoints").items()) {
+            // The client connects to all nodes with the scheme of its own endpoints.
+            String url = endpoint.text("");
+            endpoints.add(url.substring(url.lastIndexOf('/') + 1));
+        }
+        long lagSeconds = entry.at("lagSeconds").longNumber(-1);
+        return new RingRegion(
+                entry.at("id").number(0),
+                entry.at("name").text(""),
+                entry.at("state").text(SERVING),
+                entry.at("n").number(0),
+                entry.at("home").truth(false),
+                List.copyOf(endpoints),
+                lagSeconds < 0 ? null : Duration.ofSeconds(lagSeconds));
+    }
+
+    /** A drained node still counts as a replica, but another must coordinate. */
+    private static boolean hasQuorum(List<Json> members, int n) {
+        int alive = 0;
+        boolean hasCoordinator = false;
+        for (Json member : members) {
+            boolean isAlive = member.at("state").text("").equals("alive");
+            boolean drains = false;
+            for (Json condition : member.at("conditions").items()) {
+                drains |= condition.text("").equals("draining");
+            }
+            alive += isAlive ? 1 : 0;
+            hasCoordinator |= isAlive && !drains;
+        }
+        return hasCoordinator && 2 * alive > Math.min(n, members.size());
     }
 }

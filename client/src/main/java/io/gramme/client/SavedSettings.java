@@ -53,6 +53,8 @@ final class SavedSettings {
                 "max-in-flight-per-node", (builder, number) -> builder.maxInFlightPerNode(Integer.parseInt(number)));
         SETTINGS.put("max-pending", (builder, number) -> builder.maxPending(Integer.parseInt(number)));
         SETTINGS.put("hedging", (builder, truth) -> builder.hedging(Units.truth(truth)));
+        SETTINGS.put("region", GrammeClient.Builder::region);
+        SETTINGS.put("failover", (builder, names) -> builder.failover(names.split("[,\\s]+")));
     }
 
     private SavedSettings() {}

@@ -26,20 +26,25 @@ final class Values {
         RawAnswer answer = answered.answer();
         Context context = context(answer);
         String etag = header(answer, "etag");
+        Extras regions = regions(answer);
         if (answered.isNotFound()) {
-            return new Siblings<>(List.of(), context, "");
+            return new Siblings<>(List.of(), context, "", regions);
         }
         if (answer.status() == 200) {
             String type = header(answer, "content-type");
             V value = codec.decode(answer.body(), type);
             Instant modified = HttpDates.parse(header(answer, "last-modified"));
             Extras extras = expiring(header(answer, "gramme-expires"));
-            return new Siblings<>(List.of(new Sibling<>(value, "", type, modified, extras)), context, etag);
+            return new Siblings<>(List.of(new Sibling<>(value, "", type, modified, extras)), context, etag, regions);
         }
         if (answer.status() != 300) {
             throw answered.exception();
         }
-        return new Siblings<>(siblings(json(answered), codec), context, etag);
+        return new Siblings<>(siblings(json(answered), codec), context, etag, regions);
+    }
+
+    private static Extras regions(RawAnswer answer) {
+        return RegionsReached.extras(answer.header("gramme-regions"));
     }
 
     /**
@@ -64,7 +69,7 @@ final class Values {
             Instant end = sibling.expires();
             expires = end != null && end.isBefore(expires) ? end : expires;
         }
-        Extras extras = Extras.NONE.with(Sibling.EXPIRES, expires.equals(Instant.MAX) ? null : expires);
+        Extras extras = siblings.extras().with(Sibling.EXPIRES, expires.equals(Instant.MAX) ? null : expires);
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
@@ -137,7 +142,8 @@ final class Values {
                 number(durable, 0),
                 named(durable, "owners="),
                 named(durable, "hinted="),
-                header(answer, "gramme-request-id"));
+                header(answer, "gramme-request-id"),
+                regions(answer));
     }
 
     private static int named(String parts, String name) {

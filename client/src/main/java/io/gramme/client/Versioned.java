@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param context the context to pass to the next put or delete of the key
  * @param lastModified the time of the newest sibling, in whole seconds
- * @param extras internal to the SDK; holds {@link #expires()}
+ * @param extras internal to the SDK; holds {@link #expires()} and {@link #regions()}
  */
 public record Versioned<V>(V value, Context context, String etag, Instant lastModified, Extras extras) {
     /** Creates a value that does not expire. */
@@ -19,5 +19,10 @@ public record Versioned<V>(V value, Context context, String etag, Instant lastMo
     /** Returns the time at which the value, or the first of its siblings, expires; {@code null} if there is no TTL. */
     public @Nullable Instant expires() {
         return extras.get(Sibling.EXPIRES, Instant.class);
+    }
+
+    /** Returns the regions that responded to the read; {@code null} if the cluster has only one, or if this is not the result of a read of one key. */
+    public @Nullable RegionsReached regions() {
+        return extras.get(RegionsReached.FIELD, RegionsReached.class);
     }
 }

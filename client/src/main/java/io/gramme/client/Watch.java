@@ -88,14 +88,17 @@ public final class Watch implements AutoCloseable {
     }
 
     private void poll() {
+        Nodes nodes = requests.nodes();
+        GrammeException refusal;
         Node node;
         Map<String, String> headers;
         synchronized (this) {
             if (closed || requests.isClosed()) {
                 return;
             }
-            requests.nodes().renew();
-            node = requests.nodes().choose(key, failed);
+            nodes.renew();
+            refusal = nodes.refusal();
+            node = nodes.choose(key, failed);
             headers = new HashMap<>(requests.settings().commonHeaders());
             headers.put("Accept", "*/*");
             if (!etag.isEmpty()) {
@@ -105,6 +108,10 @@ public final class Watch implements AutoCloseable {
             if (!etag.isEmpty() && failures == 0) {
                 headers.put("Prefer", "wait=" + WAIT_SECONDS);
             }
+        }
+        if (refusal != null) {
+            onFailed(null, refusal);
+            return;
         }
         if (node == null) {
             again(Duration.ZERO);
@@ -166,11 +173,14 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private void onFailed(Node node, GrammeException failure) {
+    private void onFailed(@Nullable Node node, GrammeException failure) {
+        requests.regions().onFailure(requests.nodes());
         boolean rejected = !failure.retryable();
         boolean report;
         synchronized (this) {
-            failed.add(node);
+            if (node != null) {
+                failed.add(node);
+            }
             long now = requests.wire().nanos();
             boolean lasting = failures > 0
                     && now - failingSinceNanos

@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param pw the number of those copies that must be on owners, or {@code null} for the bucket's setting
  * @param ttl the time after which the value expires, or {@code null} for the bucket's setting
  * @param rejectSiblings whether to fail instead of creating a sibling of a concurrent value
- * @param extras internal to the SDK; holds {@link #requestId()}
+ * @param extras internal to the SDK; holds {@link #requestId()} and {@link #regions()}
  */
 public record WriteOptions(
         @Nullable Integer w, @Nullable Integer pw, @Nullable Duration ttl, boolean rejectSiblings, Extras extras) {
     private static final WriteOptions DEFAULTS = new WriteOptions(null, null, null, false);
     private static final String REQUEST_ID = "requestId";
+    private static final String REGIONS = "regions";
     private static final int LONGEST_ID = 255;
 
     /** Creates options without a request id. */
@@ -38,6 +40,20 @@ public record WriteOptions(
     /** Returns a copy that requires the given number of copies to be on owners (PW). */
     public WriteOptions withPw(int owners) {
         return new WriteOptions(w, owners, ttl, rejectSiblings, extras);
+    }
+
+    /**
+     * Returns a copy that requires the write quorum in the given regions. A write that fails for lack of another region
+     * may already be stored in the local one, and is then still replicated.
+     */
+    public WriteOptions withRegions(RegionQuorum regions) {
+        return new WriteOptions(
+                w, pw, ttl, rejectSiblings, extras.with(REGIONS, Objects.requireNonNull(regions, "regions is null")));
+    }
+
+    /** Returns the regions that must store the write, or {@code null} for the bucket's setting {@code writeRegions}. */
+    public @Nullable RegionQuorum regions() {
+        return extras.get(REGIONS, RegionQuorum.class);
     }
 
     /** Returns a copy with which the value expires after the given time. */

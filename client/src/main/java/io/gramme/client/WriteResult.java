@@ -1,5 +1,7 @@
 package io.gramme.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The result of a successful write.
  *
@@ -9,5 +11,17 @@ package io.gramme.client;
  * @param owners the number of those copies that are on owners
  * @param hinted the number of those copies that are hints for unreachable owners
  * @param requestId the server's identifier for the request
+ * @param extras internal to the SDK; holds {@link #regions()}
  */
-public record WriteResult(Context context, String etag, int durable, int owners, int hinted, String requestId) {}
+public record WriteResult(
+        Context context, String etag, int durable, int owners, int hinted, String requestId, Extras extras) {
+    /** Creates the result of a write in a cluster of one region. */
+    public WriteResult(Context context, String etag, int durable, int owners, int hinted, String requestId) {
+        this(context, etag, durable, owners, hinted, requestId, Extras.NONE);
+    }
+
+    /** Returns the regions that had stored the write before the response; {@code null} if the cluster has only one. */
+    public @Nullable RegionsReached regions() {
+        return extras.get(RegionsReached.FIELD, RegionsReached.class);
+    }
+}

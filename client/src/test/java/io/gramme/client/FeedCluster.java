@@ -27,9 +27,12 @@ final class FeedCluster implements Wire {
     /** Responds to the requests for anything but a feed or the ring. */
     Function<RawRequest, Fate> onRequest = request -> Fate.refused();
 
-    final VirtualWire time = new VirtualWire(sent -> sent.request().target().startsWith(Nodes.RING)
+    /** Responds to all requests but those for a feed. */
+    Function<VirtualWire.Sent, Fate> script = sent -> sent.request().target().startsWith(Nodes.RING)
             ? Fate.answer(1, 200, Map.of(), RING)
-            : onRequest.apply(sent.request()));
+            : onRequest.apply(sent.request());
+
+    final VirtualWire time = new VirtualWire(sent -> script.apply(sent));
     final List<Response> responses = new ArrayList<>();
     final GrammeClient client;
     final Bucket<String, String> bucket;

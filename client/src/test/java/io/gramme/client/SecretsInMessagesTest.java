@@ -79,7 +79,8 @@ class SecretsInMessagesTest {
         assertThat(List.of(
                                 RawRequest.of("GET", "/", headers),
                                 new Call("GET", "/", "", headers, new byte[0], null),
-                                new ClientSettings(List.of(URI.create("http://a")), time, time, 1, 1, 1, true, headers))
+                                new ClientSettings(
+                                        List.of(URI.create("http://a")), time, time, 1, 1, 1, true, headers, List.of()))
                         .toString())
                 .doesNotContain("canary");
     }

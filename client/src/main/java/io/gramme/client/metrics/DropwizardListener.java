@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * the status is {@code none} if there was no response</td></tr>
  * <tr><td>{@code retries}</td><td>counter: retries after failed attempts</td></tr>
  * <tr><td>{@code hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
+ * <tr><td>{@code region-changes.REGION}</td><td>counter: failovers and returns to a region</td></tr>
  * <tr><td>{@code nearcache.BUCKET.hits}, {@code .misses}, {@code .evictions}, {@code .entries}, {@code .bytes},
  * {@code .staleness}</td><td>gauges: see {@link NearCacheStats}; the staleness is in seconds</td></tr>
  * </table>
@@ -34,6 +35,7 @@ public final class DropwizardListener implements ClientListener {
     private final Meters<Meters.Request, Timer> requests;
     private final Meters<Meters.Attempt, Timer> attempts;
     private final Meters<String, NearCacheTotals> nearCaches;
+    private final Meters<String, Counter> regionChanges;
     private final Counter retries;
     private final Counter hedges;
 
@@ -52,6 +54,8 @@ public final class DropwizardListener implements ClientListener {
                 Meters.Attempt.OTHERS,
                 attempt -> registry.timer(
                         MetricRegistry.name(prefix, "attempts", part(attempt.node()), part(attempt.status()))));
+        regionChanges = new Meters<>(
+                Meters.OTHER, region -> registry.counter(MetricRegistry.name(prefix, "region-changes", region)));
         retries = registry.counter(MetricRegistry.name(prefix, "retries"));
         hedges = registry.counter(MetricRegistry.name(prefix, "hedges"));
         nearCaches = new Meters<>(
@@ -98,6 +102,11 @@ public final class DropwizardListener implements ClientListener {
     @Override
     public void onHedge() {
         hedges.inc();
+    }
+
+    @Override
+    public void onRegionChanged(String from, String to) {
+        regionChanges.of(to).inc();
     }
 
     @Override

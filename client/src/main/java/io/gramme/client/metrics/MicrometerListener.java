@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * and {@code status} (the HTTP status, or {@code none} if there was no response)</td></tr>
  * <tr><td>{@code gramme.client.retries}</td><td>counter: retries after failed attempts</td></tr>
  * <tr><td>{@code gramme.client.hedges}</td><td>counter: slow reads that were also sent to another node</td></tr>
+ * <tr><td>{@code gramme.client.region.changes}</td><td>counter: failovers and returns, by the new {@code region}</td></tr>
  * <tr><td>{@code gramme.client.nearcache.hits}, {@code .misses}, {@code .evictions}</td><td>counters: see
  * {@link NearCacheStats}; tagged with {@code bucket}</td></tr>
  * <tr><td>{@code gramme.client.nearcache.entries}, {@code .bytes}, {@code .staleness}</td><td>gauges, likewise; the
@@ -37,6 +38,7 @@ public final class MicrometerListener implements ClientListener {
     private final Meters<Meters.Request, Timer> requests;
     private final Meters<Meters.Attempt, Timer> attempts;
     private final Meters<String, NearCacheTotals> nearCaches;
+    private final Meters<String, Counter> regionChanges;
     private final Counter retries;
     private final Counter hedges;
 
@@ -60,6 +62,13 @@ public final class MicrometerListener implements ClientListener {
                         .description("Attempts on one node")
                         .tags(tags)
                         .tags("node", attempt.node(), "status", attempt.status())
+                        .register(registry));
+        regionChanges = new Meters<>(
+                Meters.OTHER,
+                region -> Counter.builder("gramme.client.region.changes")
+                        .description("Failovers and returns to a region")
+                        .tags(tags)
+                        .tags("region", region)
                         .register(registry));
         retries = Counter.builder("gramme.client.retries")
                 .description("Retries after failed attempts")
@@ -120,6 +129,11 @@ public final class MicrometerListener implements ClientListener {
     @Override
     public void onHedge() {
         hedges.increment();
+    }
+
+    @Override
+    public void onRegionChanged(String from, String to) {
+        regionChanges.of(to).increment();
     }
 
     @Override

@@ -1,0 +1,149 @@
+package io.gramme.client;
+
+import java.time.Duration;
+
+/**
+ * Decides which region a client uses. Regions are numbered in order of preference, and 0 is the client's own. A pure
+ * state machine, with times in monotonic nanoseconds. Not thread-safe.
+ *
+ * <p>A failed request only starts an observation, because it may have failed for another reason, such as a quorum
+ * that includes an unreachable region. The client leaves its region if the region is then not seen healthy for {@link
+ * #PATIENCE}, for the most preferred region that is healthy.
+ *
+ * <p>It returns to a more preferred region once that has been healthy for the recovery time, and the current region has
+ * reported a small replication lag towards it for {@link #RECOVERY}, so that the client finds its own writes there. The
+ * recovery time doubles whenever a region fails again soon after a return.
+ */
+final class FailoverCore {
+    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration RECOVERY = Duration.ofSeconds(5);
+    static final Duration MAX_RECOVERY = Duration.ofMinutes(5);
+    static final Duration SMALL_LAG = Duration.ofSeconds(2);
+
+    /** After an outage of the client's own network, the region that happens to respond first must not win. */
+    private static final Duration HEAD_START = Duration.ofSeconds(1);
+
+    /** A failure within this time after a return shows that the region had not recovered. */
+    private static final Duration RELAPSE = Duration.ofMinutes(1);
+
+    private final Streak[] healthy;
+    private final Streak[] caughtUp;
+    private int active;
+    private boolean failing;
+    private long failingSince;
+    private boolean returned;
+    private long returnedAt;
+    private long recoveryNanos = RECOVERY.toNanos();
+
+    FailoverCore(int regions) {
+        healthy = new Streak[regions];
+        caughtUp = new Streak[regions];
+        for (int region = 0; region < regions; region++) {
+            healthy[region] = new Streak();
+            caughtUp[region] = new Streak();
+        }
+    }
+
+    int active() {
+        return active;
+    }
+
+    /** Whether the active region has not been seen healthy since a request failed. */
+    boolean isFailing() {
+        return failing;
+    }
+
+    /** Whether time can change the decision. If not, nothing needs to be probed. */
+    boolean isWatching() {
+        return failing || active > 0;
+    }
+
+    /** Whether the decision depends on a report from the region. */
+    boolean needsProbe(int region, long now) {
+        if (failing || region != active) {
+            return failing || region < active;
+        }
+        // The active region reports the lag, which matters only if there is a region to return to.
+        for (int preferred = 0; preferred < active; preferred++) {
+            if (healthy[preferred].hasLasted(0, now)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void onFailure(int region, long now) {
+        if (region == active && !failing) {
+            failing = true;
+            failingSince = now;
+        }
+    }
+
+    /** Records that a node of the region has acknowledged a write, or has reported enough live nodes for a quorum. */
+    void onHealthy(int region, long now) {
+        healthy[region].observe(now);
+        failing &= region != active;
+    }
+
+    /** Records the replication lag that a node of one region has reported towards another. */
+    void onLag(int from, int to, Duration lag, long now) {
+        if (from == active && lag.compareTo(SMALL_LAG) <= 0) {
+            caughtUp[to].observe(now);
+        } else if (from == active) {
+            caughtUp[to].end();
+        }
+    }
+
+    /** Changes the active region if that is due, and returns whether it did. */
+    boolean decide(long now) {
+        boolean mustLeave = failing && now - failingSince >= PATIENCE.toNanos();
+        for (int region = 0; region < healthy.length; region++) {
+            boolean isBetter = mustLeave
+                    ? region != active && healthy[region].hasLasted(HEAD_START.toNanos(), now)
+                    : region < active
+                            && healthy[region].hasLasted(recoveryNanos, now)
+                            && caughtUp[region].hasLasted(RECOVERY.toNanos(), now);
+            if (isBetter) {
+                moveTo(region, mustLeave, now);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void moveTo(int region, boolean afterFailure, long now) {
+        if (afterFailure) {
+            boolean relapsed = returned && now - returnedAt < RELAPSE.toNanos();
+            recoveryNanos = relapsed ? Math.min(2 * recoveryNanos, MAX_RECOVERY.toNanos()) : RECOVERY.toNanos();
+            healthy[active].end();
+        }
+        returned = !afterFailure;
+        returnedAt = now;
+        active = region;
+        failing = false;
+        for (Streak lag : caughtUp) {
+            lag.end();
+        }
+    }
+
+    /** Observations without a gap of {@link #PATIENCE}. Shorter gaps are probes that went to an unavailable node. */
+    private static final class Streak {
+        private boolean running;
+        private long first;
+        private long last;
+
+        void observe(long now) {
+            first = hasLasted(0, now) ? first : now;
+            last = now;
+            running = true;
+        }
+
+        void end() {
+            running = false;
+        }
+
+        boolean hasLasted(long nanos, long now) {
+            return running && now - last < PATIENCE.toNanos() && last - first >= nanos;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.gramme.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Validates the region settings of a client. */
+final class RegionPreference {
+    private static final String NAME = "[a-z0-9-]{1,24}";
+
+    private RegionPreference() {}
+
+    /** Returns the name without surrounding whitespace. Throws if no region can have it. */
+    static String checked(@Nullable String name) {
+        if (name == null || !name.strip().matches(NAME)) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not the name of a region: use 1 to 24 lowercase letters, digits and hyphens");
+        }
+        return name.strip();
+    }
+
+    /** Returns the client's own region followed by those for failover; empty if no region is configured. */
+    static List<String> of(@Nullable String own, List<String> failover) {
+        if (own == null) {
+            if (!failover.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "failover is " + failover + ", but region is not set: also name the client's own region");
+            }
+            return List.of();
+        }
+        List<String> all = new ArrayList<>(List.of(own));
+        for (String other : failover) {
+            if (all.contains(other)) {
+                throw new IllegalArgumentException(
+                        "region and failover name " + other + " twice: list each other region once in failover");
+            }
+            all.add(other);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,345 @@
+package io.gramme.client;
+
+import io.gramme.client.RingView.RingRegion;
+import io.gramme.client.transport.NodeNews;
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.client.transport.Wire;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a client's requests in one region at a time. It holds the {@link Nodes} of each configured region, and passes
+ * every ring to those of the region that returned it. Thread-safe; nothing is sent while it holds its lock.
+ *
+ * <p>A client with a configured region sends no request until a ring has shown which nodes are in that region. A client
+ * without one starts at once with its endpoints, so a cluster of one region needs no additional round trip, and refuses
+ * all requests once a ring shows that the endpoints are in several regions.
+ */
+final class RegionRouter implements NodeNews {
+    private static final long SPACING_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final ClientSettings settings;
+    private final Wire wire;
+    private final List<Nodes> regions = new ArrayList<>();
+    private final EndpointRegions endpoints;
+    private final @Nullable Failover failover;
+    private final Set<BiConsumer<String, String>> listeners = new CopyOnWriteArraySet<>();
+
+    /** The id that each configured name last had, so that a running client survives the renaming of its region. */
+    private final Map<String, Integer> ids = new HashMap<>();
+
+    private final Set<String> reportedMissing = new HashSet<>();
+    private final Set<URI> asking = new HashSet<>();
+    private long askedAt;
+    private volatile Nodes active;
+
+    RegionRouter(ClientSettings settings, Wire wire) {
+        this.settings = settings;
+        this.wire = wire;
+        this.endpoints = new EndpointRegions(settings.endpoints());
+        this.askedAt = wire.nanos() - SPACING_NANOS;
+        List<String> names = settings.regions();
+        for (int i = 0; i < Math.max(1, names.size()); i++) {
+            regions.add(new Nodes(settings, wire, this, i));
+        }
+        this.active = regions.get(0);
+        this.failover = names.size() > 1 ? new Failover(this, wire, names.size()) : null;
+        if (!names.isEmpty()) {
+            onNotLocated("no endpoint has responded yet");
+        }
+    }
+
+    /** Returns the nodes of the region in use. */
+    Nodes nodes() {
+        return active;
+    }
+
+    /** Returns the name of the region in use, or {@code null} if it is neither configured nor known yet. */
+    @Nullable
+    String region() {
+        Nodes nodes = active;
+        RingView ring = nodes.ring();
+        if (!settings.regions().isEmpty()) {
+            return name(nodes);
+        }
+        return ring == null || nodes.refusal() != null ? null : ring.region();
+    }
+
+    private String name(Nodes nodes) {
+        return settings.regions().get(nodes.preference());
+    }
+
+    void onRoom(Runnable listener) {
+        for (Nodes nodes : regions) {
+            nodes.onRoom(listener);
+        }
+    }
+
+    /**
+     * Adds a listener that receives the old and the new region, on a thread of the SDK.
+     *
+     * @return removes the listener
+     */
+    Runnable onChange(BiConsumer<String, String> listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    boolean mayFailOver() {
+        return failover != null;
+    }
+
+    /** Records that a request found no node or no quorum. */
+    void onFailure(Nodes nodes) {
+        if (failover != null) {
+            failover.onFailure(nodes.preference());
+        }
+    }
+
+    /** Records that a write was acknowledged. */
+    void onWritten(Nodes nodes) {
+        if (failover != null) {
+            failover.onServed(nodes.preference());
+        }
+    }
+
+    void activate(int preference) {
+        String from = name(active);
+        Nodes next = regions.get(preference);
+        active = next;
+        LoggerFactory.getLogger(GrammeClient.class)
+                .warn("the client now uses the region {} instead of {}", name(next), from);
+        next.onActivated();
+        listeners.forEach(listener -> listener.accept(from, name(next)));
+    }
+
+    List<URI> addresses(int preference) {
+        return regions.get(preference).addresses();
+    }
+
+    /**
+     * Parses a node's ring response and routes by that ring from now on.
+     *
+     * @throws GrammeException if the response does not contain a ring
+     */
+    RingView read(FinalResponse answered) {
+        RingView ring = parse(answered);
+        List<URI> unsure = adopt(answered.node(), ring);
+        if (!unsure.isEmpty()) {
+            ask(unsure);
+        }
+        return ring;
+    }
+
+    private static RingView parse(FinalResponse answered) {
+        RawAnswer answer = answered.answer();
+        if (answer.status() != 200) {
+            throw answered.exception();
+        }
+        try {
+            return RingView.parse(answer.body(), Values.header(answer, "etag"));
+        } catch (IOException e) {
+            throw new TransportException(
+                    Failure.local("bad-ring", "the ring cannot be read: " + e.getMessage(), Outcome.NONE, true));
+        }
+    }
+
+    /** Returns the endpoints that should be asked for their region. */
+    private synchronized List<URI> adopt(URI from, RingView ring) {
+        endpoints.onRing(from, ring);
+        if (!settings.regions().isEmpty()) {
+            for (Nodes nodes : regions) {
+                update(nodes, ring);
+            }
+            report(ring);
+        } else if (endpoints.areMixed()) {
+            Failure mixed = Failure.local("mixed-regions", endpoints.describeMixed(ring), Outcome.NONE, false);
+            active.refuse(() -> new InvalidRequestException(mixed));
+            return settings.endpoints();
+        } else if (endpoints.anyOutside(ring.local())) {
+            // The endpoints' names now resolve to another region.
+            return settings.endpoints();
+        } else {
+            active.adopt(ring, endpoints.in(ring.local(), ring));
+        }
+        return ring.regions().size() == 1 ? List.of() : endpoints.unknown();
+    }
+
+    private void update(Nodes nodes, RingView ring) {
+        String name = name(nodes);
+        RingRegion region = find(name, ring);
+        if (region == null) {
+            onMissing(nodes, ring);
+            return;
+        }
+        ids.put(name, region.id());
+        if (region.id() == ring.local().id()) {
+            nodes.adopt(ring, endpoints.in(region, ring));
+        } else {
+            nodes.onListed(region.endpoints(), endpoints.in(region, ring));
+        }
+    }
+
+    private @Nullable RingRegion find(String name, RingView ring) {
+        RingRegion renamed = null;
+        for (RingRegion region : ring.regions()) {
+            if (region.name().equals(name)) {
+                return region;
+            }
+            renamed = ids.getOrDefault(name, -1) == region.id() ? region : renamed;
+        }
+        return renamed;
+    }
+
+    private void onMissing(Nodes nodes, RingView ring) {
+        String problem = "the cluster has no region " + name(nodes) + "; use one of "
+                + ring.regions().stream().map(RingRegion::name).toList();
+        // Known nodes are kept, because the ring may be older than the region.
+        if (nodes.addresses().isEmpty()) {
+            nodes.refuse(
+                    () -> new InvalidRequestException(Failure.local("no-such-region", problem, Outcome.NONE, false)));
+        }
+        if (reportedMissing.add(name(nodes))) {
+            LoggerFactory.getLogger(GrammeClient.class).warn("{}", problem);
+        }
+    }
+
+    /** Passes the health of the ring's region, and its lag towards the others, to the failover. */
+    private void report(RingView ring) {
+        List<String> names = settings.regions();
+        for (int from = 0; failover != null && from < names.size(); from++) {
+            if (!ring.local().equals(find(names.get(from), ring))) {
+                continue;
+            }
+            if (ring.canServe()) {
+                failover.onHealthy(from);
+            }
+            for (int to = 0; to < names.size(); to++) {
+                RingRegion other = find(names.get(to), ring);
+                if (other != null && other.lag() != null) {
+                    failover.onLag(from, to, other.lag());
+                }
+            }
+        }
+    }
+
+    /** Asks the endpoints for the nodes of the configured regions, because no known node has returned a ring. */
+    void askEndpoints() {
+        if (!settings.regions().isEmpty()) {
+            ask(settings.endpoints());
+        }
+    }
+
+    /** Fetches the ring from each endpoint, at most once a second and with one request in flight to each. */
+    private void ask(List<URI> wanted) {
+        List<URI> free = new ArrayList<>();
+        synchronized (this) {
+            long now = wire.nanos();
+            if (now - askedAt < SPACING_NANOS) {
+                return;
+            }
+            askedAt = now;
+            for (URI endpoint : wanted) {
+                if (asking.add(endpoint)) {
+                    free.add(endpoint);
+                }
+            }
+        }
+        for (URI endpoint : free) {
+            fetch(endpoint, (answer, failure) -> onAsked(endpoint, answer, failure));
+        }
+    }
+
+    private synchronized void onAsked(URI endpoint, @Nullable RawAnswer answer, @Nullable Throwable failure) {
+        asking.remove(endpoint);
+        if (failure == null || settings.regions().isEmpty()) {
+            return;
+        }
+        if (answer != null && failure instanceof AuthException) {
+            refuseUnlocated(() -> Problems.exception(endpoint, answer, Outcome.NONE));
+        } else {
+            onNotLocated(endpoint + ": "
+                    + Problems.noAnswer(endpoint, failure).failure().detail());
+        }
+    }
+
+    private void onNotLocated(String reason) {
+        String detail = "the nodes of the region " + settings.regions().get(0) + " are not known: " + reason;
+        if (ids.isEmpty() && reportedMissing.isEmpty()) {
+            refuseUnlocated(() -> new TransportException(Failure.local("no-answer", detail, Outcome.NONE, true)));
+        }
+    }
+
+    private void refuseUnlocated(Supplier<GrammeException> refusal) {
+        for (Nodes nodes : regions) {
+            if (nodes.addresses().isEmpty()) {
+                nodes.refuse(refusal);
+            }
+        }
+    }
+
+    /** Fetches the ring from a node of a region, as a report of its health. */
+    void probe(int preference, URI node) {
+        fetch(node, (answer, failure) -> {
+            // A rejected token or a rate limit is no reason to leave the region.
+            if (failover != null && answer != null && answer.status() >= 400 && answer.status() < 500) {
+                failover.onServed(preference);
+            }
+        });
+    }
+
+    /** @param then receives the node's response, if any, and the reason why no ring was adopted, if any */
+    private void fetch(URI node, BiConsumer<@Nullable RawAnswer, @Nullable Throwable> then) {
+        RawRequest request = RawRequest.of("GET", Nodes.RING, settings.commonHeaders());
+        wire.send(node, request, settings.requestTimeout()).whenComplete((answer, failure) -> {
+            Throwable fault = answer == null ? failure : Problems.foreign(answer);
+            if (answer == null || fault != null) {
+                then.accept(null, fault);
+                return;
+            }
+            try {
+                adopt(node, parse(new FinalResponse(answer, Outcome.NONE, node, Nodes.RING)));
+            } catch (RuntimeException unusable) {
+                fault = unusable;
+            }
+            then.accept(answer, fault);
+        });
+    }
+
+    /** Also the first event on a new client stream, so the ring is fetched before the first request. */
+    @Override
+    public void onRingChanged(URI node, String epoch) {
+        Nodes nodes = active;
+        if (nodes.ring() == null || nodes.addresses().contains(node)) {
+            nodes.onEpoch(epoch);
+            nodes.renew();
+        }
+    }
+
+    @Override
+    public void onDraining(URI node) {
+        for (Nodes nodes : regions) {
+            nodes.onDraining(node);
+        }
+    }
+
+    @Override
+    public void onServing(URI node) {
+        for (Nodes nodes : regions) {
+            nodes.onServing(node);
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.gramme.client;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.client.RingView.RingRegion;
+import io.gramme.client.VirtualWire.Fate;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The choice of a client's region, and the option {@code regions}. */
+class RegionsTest {
+    private static final WriteOptions EACH = WriteOptions.defaults().withRegions(RegionQuorum.EACH);
+    private static final ReadOptions MAJORITY = ReadOptions.defaults().withRegions(RegionQuorum.MAJORITY);
+    private static final RegionsReached TWO = new RegionsReached(2, 3, "eu");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"us1,eu1", "us1", "us-balancer,eu-balancer"})
+    void aConfiguredRegionReceivesEveryRequestIncludingTheFirst(String endpoints) {
+        RegionCluster cluster = new RegionCluster(endpoints, builder -> builder.region("eu"));
+
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
+        cluster.eu.fault = sent -> Fate.refused();
+        assertThat(cluster.readFor(ofSeconds(10))).isEqualTo("no-answer");
+        assertThat(cluster.regionsOfRequests()).containsExactly("eu");
+    }
+
+    /** The driver of csharp-driver#88 took the region of whichever endpoint responded first. */
+    @ParameterizedTest
+    @ValueSource(strings = {"eu1,us1", "eu-balancer,us-balancer"})
+    void endpointsInSeveralRegionsAreRefusedWithoutARegion(String endpoints) {
+        RegionCluster cluster = new RegionCluster(endpoints, builder -> builder);
+        cluster.readFor(Duration.ofMillis(100));
+        int sent = cluster.feeds.time.data().size();
+
+        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
+                .cause()
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContainingAll("several regions", " is in eu", " is in us", "region(\"eu\")", "outcome NONE");
+        assertThat(cluster.readFor(ofSeconds(40))).isEqualTo("mixed-regions");
+        assertThat(cluster.feeds.time.data()).hasSize(sent);
+
+        cluster.sites.remove("us");
+        assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
+    }
+
+    @Test
+    void endpointsInOneRegionNeedNoSetting() {
+        RegionCluster cluster = new RegionCluster("us1,us-balancer", builder -> builder);
+        assertThat(cluster.client.region()).isEmpty();
+
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("us");
+        assertThat(cluster.client.region()).contains("us");
+        assertThat(cluster.regionsOfRequests()).containsExactly("us");
+    }
+
+    @Test
+    void aClusterOfOneRegionCostsNoFurtherRequestOrTimer() {
+        RegionCluster cluster = new RegionCluster("eu1,eu-balancer", builder -> builder);
+        cluster.sites.keySet().retainAll(List.of("eu"));
+
+        assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
+        assertThat(cluster.feeds.time.sent).filteredOn(RegionCluster::isRing).hasSize(1);
+        assertThat(cluster.feeds.time.timers()).isZero();
+    }
+
+    @Test
+    void aRegionThatDoesNotExistIsRefusedWithTheNamesThatDo() {
+        RegionCluster cluster = new RegionCluster("eu1", builder -> builder.region("europe"));
+
+        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().get("k"))::join)
+                .cause()
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("no region europe; use one of [eu, us, ap]");
+        cluster.eu.name = "europe";
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
+    }
+
+    @Test
+    void aRunningClientSurvivesTheRenamingOfItsRegion() {
+        RegionCluster cluster = new RegionCluster("eu1,us1", builder -> builder.region("eu"));
+        cluster.read();
+        cluster.eu.name = "europe";
+
+        assertThat(cluster.readFor(ofSeconds(40))).isEqualTo("eu");
+    }
+
+    @Test
+    void theClusterOfAnEarlierReleaseIsTheRegionDefault() {
+        ScriptedCluster cluster = new ScriptedCluster(builder -> builder.region("default"), ScriptedCluster.ok("v"));
+
+        assertThat(cluster.wire
+                        .run(cluster.bucket.async().get("k"))
+                        .join()
+                        .orElseThrow()
+                        .regions())
+                .isNull();
+    }
+
+    @Test
+    void aClientThatCannotFindItsRegionReportsWhy() {
+        RegionCluster cluster = new RegionCluster("eu1", builder -> builder.region("eu"));
+        cluster.eu.fault = sent -> Fate.refused();
+        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().put("k", "v", Context.none()))::join)
+                .cause()
+                .isInstanceOf(TransportException.class)
+                .hasMessageContainingAll("region eu are not known", "http://eu1:7070: refused", "outcome NONE");
+
+        cluster.eu.fault = sent -> RegionCluster.problem(401, "unauthorized");
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("unauthorized");
+        cluster.eu.fault = sent -> null;
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
+    }
+
+    @Test
+    void watchesAndFeedsWaitForTheNodesOfTheRegion() {
+        RegionCluster cluster = new RegionCluster("us1", builder -> builder.region("eu"));
+        List<String> seen = new ArrayList<>();
+        cluster.eu.fault = sent -> RegionCluster.isRing(sent) ? null : Fate.answer(50, 200, Map.of("etag", "e"), "v");
+
+        cluster.bucket.watch("k", now -> seen.add(now.all().get(0).value()));
+        cluster.bucket.nearCache();
+        cluster.feeds.pass(ofSeconds(1));
+
+        assertThat(seen).containsExactly("v");
+        assertThat(cluster.regionsOfRequests()).containsExactly("eu");
+        assertThat(cluster.feeds.responses)
+                .singleElement()
+                .matches(feed -> feed.node.getHost().startsWith("eu"));
+    }
+
+    @Test
+    void aRegionThatIsNotServingHasItsOwnException() {
+        RegionCluster cluster = new RegionCluster("us1", builder -> builder);
+        cluster.us.state = "filling";
+
+        assertThatThrownBy(cluster.feeds.time.run(cluster.bucket.async().get("k"))::join)
+                .cause()
+                .isInstanceOf(RegionNotServingException.class);
+    }
+
+    @Test
+    void theRingListsAllRegions() {
+        RegionCluster cluster = new RegionCluster("us1", builder -> builder);
+        cluster.us.lagSeconds.putAll(Map.of("us1", 7, "us2", 7, "us3", 7));
+        cluster.feeds.time.immediate = true;
+
+        RingView ring = cluster.client.ring();
+
+        assertThat(ring.region()).isEqualTo("us");
+        assertThat(ring.regions().get(0))
+                .isEqualTo(new RingRegion(
+                        0, "eu", "serving", 3, true, List.of("eu1:7070", "eu2:7070", "eu3:7070"), ofSeconds(7)));
+        assertThat(ring.regions().get(1).lag()).isNull();
+    }
+
+    @Test
+    void singleRequestsSendTheOptionAndReportTheRegionsReached() {
+        Map<String, String> header = Map.of("gramme-regions", "2/3; local=eu");
+        Fate stored = Fate.answer(1, 204, header, "");
+        ScriptedCluster cluster = ScriptedCluster.blocking(
+                stored, stored, stored, Fate.answer(1, 200, header, "v"), Fate.answer(1, 404, header, ""));
+
+        assertThat(cluster.bucket.put("k", "v", Context.none(), EACH.withW(1)).regions())
+                .isEqualTo(TWO);
+        assertThat(cluster.room.delete("s", new Context("c"), EACH).regions()).isEqualTo(TWO);
+        assertThat(cluster.client
+                        .documents("chat")
+                        .patch("k", Patch.inc("/n", 1), EACH)
+                        .regions())
+                .isEqualTo(TWO);
+        assertThat(cluster.bucket.get("k", MAJORITY.withR(1)).orElseThrow().regions())
+                .isEqualTo(TWO);
+        assertThat(cluster.room.getAll("s", MAJORITY.withPr(1).withConsistent()).regions())
+                .isEqualTo(TWO);
+
+        assertThat(cluster.requests())
+                .extracting(line -> line.replaceAll(".*[?&]regions=(\\w+).*", "$1"))
+                .containsExactly("each", "each", "each", "majority", "majority");
+    }
+
+    @Test
+    void batchesSendTheOptionAndReportTheRegionsReached() {
+        String result = "{\"status\":200,\"regions\":\"2/3; local=eu\"}";
+        ScriptedCluster cluster = new ScriptedCluster(
+                ScriptedCluster.ok("{\"results\":[" + String.join(",", result, result, result) + "]}"));
+        Batch batch = cluster.client.batch();
+        CompletableFuture<Siblings<String>> read = batch.get(cluster.room, "s", MAJORITY.withR(1));
+        CompletableFuture<WriteResult> put = batch.put(cluster.bucket, "k", "v", Context.none(), EACH);
+        CompletableFuture<WriteResult> added = batch.add(cluster.client.counters("likes"), "k", 1, EACH);
+        assertThatThrownBy(() -> batch.get(cluster.bucket, "k", MAJORITY.withConsistent()))
+                .hasMessageContaining("single request");
+
+        cluster.wire.run(batch.send()).join();
+
+        assertThat(List.of(
+                        read.join().regions(),
+                        put.join().regions(),
+                        added.join().regions()))
+                .containsOnly(TWO);
+        assertThat(new String(cluster.request(0).body(), StandardCharsets.UTF_8))
+                .containsSubsequence(
+                        "\"r\":1,\"regions\":\"majority\"", "\"regions\":\"each\"", "\"regions\":\"each\"");
+    }
+
+    @Test
+    void invalidSettingsAreRefused() {
+        GrammeClient.Builder builder = GrammeClient.builder().endpoint("eu1");
+        VirtualWire wire = new VirtualWire(sent -> Fate.refused());
+
+        assertThatThrownBy(() -> builder.region("EU")).hasMessageContaining("'EU' is not the name of a region");
+        assertThatThrownBy(() -> builder.failover("us").build(wire)).hasMessageContaining("region is not set");
+        assertThatThrownBy(() -> builder.region("us").build(wire)).hasMessageContaining("name us twice");
+    }
+}
