@@ -107,6 +107,14 @@ async function edit(path) {
  */
 const written = (bucket, what) => (bucket[what] === null || bucket[what] === undefined ? "" : String(bucket[what]));
 
+/** @type {[string, string][]} */
+const REGIONS = [
+  ["", "default: the local region"],
+  ["local", "the local region"],
+  ["majority", "a majority of the regions"],
+  ["each", "each region"],
+];
+
 /** @param {Record<string, any>} bucket */
 function settings(bucket) {
   /** @param {string} what */
@@ -137,6 +145,10 @@ function settings(bucket) {
         ["true", "within two minutes"],
         ["false", "when the key is purged"],
       ]),
+    "readRegions" in bucket && [
+      choice("Regions that a read waits for", {name: "readRegions", value: now("readRegions")}, REGIONS),
+      choice("Regions that a write waits for", {name: "writeRegions", value: now("writeRegions")}, REGIONS),
+    ],
   ];
 }
 

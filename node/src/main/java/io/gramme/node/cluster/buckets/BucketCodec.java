@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import java.util.List;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * bucket the name (1-byte length), both timestamps (8 each), {@code siblings} (1: 0 unset, 1 keep, 2 lww), a mask of
  * the settings that are set (2), and those settings in the order of {@link BucketSettings}: four counts (4 each),
  * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4), from feature level 3 {@code answered} and
- * latencyMillis (4 each), and from level 4 expiryEvents (1).
+ * latencyMillis (4 each), and from level 4 expiryEvents (1), readRegions and writeRegions (1 each: 1 local, 2
+ * majority, 3 each).
  */
 final class BucketCodec {
     /** Maximum number of buckets with settings. */
@@ -27,6 +29,9 @@ final class BucketCodec {
     private static final int KEEP = 1;
     private static final int LWW = 2;
     private static final int MERGE = 3;
+
+    /** In the order of their codes, from 1. Must never be reordered. */
+    private static final List<RegionQuorum> REGION_QUORUMS = List.of(RegionQuorum.LOCAL, RegionQuorum.MAJORITY, RegionQuorum.EACH);
 
     private BucketCodec() {}
 
@@ -106,7 +111,7 @@ final class BucketCodec {
             settings.maxValueBytes(),
             settings.answered(),
             settings.latencyMillis(),
-            settings.expiryEvents()
+            settings.expiryEvents(), settings.readRegions(), settings.writeRegions()
         };
     }
 
@@ -124,7 +129,9 @@ final class BucketCodec {
                 out.writeLong(number);
             } else if (field instanceof Boolean flag) {
                 out.writeBoolean(flag);
-            }
+            } else if (field instanceof RegionQuorum regions) {
+ out.writeByte(REGION_QUORUMS.indexOf(regions) + 1);
+}
         }
     }
 
@@ -141,8 +148,17 @@ final class BucketCodec {
         Integer answered = isSet(mask, 8) ? in.readInt() : null;
         Integer latency = isSet(mask, 9) ? in.readInt() : null;
         Boolean expiryEvents = isSet(mask, 10) ? in.readBoolean() : null;
+        RegionQuorum readRegions = isSet(mask, 11) ? regions(in.readUnsignedByte()) : null;
+        RegionQuorum writeRegions = isSet(mask, 12) ? regions(in.readUnsignedByte()) : null;
         return new BucketSettings(
-                r, w, pr, pw, sloppy, null, ttl, requireContext, maxValueBytes, answered, latency, expiryEvents);
+                r, w, pr, pw, sloppy, null, ttl, requireContext, maxValueBytes, answered, latency, expiryEvents, readRegions, writeRegions);
+    }
+
+    private static RegionQuorum regions(int code) {
+        if (code < 1 || code > REGION_QUORUMS.size()) {
+            throw new IllegalArgumentException("unknown regions code " + code);
+        }
+        return REGION_QUORUMS.get(code - 1);
     }
 
     private static boolean isSet(int mask, int bit) {

@@ -89,6 +89,6 @@ record BucketEntry(
                 settings.maxValueBytes(),
                 settings.answered(),
                 settings.latencyMillis(),
-                settings.expiryEvents());
+                settings.expiryEvents(), settings.readRegions(), settings.writeRegions());
     }
 }

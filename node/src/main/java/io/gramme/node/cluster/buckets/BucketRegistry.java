@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import io.gramme.ring.Regions;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketEditor.OlderMembers;
@@ -102,6 +103,10 @@ public final class BucketRegistry {
         }
         if (wanted.expiryEvents() != null && level.getAsInt() < EXPIRY_EVENTS_LEVEL) {
             onEdited.accept(olderMembers("expiryEvents", EXPIRY_EVENTS_LEVEL));
+            return;
+        }
+        if ((wanted.readRegions() != null || wanted.writeRegions() != null) && level.getAsInt() < Regions.LEVEL) {
+            onEdited.accept(olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", Regions.LEVEL));
             return;
         }
         long stamp = map.stamp();

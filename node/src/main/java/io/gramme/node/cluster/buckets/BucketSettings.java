@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param answered availability objective: requests per 100,000 that must be served
  * @param latencyMillis latency objective for the 99th percentile
  * @param expiryEvents whether change feeds report expired values promptly, instead of when they are purged
+ * @param readRegions the regions that must reach the quorum of a read
+ * @param writeRegions the regions that must reach the quorum of a write
  */
 public record BucketSettings(
         @Nullable Integer r,
@@ -30,11 +32,11 @@ public record BucketSettings(
         @Nullable Integer maxValueBytes,
         @Nullable Integer answered,
         @Nullable Integer latencyMillis,
-        @Nullable Boolean expiryEvents) {
+        @Nullable Boolean expiryEvents, @Nullable RegionQuorum readRegions, @Nullable RegionQuorum writeRegions) {
     /** All settings at their defaults. */
     public static final BucketSettings NONE = new BucketSettings(null, null, null, null, null, null, null, null, null);
 
-    /** Creates settings without objectives and expiry events. */
+    /** Creates settings without objectives, expiry events and regions. */
     public BucketSettings(
             @Nullable Integer r,
             @Nullable Integer w,
@@ -45,7 +47,7 @@ public record BucketSettings(
             @Nullable Long ttlMillis,
             @Nullable Boolean requireContext,
             @Nullable Integer maxValueBytes) {
-        this(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, null, null, null);
+        this(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, null, null, null, null, null);
     }
 
     /** Returns these settings with another value of {@code expiryEvents}. */
@@ -62,7 +64,12 @@ public record BucketSettings(
                 maxValueBytes,
                 answered,
                 latencyMillis,
-                value);
+                value, readRegions, writeRegions);
+    }
+
+    /** Returns these settings with other values of {@code readRegions} and {@code writeRegions}. */
+    public BucketSettings withRegions(@Nullable RegionQuorum read, @Nullable RegionQuorum write) {
+        return new BucketSettings(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, answered, latencyMillis, expiryEvents, read, write);
     }
 
     /** Whether the bucket has its own availability or latency objective. */

@@ -1368,8 +1368,8 @@ paths:
       summary: Replaces all settings. Omitted settings revert to their defaults.
       description: |
         `siblings` is `keep`, `lww` or `merge`, and is fixed once set. `merge` makes the bucket's plain keys and items
-        documents. Below feature level 4, `merge` and `expiryEvents` fail with 409 `older-members`. The response is sent
-        once the settings are in effect on all nodes except those in `pendingNodes`.
+        documents. Below feature level 4, `merge`, `expiryEvents`, `readRegions` and `writeRegions` fail with 409
+        `older-members`. The response is sent once the settings are in effect on all nodes except those in `pendingNodes`.
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -1387,6 +1387,7 @@ paths:
         - {path: /v1/buckets/presence, body: '{"siblings":"lww","ttl":"1h","requireContext":true}', status: 200}
         - {path: /v1/buckets/likes, body: '{"siblings":"merge"}', status: 201, contains: '"siblings":"merge"'}
         - {path: /v1/buckets/offers, body: '{"ttl":"1h","expiryEvents":true}', status: 201, contains: '"expiryEvents":true'}
+        - {path: /v1/buckets/payments, body: '{"writeRegions":"majority","readRegions":"local"}', status: 201, contains: '"writeRegions":"majority"'}
         - {path: /v1/buckets/presence, body: '{"r":99}', status: 400, problem: invalid-parameter}
         - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
         - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
@@ -2381,6 +2382,8 @@ components:
         availability: {type: [string, "null"], description: "The availability objective: the share of requests that must be served, such as `99.95%`."}
         latency: {type: [string, "null"], description: "The latency objective for 99% of the responses, such as `50ms`."}
         expiryEvents: {type: [boolean, "null"], description: "Whether change feeds report an expired value within two minutes, instead of when its key is purged."}
+        readRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for reads. Unset means `local`."}
+        writeRegions: {type: [string, "null"], enum: [local, majority, each, null], description: "The default of the parameter `regions` for writes. Unset means `local`."}
     Task:
       type: object
       required: [id, kind, state, startedAt]

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.common.text.Units;
@@ -55,6 +56,8 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         private @Nullable Integer answered;
         private @Nullable Integer latency;
         private @Nullable Boolean expiryEvents;
+private @Nullable RegionQuorum readRegions;
+private @Nullable RegionQuorum writeRegions;
 
         Draft(BucketSettings base, int replicas) {
             this.replicas = replicas;
@@ -70,6 +73,8 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             answered = base.answered();
             latency = base.latencyMillis();
             expiryEvents = base.expiryEvents();
+readRegions = base.readRegions();
+writeRegions = base.writeRegions();
         }
 
         void set(String name, JsonNode value) {
@@ -86,10 +91,12 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
                 case "availability" -> answered = availability(value);
                 case "latency" -> latency = latency(value);
                 case "expiryEvents" -> expiryEvents = flag(name, value);
+case "readRegions" -> readRegions = regions(name, value);
+case "writeRegions" -> writeRegions = regions(name, value);
                 default ->
                     throw new IllegalArgumentException("unknown setting " + name
                             + "; known: r, w, pr, pw, sloppy, siblings, ttl, requireContext, maxValueBytes,"
-                            + " availability, latency, expiryEvents");
+                            + " availability, latency, expiryEvents, readRegions, writeRegions");
             }
         }
 
@@ -106,7 +113,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
                     maxValueBytes,
                     answered,
                     latency,
-                    expiryEvents);
+                    expiryEvents, readRegions, writeRegions);
         }
     }
 
@@ -156,6 +163,17 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
                 throw new IllegalArgumentException(
                         "siblings is " + value + ", expected \"keep\", \"lww\" or \"merge\"");
         };
+    }
+
+    private static @Nullable RegionQuorum regions(String name, JsonNode value) {
+        if (value.isNull()) {
+            return null;
+        }
+        RegionQuorum regions = RegionQuorum.ofText(value.asText().toLowerCase(Locale.ROOT));
+        if (regions == null) {
+            throw new IllegalArgumentException(name + " is " + value + ", expected \"local\", \"majority\" or \"each\"");
+        }
+        return regions;
     }
 
     private static @Nullable Long ttl(JsonNode value) {
@@ -210,5 +228,9 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         Integer latency = settings.latencyMillis();
         json.put("latency", latency == null ? null : latency + "ms");
         json.put("expiryEvents", settings.expiryEvents());
+        RegionQuorum read = settings.readRegions();
+        json.put("readRegions", read == null ? null : read.text());
+        RegionQuorum write = settings.writeRegions();
+        json.put("writeRegions", write == null ? null : write.text());
     }
 }
