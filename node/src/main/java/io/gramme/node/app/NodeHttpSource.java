@@ -67,7 +67,8 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 (int) config.timeouts().request().toMillis(),
                 (int) config.limits().maxValueBytes(),
                 Version.TEXT,
-                config.listen().allowedOrigins());
+                config.listen().allowedOrigins(),
+                config.tls().isOn() ? "https" : "http");
         return new HttpAssembly.StaticServices(
                 config.node().name(),
                 settings,

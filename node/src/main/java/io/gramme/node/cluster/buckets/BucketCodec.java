@@ -1,6 +1,5 @@
 package io.gramme.node.cluster.buckets;
 
-import java.util.List;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +7,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +31,8 @@ final class BucketCodec {
     private static final int MERGE = 3;
 
     /** In the order of their codes, from 1. Must never be reordered. */
-    private static final List<RegionQuorum> REGION_QUORUMS = List.of(RegionQuorum.LOCAL, RegionQuorum.MAJORITY, RegionQuorum.EACH);
+    private static final List<RegionQuorum> REGION_QUORUMS =
+            List.of(RegionQuorum.LOCAL, RegionQuorum.MAJORITY, RegionQuorum.EACH);
 
     private BucketCodec() {}
 
@@ -111,7 +112,9 @@ final class BucketCodec {
             settings.maxValueBytes(),
             settings.answered(),
             settings.latencyMillis(),
-            settings.expiryEvents(), settings.readRegions(), settings.writeRegions()
+            settings.expiryEvents(),
+            settings.readRegions(),
+            settings.writeRegions()
         };
     }
 
@@ -130,8 +133,8 @@ final class BucketCodec {
             } else if (field instanceof Boolean flag) {
                 out.writeBoolean(flag);
             } else if (field instanceof RegionQuorum regions) {
- out.writeByte(REGION_QUORUMS.indexOf(regions) + 1);
-}
+                out.writeByte(REGION_QUORUMS.indexOf(regions) + 1);
+            }
         }
     }
 
@@ -151,7 +154,20 @@ final class BucketCodec {
         RegionQuorum readRegions = isSet(mask, 11) ? regions(in.readUnsignedByte()) : null;
         RegionQuorum writeRegions = isSet(mask, 12) ? regions(in.readUnsignedByte()) : null;
         return new BucketSettings(
-                r, w, pr, pw, sloppy, null, ttl, requireContext, maxValueBytes, answered, latency, expiryEvents, readRegions, writeRegions);
+                r,
+                w,
+                pr,
+                pw,
+                sloppy,
+                null,
+                ttl,
+                requireContext,
+                maxValueBytes,
+                answered,
+                latency,
+                expiryEvents,
+                readRegions,
+                writeRegions);
     }
 
     private static RegionQuorum regions(int code) {

@@ -89,6 +89,8 @@ record BucketEntry(
                 settings.maxValueBytes(),
                 settings.answered(),
                 settings.latencyMillis(),
-                settings.expiryEvents(), settings.readRegions(), settings.writeRegions());
+                settings.expiryEvents(),
+                settings.readRegions(),
+                settings.writeRegions());
     }
 }

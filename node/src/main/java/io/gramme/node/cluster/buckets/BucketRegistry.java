@@ -1,6 +1,5 @@
 package io.gramme.node.cluster.buckets;
 
-import io.gramme.ring.Regions;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketEditor.OlderMembers;
@@ -14,6 +13,7 @@ import io.gramme.node.cluster.metadata.MetadataMap;
 import io.gramme.node.cluster.metadata.MetadataReplicator;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
+import io.gramme.ring.Regions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

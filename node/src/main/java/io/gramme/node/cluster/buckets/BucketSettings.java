@@ -32,7 +32,9 @@ public record BucketSettings(
         @Nullable Integer maxValueBytes,
         @Nullable Integer answered,
         @Nullable Integer latencyMillis,
-        @Nullable Boolean expiryEvents, @Nullable RegionQuorum readRegions, @Nullable RegionQuorum writeRegions) {
+        @Nullable Boolean expiryEvents,
+        @Nullable RegionQuorum readRegions,
+        @Nullable RegionQuorum writeRegions) {
     /** All settings at their defaults. */
     public static final BucketSettings NONE = new BucketSettings(null, null, null, null, null, null, null, null, null);
 
@@ -64,12 +66,28 @@ public record BucketSettings(
                 maxValueBytes,
                 answered,
                 latencyMillis,
-                value, readRegions, writeRegions);
+                value,
+                readRegions,
+                writeRegions);
     }
 
     /** Returns these settings with other values of {@code readRegions} and {@code writeRegions}. */
     public BucketSettings withRegions(@Nullable RegionQuorum read, @Nullable RegionQuorum write) {
-        return new BucketSettings(r, w, pr, pw, sloppy, siblings, ttlMillis, requireContext, maxValueBytes, answered, latencyMillis, expiryEvents, read, write);
+        return new BucketSettings(
+                r,
+                w,
+                pr,
+                pw,
+                sloppy,
+                siblings,
+                ttlMillis,
+                requireContext,
+                maxValueBytes,
+                answered,
+                latencyMillis,
+                expiryEvents,
+                read,
+                write);
     }
 
     /** Whether the bucket has its own availability or latency objective. */

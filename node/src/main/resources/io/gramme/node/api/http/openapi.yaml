@@ -1469,6 +1469,11 @@ paths:
       tags: [ring]
       operationId: ring
       summary: Returns the ring, for clients that route requests themselves.
+      description: |
+        `n`, `members`, `rows` and `targets` describe the region of the responding node, so a client that ignores
+        regions stays in it. Replica sets differ in length while N changes. `regions` lists all regions with their data
+        addresses, and the responding node's replication lag towards each. A region that is filling or leaving also
+        serves this route.
       parameters:
         - {name: If-None-Match, in: header, schema: {type: string}}
       responses:
@@ -2348,6 +2353,22 @@ components:
         members: {type: array, items: {type: object}, description: "A member that is being removed from the ring has the field `removal`, with the value `leaving` or `lost`."}
         rows: {type: array, items: {type: array, items: {type: integer}}, description: "The replica set of each partition, as indexes of members."}
         targets: {type: array, items: {type: array, items: {type: integer}}, description: The target replica sets. Present only while partitions are moving.}
+        region: {type: string, description: The region of the responding node.}
+        regions:
+          type: array
+          items:
+            type: object
+            required: [id, name, state, n, home, moving, endpoints]
+            properties:
+              id: {type: integer, description: Survives renaming and is never reused.}
+              name: {type: string}
+              state: {type: string, enum: [filling, serving, leaving]}
+              n: {type: integer}
+              home: {type: boolean, description: Whether the region decides ring changes and strong keys.}
+              moving: {type: integer, description: The number of partitions that are moving within the region.}
+              endpoints: {type: array, items: {type: string}, description: The URLs of its members' data ports.}
+              lagSeconds: {type: integer, description: "The responding node's replication lag towards this region, rounded down. Absent for its own region, a leaving one, and until it is known."}
+        remoteMembers: {type: array, items: {type: object}, description: "The members of the other regions, each with its `region`. Present only if there are several regions."}
     Plan:
       type: object
       required: [etag, base, edits, moves, nodes]

@@ -21,7 +21,8 @@ class RegionSettingsTest {
         http.expect(200, json("PATCH /v1/buckets/cart {'expiryEvents':true,'siblings':'lww'}"));
         assertThat(settingsAt(cluster, 2)).contains("'readRegions':'local','writeRegions':'each'");
 
-        assertThat(http.refused(400, "invalid-parameter", json("PATCH /v1/buckets/cart {'readRegions':'eu'}")).text())
+        assertThat(http.refused(400, "invalid-parameter", json("PATCH /v1/buckets/cart {'readRegions':'eu'}"))
+                        .text())
                 .contains("readRegions is", "majority");
         http.expect(200, json("PATCH /v1/buckets/cart {'readRegions':null,'writeRegions':'majority'}"));
         assertThat(settingsAt(cluster, 2)).contains("'readRegions':null,'writeRegions':'majority'");
@@ -30,10 +31,12 @@ class RegionSettingsTest {
     /** Older nodes cannot decode the settings, even if they name the default. */
     @Test
     void theSettingsWaitForTheFeatureLevel() {
-        StrongClient http = new StrongClient(MergeBucketTest.upgradedButNotFinalized(3).data(0));
+        StrongClient http =
+                new StrongClient(MergeBucketTest.upgradedButNotFinalized(3).data(0));
 
         for (String setting : List.of("readRegions", "writeRegions")) {
-            assertThat(http.refused(409, "older-members", json("PUT /v1/buckets/cart {'" + setting + "':'local'}")).text())
+            assertThat(http.refused(409, "older-members", json("PUT /v1/buckets/cart {'" + setting + "':'local'}"))
+                            .text())
                     .contains(setting + " needs feature level 4");
         }
         http.expect(201, json("PUT /v1/buckets/cart {'w':1,'readRegions':null}"));

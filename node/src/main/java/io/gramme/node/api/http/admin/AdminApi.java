@@ -342,7 +342,11 @@ public final class AdminApi {
         withRing(
                 exchange,
                 (view, ring) -> respond(
-                        services.worker(), exchange, Headers.JSON, () -> Json.bytes(RingRoutes.document(view, ring))));
+                        services.worker(),
+                        exchange,
+                        Headers.JSON,
+                        () -> Json.bytes(RingRoutes.document(
+                                view, ring, services.settings().scheme()))));
     }
 
     private void hints(HttpExchange exchange) {

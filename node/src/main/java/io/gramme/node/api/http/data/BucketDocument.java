@@ -1,6 +1,5 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.cluster.buckets.RegionQuorum;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.common.text.Units;
@@ -9,6 +8,7 @@ import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.config.GrammeConfig.Objectives;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -56,8 +56,8 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         private @Nullable Integer answered;
         private @Nullable Integer latency;
         private @Nullable Boolean expiryEvents;
-private @Nullable RegionQuorum readRegions;
-private @Nullable RegionQuorum writeRegions;
+        private @Nullable RegionQuorum readRegions;
+        private @Nullable RegionQuorum writeRegions;
 
         Draft(BucketSettings base, int replicas) {
             this.replicas = replicas;
@@ -73,8 +73,8 @@ private @Nullable RegionQuorum writeRegions;
             answered = base.answered();
             latency = base.latencyMillis();
             expiryEvents = base.expiryEvents();
-readRegions = base.readRegions();
-writeRegions = base.writeRegions();
+            readRegions = base.readRegions();
+            writeRegions = base.writeRegions();
         }
 
         void set(String name, JsonNode value) {
@@ -91,8 +91,8 @@ writeRegions = base.writeRegions();
                 case "availability" -> answered = availability(value);
                 case "latency" -> latency = latency(value);
                 case "expiryEvents" -> expiryEvents = flag(name, value);
-case "readRegions" -> readRegions = regions(name, value);
-case "writeRegions" -> writeRegions = regions(name, value);
+                case "readRegions" -> readRegions = regions(name, value);
+                case "writeRegions" -> writeRegions = regions(name, value);
                 default ->
                     throw new IllegalArgumentException("unknown setting " + name
                             + "; known: r, w, pr, pw, sloppy, siblings, ttl, requireContext, maxValueBytes,"
@@ -113,7 +113,9 @@ case "writeRegions" -> writeRegions = regions(name, value);
                     maxValueBytes,
                     answered,
                     latency,
-                    expiryEvents, readRegions, writeRegions);
+                    expiryEvents,
+                    readRegions,
+                    writeRegions);
         }
     }
 
@@ -171,7 +173,8 @@ case "writeRegions" -> writeRegions = regions(name, value);
         }
         RegionQuorum regions = RegionQuorum.ofText(value.asText().toLowerCase(Locale.ROOT));
         if (regions == null) {
-            throw new IllegalArgumentException(name + " is " + value + ", expected \"local\", \"majority\" or \"each\"");
+            throw new IllegalArgumentException(
+                    name + " is " + value + ", expected \"local\", \"majority\" or \"each\"");
         }
         return regions;
     }

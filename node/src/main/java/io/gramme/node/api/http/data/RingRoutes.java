@@ -18,6 +18,7 @@ import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
+import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
@@ -59,18 +60,22 @@ public final class RingRoutes {
             exchange.empty(304);
             return;
         }
-        exchange.json(200, document(view, ring));
+        exchange.json(200, document(view, ring, services.settings().scheme()));
     }
 
     private static String livenessHash(ClusterView view, Ring ring) {
-        int hash = 1;
+        int hash = 1 + ring.region().id();
         for (Member member : ring.members().all()) {
             hash = 31 * hash + state(view, member).hashCode();
         }
         return Integer.toHexString(hash);
     }
 
-    public static ObjectNode document(ClusterView view, Ring ring) {
+    /**
+     * Describes the ring. {@code members} and {@code rows} are those of this node's region, so that clients which know
+     * nothing of regions stay in it.
+     */
+    public static ObjectNode document(ClusterView view, Ring ring, String scheme) {
         ObjectNode json = Json.object();
         json.put("cluster", ring.shape().cluster().toString());
         json.put("epoch", HttpExchange.text(ring.epoch()));
@@ -79,7 +84,7 @@ public final class RingRoutes {
         json.put("hash", "murmur3-x64-128/64");
         json.put("strongKeys", ring.hasStrongKeys());
         ArrayNode members = json.putArray("members");
-        for (Member member : ring.members().all()) {
+        for (Member member : ring.localMembers()) {
             members.add(member(view, member));
         }
         ArrayNode rows = json.putArray("rows");
@@ -92,6 +97,35 @@ public final class RingRoutes {
         }
         if (moving) {
             json.set("targets", targets);
+        }
+        json.put("region", ring.region().name());
+        ArrayNode regions = json.putArray("regions");
+        for (Region region : ring.regions().all()) {
+            regions.add(region(ring, region, scheme));
+        }
+        for (Region other : ring.regions().others()) {
+            for (Member member : ring.members().in(other.id())) {
+                json.withArray("remoteMembers").add(member(view, member).put("region", other.name()));
+            }
+        }
+        return json;
+    }
+
+    private static ObjectNode region(Ring ring, Region region, String scheme) {
+        int moving = 0;
+        for (int p = 0; p < ring.shape().partitions().count(); p++) {
+            moving += region.target(p).isEmpty() ? 0 : 1;
+        }
+        ObjectNode json = Json.object()
+                .put("id", region.id())
+                .put("name", region.name())
+                .put("state", region.state().text())
+                .put("n", region.replicas())
+                .put("home", region.id() == ring.regions().home().id())
+                .put("moving", moving);
+        ArrayNode endpoints = json.putArray("endpoints");
+        for (Member member : ring.members().in(region.id())) {
+            endpoints.add(scheme + "://" + member.addresses().data());
         }
         return json;
     }

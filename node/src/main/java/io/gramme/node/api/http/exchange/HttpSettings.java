@@ -10,11 +10,27 @@ import java.util.List;
  * @param maxValueBytes the maximum value size for buckets without their own limit; at most 8 MiB
  * @param version the software version, for {@code /version}
  * @param allowedOrigins the origins that may call the ports from a browser, or {@code *}; empty for none
+ * @param scheme {@code http} or {@code https}, for the URLs of the members' data ports
  */
 public record HttpSettings(
-        String clusterName, int requestTimeoutMillis, int maxValueBytes, String version, List<String> allowedOrigins) {
+        String clusterName,
+        int requestTimeoutMillis,
+        int maxValueBytes,
+        String version,
+        List<String> allowedOrigins,
+        String scheme) {
     public HttpSettings {
         allowedOrigins = List.copyOf(allowedOrigins);
+    }
+
+    /** Creates the settings of a node without TLS. */
+    public HttpSettings(
+            String clusterName,
+            int requestTimeoutMillis,
+            int maxValueBytes,
+            String version,
+            List<String> allowedOrigins) {
+        this(clusterName, requestTimeoutMillis, maxValueBytes, version, allowedOrigins, "http");
     }
 
     /** The absolute limit on value size, regardless of bucket settings. */

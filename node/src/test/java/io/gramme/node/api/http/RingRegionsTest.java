@@ -1,0 +1,63 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.app.RegionScene;
+import io.gramme.ring.plan.Edit;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** {@code /v1/ring} in a cluster of several regions. */
+class RingRegionsTest {
+    private final RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(100));
+
+    private JsonNode ring(int node) {
+        return Json.parse(scene.http.data(node).get("/v1/ring").text().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Clients of earlier releases use every member, and refuse a ring with an owner that is not one. */
+    private static void assertOwnersAreMembers(JsonNode ring, String... names) {
+        assertThat(ring.path("members").findValuesAsText("name")).containsExactlyInAnyOrder(names);
+        List<JsonNode> indices = ring.path("members").findValues("index");
+        assertThat(ring.path("rows")).hasSize(ring.path("partitions").asInt());
+        assertThat(ring.path("rows"))
+                .allSatisfy(row -> assertThat(row).isNotEmpty().isSubsetOf(indices));
+    }
+
+    @Test
+    void listsTheLocalMembersAndTheAddressesOfAllRegions() {
+        JsonNode ring = ring(4);
+
+        assertOwnersAreMembers(ring, "n4", "n5", "n6");
+        assertOwnersAreMembers(ring(0), "n1", "n2", "n3");
+        assertThat(ring.path("region").asText()).isEqualTo("us");
+        assertThat(ring.path("regions").findValuesAsText("name")).containsExactly("eu", "us");
+        assertThat(ring.path("regions").findValuesAsText("home")).containsExactly("true", "false");
+        assertThat(ring.path("remoteMembers").findValuesAsText("region")).containsExactly("eu", "eu", "eu");
+        assertThat(ring.at("/regions/0/endpoints").valueStream().map(JsonNode::asText))
+                .containsExactlyElementsOf(ring(0).path("members").findValuesAsText("data").stream()
+                        .map(address -> "http://" + address)
+                        .toList());
+        assertThat(scene.http.data(4).get("/v1/ring").header("ETag"))
+                .isNotEqualTo(scene.http.data(0).get("/v1/ring").header("ETag"));
+    }
+
+    @Test
+    void showsAChangeOfNInItsOwnRegionAndCountsItsMovesInTheOthers() {
+        scene.commit(3, new Edit.Replicas(scene.ring(3).region().id(), 2));
+        scene.runUntil(
+                "the change has reached eu", () -> ring(0).at("/regions/1/n").asInt() == 2);
+
+        assertThat(ring(0).path("n").asInt()).isEqualTo(3);
+        assertThat(ring(0).at("/regions/1/moving").asInt()).isPositive();
+        assertThat(ring(0).has("targets")).isFalse();
+        assertOwnersAreMembers(ring(3), "n4", "n5", "n6");
+        scene.untilBalanced();
+        assertThat(ring(3).path("rows")).allMatch(row -> row.size() == 2);
+        assertThat(ring(0).at("/regions/1/moving").asInt()).isZero();
+    }
+}
