@@ -139,6 +139,11 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
                 next(kind, code.isEmpty() ? codeOfLegacyNode(kind, message.toString()) : code));
     }
 
+    /** Returns the regions that the request reached, as in {@code 1/2; local=eu}; {@code null} if there is only one. */
+    public @Nullable String regions() {
+        return header("Gramme-Regions");
+    }
+
     /** Derives the code from the message, because nodes of release 0.3.0 and older send none. */
     private static String codeOfLegacyNode(String type, String message) {
         if (type.equals("unauthorized") && message.contains("tls.clientCa")) {
@@ -177,6 +182,8 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
                         + " token-file=FILE";
             case "https-required" ->
                 "pass -e https://HOST:PORT, or save it: gramme profile set NAME endpoints=https://HOST:PORT";
+            case "region-not-serving" ->
+                "pass a node of another region with -e URL; gramme cluster regions shows their states";
             case "starting" -> "gramme cluster wait --for ready";
             case "no-such-route" ->
                 "check that -e is a data port (such as 7070) and --admin an admin port (such as 7071)";

@@ -14,6 +14,12 @@ final class EndpointOrder {
     /** Whether the last request to an address got a response in time. */
     private final Map<String, Boolean> inTime = new ConcurrentHashMap<>();
 
+    private final CommandRegion region = new CommandRegion();
+
+    CommandRegion region() {
+        return region;
+    }
+
     void responded(URI base) {
         inTime.put(NodeHttp.trimmed(base), true);
     }

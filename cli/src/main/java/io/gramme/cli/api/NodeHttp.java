@@ -55,7 +55,7 @@ public final class NodeHttp {
     private static final byte[] NOTHING = new byte[0];
 
     /** The problem types with which a node rejects a request that another node can serve. */
-    private static final Set<String> NOT_SERVING = Set.of("draining", "starting");
+    private static final Set<String> NOT_SERVING = Set.of("draining", "starting", "region-not-serving");
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE = "node=";
@@ -148,10 +148,16 @@ public final class NodeHttp {
         CommandFailure firstFailure = null;
         CliResponse firstRejection = null;
         for (URI base : order.sorted(bases)) {
+            if (!order.region().allows(base, ask, () -> ring(base))) {
+                unreachable.add(
+                        trimmed(base) + " (not in the region " + order.region().chosen() + ", or down)");
+                continue;
+            }
             try {
                 CliResponse answer = ask.method().equals("PATCH") ? patched(base, ask) : sent(base, ask);
                 order.responded(base);
                 if (!isNotServing(answer)) {
+                    order.region().onServed(ask, answer);
                     return answer;
                 }
                 firstRejection = firstRejection == null ? answer : firstRejection;
@@ -171,6 +177,30 @@ public final class NodeHttp {
             return firstRejection;
         }
         throw firstFailure == null ? new NoNodeReachable(unreachable.toString()) : firstFailure;
+    }
+
+    private @Nullable CliResponse ring(URI base) {
+        try {
+            return answer(base, opened(base, CliRequest.get(CommandRegion.RING), PROBE_TIMEOUT));
+        } catch (IOException unavailable) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns the region of the first endpoint that responds and accepts requests. Returns {@code null} if there is no
+     * such endpoint, or no choice to make.
+     */
+    @Nullable
+    String region(List<URI> bases) {
+        for (URI base : order.sorted(bases)) {
+            CliResponse ring = bases.size() == 1 || order.region().chosen() != null ? null : ring(base);
+            if (ring != null && ring.isGood() && CommandRegion.isServing(ring.json())) {
+                order.region().onServed(CliRequest.get(CommandRegion.RING), ring);
+                break;
+            }
+        }
+        return order.region().chosen();
     }
 
     static boolean isNotServing(CliResponse response) {

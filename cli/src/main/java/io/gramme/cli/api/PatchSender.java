@@ -4,6 +4,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one patch, and retries it on the other endpoints. All attempts have the request's {@code Idempotency-Key}, so
@@ -19,6 +20,7 @@ public final class PatchSender {
     private final NodeHttp http;
     private final CliRequest request;
     private final Attempts attempts;
+    private @Nullable URI responded;
 
     PatchSender(NodeHttp http, List<URI> bases, CliRequest request, Duration window) {
         this.http = http;
@@ -31,8 +33,18 @@ public final class PatchSender {
         return new PatchSender(http, bases, request, RETRY_WINDOW).send(name);
     }
 
+    /** A retry stays in the region of the first node that responded, whose failure may not have named it. */
+    private CliResponse attempt(URI node) {
+        if (responded != null && !responded.equals(node)) {
+            http.region(List.of(responded, node));
+        }
+        CliResponse response = http.send(node, request);
+        responded = responded == null && !NodeHttp.isNotServing(response) ? node : responded;
+        return response;
+    }
+
     CliResponse send(KeyName name) {
-        return attempts.run(node -> http.send(node, request), attempts::isDefiniteRefusal, CliResponse::attemptFailure)
+        return attempts.run(this::attempt, attempts::isDefiniteRefusal, CliResponse::attemptFailure)
                 .orElseThrow(() -> attempts.failure(
                         "the patch",
                         "running the command again may apply it twice; first check with gramme get "

@@ -36,12 +36,13 @@ public final class Sdk {
         return builder;
     }
 
-    /** A builder with the cluster's endpoints and the credentials. */
+    /** A builder with the cluster's endpoints and the credentials, confined to the command's region. */
     public static GrammeClient.Builder builder(CliContext tool) {
         silence();
         GrammeClient.Builder builder = GrammeClient.builder();
         tool.bases().forEach(base -> builder.endpoint(base.toString()));
-        Credentials credentials = tool.target().credentials();
-        return with(builder, credentials);
+        with(builder, tool.target().credentials());
+        String region = tool.http().region(tool.bases());
+        return region == null ? builder : builder.region(region);
     }
 }

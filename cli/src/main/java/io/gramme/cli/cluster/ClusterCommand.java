@@ -306,7 +306,10 @@ public final class ClusterCommand {
                     count,
                     String.format(java.util.Locale.ROOT, "%.1f%%", slots == 0 ? 0 : 100 * count / slots));
         }
-        return "epoch " + ring.path("epoch").asText() + "  "
+        String region = ring.path("regions").size() > 1
+                ? "region " + ring.path("region").asText() + "  "
+                : "";
+        return region + "epoch " + ring.path("epoch").asText() + "  "
                 + ring.path("partitions").asText() + " partitions  N="
                 + ring.path("n").asText() + "  " + moving + " moving\n" + table.text();
     }

@@ -1,6 +1,8 @@
 package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
@@ -51,8 +53,9 @@ final class WaitCommand implements Runnable {
             names = "--for",
             paramLabel = "GOAL",
             converter = GoalName.class,
-            description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
-                    + " balanced: in addition, all removed nodes have left the ring, so it will not change by itself.")
+            description =
+                    "ready (the default): all members serve requests. no-transfers: no partition is moving."
+                            + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself.")
     Goal goal = Goal.ready;
 
     WaitCommand(CliContext tool) {
@@ -120,7 +123,7 @@ final class WaitCommand implements Runnable {
         try {
             JsonNode ring = AdminClient.ring(tool, http);
             if (goal == Goal.ready) {
-                return notReady(http, ring.path("members"));
+                return notReady(http, members(ring));
             }
             String moving = moving(ring);
             return moving.isEmpty() && goal == Goal.balanced ? notRemoved(ring) : moving;
@@ -130,6 +133,14 @@ final class WaitCommand implements Runnable {
             }
             return String.valueOf(notYet.getMessage());
         }
+    }
+
+    /** Returns the members of all regions. */
+    private static JsonNode members(JsonNode ring) {
+        ArrayNode all = JsonNodeFactory.instance.arrayNode();
+        ring.path("members").forEach(all::add);
+        ring.path("remoteMembers").forEach(all::add);
+        return all;
     }
 
     private String notReady(NodeHttp http, JsonNode members) {
@@ -183,11 +194,22 @@ final class WaitCommand implements Runnable {
         for (JsonNode target : ring.path("targets")) {
             rows += target.isEmpty() ? 0 : 1;
         }
+        for (JsonNode region : ring.path("regions")) {
+            rows += region.path("name").equals(ring.path("region"))
+                    ? 0
+                    : region.path("moving").asInt();
+        }
         return rows == 0 ? "" : rows + " partitions are moving";
     }
 
     private static String notRemoved(JsonNode ring) {
-        for (JsonNode member : ring.path("members")) {
+        for (JsonNode region : ring.path("regions")) {
+            String state = region.path("state").asText();
+            if (!state.equals("serving")) {
+                return "the region " + region.path("name").asText() + " is " + state;
+            }
+        }
+        for (JsonNode member : members(ring)) {
             if (member.has("removal")) {
                 return member.path("name").asText() + " is "
                         + member.path("removal").asText() + " but is still a ring member";

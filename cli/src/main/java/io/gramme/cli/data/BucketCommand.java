@@ -19,6 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Manages bucket settings. Buckets do not have to be created. */
@@ -35,7 +36,8 @@ public final class BucketCommand {
             "NAME=VALUE: r, w, pr, pw, sloppy, siblings (keep, lww, or merge for counters, sets and documents;"
                     + " permanent once set), ttl, requireContext, maxValueBytes,"
                     + " availability (percentage of requests, such as 99.95), latency (99th percentile, such as 50ms),"
-                    + " expiryEvents (report expired values promptly in change feeds)."
+                    + " expiryEvents (report expired values promptly in change feeds),"
+                    + " readRegions and writeRegions (local, majority or each)."
                     + " An empty VALUE resets a setting.";
 
     private final CliContext tool;
@@ -65,7 +67,9 @@ public final class BucketCommand {
                     "MAX BYTES",
                     "AVAILABILITY",
                     "LATENCY",
-                    "EXPIRY EVENTS");
+                    "EXPIRY EVENTS",
+                    "READ REGIONS",
+                    "WRITE REGIONS");
             document.path("buckets")
                     .forEach(bucket -> table.row(
                             name(bucket),
@@ -80,7 +84,9 @@ public final class BucketCommand {
                             shown(bucket, "maxValueBytes"),
                             shown(bucket, "availability"),
                             shown(bucket, "latency"),
-                            shown(bucket, "expiryEvents")));
+                            shown(bucket, "expiryEvents"),
+                            shown(bucket, BucketRegionOptions.READ),
+                            shown(bucket, BucketRegionOptions.WRITE)));
             return table.text();
         });
         if (document.path("buckets").isEmpty()) {
@@ -99,8 +105,9 @@ public final class BucketCommand {
     int create(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
-                    List<String> settings) {
-        ObjectNode document = document(settings);
+                    List<String> settings,
+            @Mixin BucketRegionOptions regions) {
+        ObjectNode document = regions.addTo(document(settings));
         for (JsonNode known : answer(CliRequest.get(ALL)).json().path("buckets")) {
             if (name(known).equals(bucket)) {
                 throw new CommandFailure(
@@ -119,9 +126,14 @@ public final class BucketCommand {
     @Command(name = "set", description = "Changes the given settings of a bucket and keeps the others.")
     int set(
             @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS)
-                    List<String> settings) {
-        CliResponse answer = change("PATCH", bucket, document(settings));
+            @Parameters(index = "1..*", paramLabel = "NAME=VALUE", description = SETTINGS) @Nullable
+                    List<String> settings,
+            @Mixin BucketRegionOptions regions) {
+        ObjectNode document = regions.addTo(document(settings));
+        if (document.isEmpty()) {
+            throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
+        }
+        CliResponse answer = change("PATCH", bucket, document);
         show(answer.json());
         warnOfPending(answer);
         return ExitCodes.OK;
@@ -144,7 +156,8 @@ public final class BucketCommand {
     private CliResponse change(String method, String bucket, ObjectNode settings) {
         CliResponse response = tool.http().send(tool.bases(), CliRequest.json(method, path(bucket), settings));
         boolean merge = DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE);
-        return DocumentSupport.requireLevel(response, merge ? "documents" : "expiry events")
+        String other = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
+        return DocumentSupport.requireLevel(response, merge ? "documents" : other)
                 .orFail();
     }
 
@@ -216,7 +229,8 @@ public final class BucketCommand {
         try {
             return switch (name) {
                 case "sloppy", "requireContext", "expiryEvents" -> json.booleanNode(Units.truth(value));
-                case "siblings" -> json.textNode(value.toLowerCase(Locale.ROOT));
+                case "siblings", BucketRegionOptions.READ, BucketRegionOptions.WRITE ->
+                    json.textNode(value.toLowerCase(Locale.ROOT));
                 case "ttl" -> json.textNode(Units.time(Units.millis(value)));
                 case "maxValueBytes" -> json.numberNode(Units.bytes(value));
                 default -> json.numberNode(Long.parseLong(value.strip()));

@@ -53,6 +53,7 @@ public final class DeleteCommand implements Runnable {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", write.w)
                 .add("pw", write.pw)
+                .add("regions", write.regions.value)
                 .add("timeout", tool.timeout)
                 .add("force", force ? "true" : null);
         if (name.strong()) {

@@ -51,6 +51,9 @@ public final class GetCommand implements Callable<Integer> {
     @Nullable
     Integer pr;
 
+    @Mixin
+    RegionsOption regions = new RegionsOption();
+
     @Option(
             names = "--settle",
             description = "Rewrites a strong key before reading it, so that a change with an unknown outcome that has"
@@ -66,10 +69,12 @@ public final class GetCommand implements Callable<Integer> {
         KeyName name = strong.name(sort.name(key));
         strong.rejectQuorum("--r", r != null);
         strong.rejectQuorum("--pr", pr != null);
+        regions.checkAgainst(strong);
         strong.requireFor("--settle", settle);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("r", r)
                 .add("pr", pr)
+                .add("regions", regions.value)
                 .add("settle", settle ? "true" : null)
                 .add("timeout", tool.timeout);
         Map<String, String> headers = new LinkedHashMap<>();
@@ -85,7 +90,7 @@ public final class GetCommand implements Callable<Integer> {
         }
         CliResponse answer = name.checked(tool.http().send(tool.bases(), ask));
         tool.console().detail("context " + answer.header("Gramme-Context"));
-        tool.console().detail("replies " + answer.header("Gramme-Replies"));
+        tool.console().detail("replies " + answer.header("Gramme-Replies") + RegionsOption.suffix(answer));
         Timing.tell(tool.console(), answer);
         return show(name, answer.orFail());
     }
@@ -116,6 +121,9 @@ public final class GetCommand implements Callable<Integer> {
             return ExitCodes.OK;
         }
         JsonNode document = answer.storedJson();
+        if (document instanceof ObjectNode object) {
+            RegionsOption.addTo(object, answer);
+        }
         tool.console().document(document, () -> table(document));
         if (document.path("siblings").size() < 2) {
             return ExitCodes.OK;

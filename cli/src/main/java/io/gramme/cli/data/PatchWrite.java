@@ -11,6 +11,7 @@ import io.gramme.cli.command.AmountConverters;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options and the request that inc and patch share. */
@@ -33,6 +34,9 @@ final class PatchWrite {
     @Nullable
     Integer pw;
 
+    @Mixin
+    RegionsOption regions = new RegionsOption();
+
     /**
      * The response to a patch that was applied.
      *
@@ -52,7 +56,7 @@ final class PatchWrite {
         if (!readable) {
             tool.console().note("patched " + name + "; the access token may not read the result");
         }
-        tool.console().detail("durable on " + response.header("Gramme-Durable"));
+        tool.console().detail("durable on " + response.header("Gramme-Durable") + RegionsOption.suffix(response));
         tool.console().detail("context " + response.header("Gramme-Context"));
         Timing.tell(tool.console(), response);
         return new Applied(response, readable);
@@ -68,6 +72,7 @@ final class PatchWrite {
                 .add("returnbody", returnBody ? "true" : null)
                 .add("w", w)
                 .add("pw", pw)
+                .add("regions", regions.value)
                 .add("ttl", ttl)
                 .add("timeout", tool.timeout);
         CliRequest request =

@@ -92,7 +92,7 @@ public final class PutCommand implements Runnable {
         checkOptions();
         byte[] body = body();
         if (replace) {
-            write.context = WriteOptions.seen(tool, name);
+            write.context = write.seen(tool, name);
         }
         Map<String, String> headers = name.strong() ? new LinkedHashMap<>() : write.headers(tool);
         String kind = type == null && file == null && !"-".equals(value) ? "text/plain; charset=utf-8" : type;
@@ -105,6 +105,7 @@ public final class PutCommand implements Runnable {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", write.w)
                 .add("pw", write.pw)
+                .add("regions", write.regions.value)
                 .add("ttl", ttl)
                 .add("timeout", tool.timeout);
         CliRequest ask = new CliRequest("PUT", name.valuePath() + query, headers, body);

@@ -57,6 +57,9 @@ public final class ResolveCommand implements Callable<Integer> {
     @ArgGroup(exclusive = true, multiplicity = "0..1")
     How how = new How();
 
+    @Mixin
+    RegionsOption regions = new RegionsOption();
+
     @Option(names = "--w", paramLabel = "N", description = "Number of durable replicas to wait for.")
     @Nullable
     Integer w;
@@ -102,7 +105,8 @@ public final class ResolveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         KeyName name = sort.name(key);
-        CliRequest read = new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS), null);
+        String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
+        CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null);
         CliResponse answer = name.checked(tool.http().send(tool.bases(), read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
                         answer.storedJson().path("siblings").spliterator(), false)
@@ -338,8 +342,11 @@ public final class ResolveCommand implements Callable<Integer> {
         if (chosen.contentType() != null && !chosen.contentType().isEmpty()) {
             headers.put("Content-Type", chosen.contentType());
         }
-        QueryStringBuilder query =
-                new QueryStringBuilder().add("w", w).add("ttl", chosen.ttl()).add("timeout", tool.timeout);
+        QueryStringBuilder query = new QueryStringBuilder()
+                .add("w", w)
+                .add("regions", regions.value)
+                .add("ttl", chosen.ttl())
+                .add("timeout", tool.timeout);
         CliResponse answer = tool.http()
                 .send(tool.bases(), new CliRequest("PUT", name.valuePath() + query, headers, chosen.value()))
                 .orFail();

@@ -44,7 +44,9 @@ final class StepSender {
         JsonNode ring = response.json();
         this.node = response.from();
         this.cluster = ring.path("cluster").asText();
-        Stream.concat(tool.bases().stream(), TargetCluster.liveMembers(ring, node).stream())
+        // Other endpoints may be in other regions.
+        Stream<URI> given = ring.path("regions").size() > 1 ? Stream.empty() : tool.bases().stream();
+        Stream.concat(given, TargetCluster.liveMembers(ring, node).stream())
                 .filter(address -> !address.equals(response.from()))
                 .distinct()
                 .limit(MAX_OTHER_NODES)

@@ -5,12 +5,14 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options and output that put and delete share. */
@@ -31,10 +33,14 @@ final class WriteOptions {
     @Nullable
     String context;
 
+    @Mixin
+    RegionsOption regions = new RegionsOption();
+
     /** Rejects these options if the command addresses a strong key. */
     void checkAgainst(StrongOption strong) {
         strong.rejectQuorum("--w", w != null);
         strong.rejectQuorum("--pw", pw != null);
+        regions.checkAgainst(strong);
         strong.reject("--context", context != null, "they have no siblings (use --if-match to compare and set)");
     }
 
@@ -52,8 +58,10 @@ final class WriteOptions {
     }
 
     /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
-    static @Nullable String seen(CliContext tool, KeyName name) {
-        CliResponse answer = name.checked(tool.http().send(tool.bases(), CliRequest.get(name.valuePath())));
+    @Nullable
+    String seen(CliContext tool, KeyName name) {
+        String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
+        CliResponse answer = name.checked(tool.http().send(tool.bases(), CliRequest.get(path)));
         if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
             answer.orFail();
         }
@@ -64,7 +72,8 @@ final class WriteOptions {
     static void report(CliContext tool, String done, CliResponse answer) {
         String durable = answer.header("Gramme-Durable");
         if (tool.console().isTable()) {
-            tool.console().note(done + ": durable on " + (durable == null ? "?" : durable));
+            tool.console()
+                    .note(done + ": durable on " + (durable == null ? "?" : durable) + RegionsOption.suffix(answer));
             tool.console().detail("context " + answer.header("Gramme-Context"));
             Timing.tell(tool.console(), answer);
             return;
@@ -74,11 +83,12 @@ final class WriteOptions {
 
     /** The fields that the JSON output of every write has. */
     static ObjectNode document(CliResponse answer) {
-        return Json.object()
+        ObjectNode document = Json.object()
                 .put("status", answer.status())
                 .put("etag", answer.header("ETag"))
                 .put("context", answer.header("Gramme-Context"))
                 .put("durable", answer.header("Gramme-Durable"))
                 .put("requestId", answer.header("Gramme-Request-Id"));
+        return RegionsOption.addTo(document, answer);
     }
 }

@@ -1,0 +1,79 @@
+package io.gramme.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gramme.cli.FakeNode;
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A command whose endpoints are in several regions stays in one. */
+class CommandRegionIT {
+    private static final CliRequest GET = CliRequest.get("/v1/kv/b/k");
+
+    private final NodeHttp http = new NodeHttp(Duration.ofMinutes(1));
+    private final List<FakeNode> nodes = new ArrayList<>();
+    private final List<URI> bases = new ArrayList<>();
+
+    @BeforeEach
+    void start() throws IOException {
+        for (String region : List.of("eu", "us", "eu")) {
+            FakeNode node = new FakeNode();
+            node.on("GET /v1/kv/b/k", 200, Map.of("Gramme-Regions", "1/2; local=" + region), region + nodes.size());
+            node.on("PATCH /v1/kv/b/k", 204, Map.of(), "");
+            node.on("GET /v1/ring", 200, Map.of(), ring(region, "serving"));
+            nodes.add(node);
+            bases.add(TargetCluster.base(node.address()));
+        }
+    }
+
+    private static String ring(String local, String stateOfEu) {
+        return "{'region':'%s','regions':[{'name':'eu','state':'%s'},{'name':'us','state':'serving'}]}"
+                .formatted(local, stateOfEu)
+                .replace('\'', '"');
+    }
+
+    private void refuse(int node, String line, String problem) {
+        nodes.get(node).on(line, 503, Map.of(), "{\"type\":\"x/" + problem + "\",\"outcome\":\"none\"}");
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(FakeNode::close);
+    }
+
+    @Test
+    void laterRequestsSkipTheEndpointsOfOtherRegions() {
+        assertThat(http.send(bases, GET).body()).asString().isEqualTo("eu0");
+        refuse(0, "GET /v1/kv/b/k", "draining");
+
+        assertThat(http.send(bases, GET).body()).asString().isEqualTo("eu2");
+        assertThatThrownBy(() -> http.send(bases.get(1), GET)).hasMessageContaining("not in the region eu");
+    }
+
+    @Test
+    void aRegionThatIsNotServingIsPassedOver() {
+        refuse(0, "GET /v1/kv/b/k", "region-not-serving");
+        nodes.get(0).on("GET /v1/ring", 200, Map.of(), ring("eu", "filling"));
+
+        assertThat(http.send(bases, GET).body()).asString().isEqualTo("us1");
+        assertThat(new NodeHttp(Duration.ofMinutes(1)).region(bases)).isEqualTo("us");
+    }
+
+    @Test
+    void aFailedPatchIsRetriedInItsRegion() {
+        refuse(0, "PATCH /v1/kv/b/k", "quorum-failed");
+        CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[] {1});
+
+        assertThat(PatchSender.send(http, bases, KeyName.of("b/k"), patch).from())
+                .isEqualTo(bases.get(2));
+    }
+}
