@@ -1,21 +1,18 @@
 package io.gramme.client;
 
+import io.gramme.ring.Region;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the region settings of a client. */
 final class RegionPreference {
-    private static final String NAME = "[a-z0-9-]{1,24}";
-
     private RegionPreference() {}
 
     /** Returns the name without surrounding whitespace. Throws if no region can have it. */
-    static String checked(@Nullable String name) {
-        if (name == null || !name.strip().matches(NAME)) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not the name of a region: use 1 to 24 lowercase letters, digits and hyphens");
-        }
+    static String checked(String name) {
+        Region.checkName(Objects.requireNonNull(name, "the region is null").strip());
         return name.strip();
     }
 

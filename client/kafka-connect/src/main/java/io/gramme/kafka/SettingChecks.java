@@ -68,6 +68,7 @@ final class SettingChecks {
     private void checkValues(Settings settings) {
         GrammeClient.Builder client = GrammeClient.builder();
         check(SettingDefinitions.ENDPOINTS, () -> settings.addEndpoints(client));
+        check(SettingDefinitions.REGION, () -> settings.addRegion(client));
         check(SettingDefinitions.TOKEN, () -> settings.addToken(client));
         check(SettingDefinitions.CA, () -> settings.addAuthorities(client));
         check(SettingDefinitions.CERT, () -> settings.addCertificate(client));

@@ -17,6 +17,7 @@ import org.apache.kafka.common.config.ConfigDef.Range;
 final class SettingDefinitions {
     static final String NAMESPACE = "gramme.";
     static final String ENDPOINTS = "gramme.endpoints";
+    static final String REGION = "gramme.region";
     static final String TOKEN = "gramme.token";
     static final String CA = "gramme.tls.ca";
     static final String CERT = "gramme.tls.cert";
@@ -51,6 +52,12 @@ final class SettingDefinitions {
                         NO_DEFAULT_VALUE,
                         HIGH,
                         "The data addresses of one or more nodes, separated by commas.")
+                .define(
+                        REGION,
+                        STRING,
+                        "",
+                        MEDIUM,
+                        "The region whose change feed to follow. The default is that of the endpoints.")
                 .define(TOKEN, PASSWORD, null, MEDIUM, "An access token that allows reading the bucket.")
                 .define(CA, STRING, "", MEDIUM, "A PEM file on every worker with the certificate authorities to trust.")
                 .define(CERT, STRING, "", LOW, "A PEM file on every worker with the client certificate for mutual TLS.")

@@ -66,6 +66,7 @@ final class Settings {
     GrammeClient.Builder client() {
         GrammeClient.Builder builder = GrammeClient.builder();
         addEndpoints(builder);
+        addRegion(builder);
         addToken(builder);
         addAuthorities(builder);
         addCertificate(builder);
@@ -74,6 +75,13 @@ final class Settings {
 
     void addEndpoints(GrammeClient.Builder builder) {
         builder.endpoint(text(SettingDefinitions.ENDPOINTS));
+    }
+
+    void addRegion(GrammeClient.Builder builder) {
+        String region = text(SettingDefinitions.REGION);
+        if (!region.isEmpty()) {
+            builder.region(region);
+        }
     }
 
     void addToken(GrammeClient.Builder builder) {

@@ -86,6 +86,16 @@ class SettingChecksTest {
     }
 
     @Test
+    void passesAValidRegionToTheClient() {
+        settings.put("gramme.region", "eu");
+        assertThat(invalid()).isEmpty();
+        assertThat(Settings.of(settings).client()).extracting("region").isEqualTo("eu");
+
+        settings.put("gramme.region", "eu,us");
+        assertThat(invalid()).extracting(ConfigValue::name).containsExactly("gramme.region");
+    }
+
+    @Test
     void neverShowsTheToken() {
         settings.put("gramme.token", "s3cret with spaces");
 

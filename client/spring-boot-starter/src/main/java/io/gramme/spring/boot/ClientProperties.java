@@ -30,6 +30,14 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
         apply("gramme.max-in-flight-per-node", properties.maxInFlightPerNode(), builder::maxInFlightPerNode);
         apply("gramme.max-pending", properties.maxPending(), builder::maxPending);
         apply("gramme.hedging", properties.hedging(), builder::hedging);
+        applyRegions(builder, settings.regions());
+    }
+
+    private static void applyRegions(GrammeClient.Builder builder, GrammeRegionProperties regions) {
+        String region = regions.region();
+        // The property is empty if it refers to an unset variable that has an empty default.
+        apply("gramme.region", region == null || region.isBlank() ? null : region, builder::region);
+        apply("gramme.failover", regions.failover().toArray(new String[0]), builder::failover);
     }
 
     private void applyToken(GrammeClient.Builder builder) {

@@ -11,7 +11,7 @@ final class HealthDetails {
 
     private HealthDetails() {}
 
-    /** Returns the number of ring members and of live ones. Throws if no node responds. */
+    /** Returns the number of ring members and of live ones in the client's region. Throws if no node responds. */
     static Map<String, Object> of(GrammeClient client) {
         RingView ring = client.ring();
         long live = ring.members().stream()
@@ -20,6 +20,9 @@ final class HealthDetails {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("nodes", ring.members().size());
         details.put("alive", live);
+        if (ring.regions().size() > 1) {
+            details.put("region", ring.region());
+        }
         return details;
     }
 }

@@ -98,7 +98,7 @@ final class PropertyNames {
     /** Follows a name through a record of properties. Returns the valid names at the point where it leaves them. */
     private static Optional<String> alternatives(ConfigurationPropertyName name, int index, Class<?> section) {
         int remaining = name.getNumberOfElements() - index;
-        for (RecordComponent component : section.getRecordComponents()) {
+        for (RecordComponent component : components(section)) {
             if (remaining <= 0 || !component.getName().equalsIgnoreCase(name.getElement(index, Form.UNIFORM))) {
                 continue;
             }
@@ -115,10 +115,18 @@ final class PropertyNames {
                 return Optional.empty();
             }
         }
-        List<String> valid = Arrays.stream(section.getRecordComponents())
+        List<String> valid = components(section).stream()
                 .map(component -> DataObjectPropertyName.toDashedForm(component.getName()))
                 .toList();
         return Optional.of("under " + name.chop(index) + ", use " + String.join(", ", valid));
+    }
+
+    private static List<RecordComponent> components(Class<?> section) {
+        List<RecordComponent> all = new ArrayList<>(List.of(section.getRecordComponents()));
+        if (section == GrammeProperties.class) {
+            all.addAll(List.of(GrammeRegionProperties.class.getRecordComponents()));
+        }
+        return all;
     }
 
     /** Returns whether a placeholder, an annotation or the application's own properties class refers to the name. */

@@ -29,6 +29,10 @@ record Settings(Environment environment) {
         return Binder.get(environment).bind(name, Boolean.class).orElse(false);
     }
 
+    GrammeRegionProperties regions() {
+        return Binder.get(environment).bindOrCreate("gramme", GrammeRegionProperties.class);
+    }
+
     boolean hasPropertiesUnder(String prefix) {
         ConfigurationPropertyName section = ConfigurationPropertyName.of(prefix);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {

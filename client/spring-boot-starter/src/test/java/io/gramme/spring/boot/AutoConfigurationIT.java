@@ -192,6 +192,8 @@ class AutoConfigurationIT {
                         "gramme.max-attempts=3",
                         "gramme.max-in-flight-per-node=10",
                         "gramme.max-pending=100",
+                        "gramme.region=default",
+                        "gramme.failover=us, ap",
                         "gramme.hedging=false")
                 .withBean(GrammeClientCustomizer.class, () -> builder -> {
                     calls.incrementAndGet();
@@ -205,6 +207,9 @@ class AutoConfigurationIT {
                                     "maxPending",
                                     "hedging")
                             .containsExactly(Duration.ofSeconds(3), Duration.ofMillis(500), 3, 10, 100, false);
+                    assertThat(builder)
+                            .extracting("region", "failover")
+                            .containsExactly("default", List.of("us", "ap"));
                 })
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(calls).hasValue(1);
