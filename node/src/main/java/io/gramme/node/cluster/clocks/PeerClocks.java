@@ -133,22 +133,28 @@ public final class PeerClocks {
 
     /**
      * The earliest of the members' clocks, as an offset from this node's monotonic clock: {@link Long#MAX_VALUE} if
-     * there are no other members, and {@link Long#MIN_VALUE} unless this node knows the clocks of a majority.
+     * there are no other members, and {@link Long#MIN_VALUE} unless this node knows the clocks of a majority. A
+     * majority of its own region is enough, so that a region that is cut off still frees its expired values.
      */
     public long earliestOffsetMillis() {
         Ring ring = ports.views().current().ring();
-        List<Member> members = ring == null ? List.of() : ring.members().all();
+        if (ring == null || !(knowsMajorityOf(ring.members().all()) || knowsMajorityOf(ring.localMembers()))) {
+            return Long.MIN_VALUE;
+        }
         long earliest = Long.MAX_VALUE;
-        int clocks = 0;
-        for (Member member : members) {
+        for (Member member : ring.members().all()) {
             ClockReading reading = heard.get(member.id());
             earliest = reading == null ? earliest : Math.min(earliest, reading.distanceMillis());
-            clocks += reading != null
-                            || member.id().equals(ports.views().current().self())
-                    ? 1
-                    : 0;
         }
-        return clocks > members.size() / 2 ? earliest : Long.MIN_VALUE;
+        return earliest;
+    }
+
+    private boolean knowsMajorityOf(List<Member> members) {
+        NodeId self = ports.views().current().self();
+        long known = members.stream()
+                .filter(member -> member.id().equals(self) || heard.containsKey(member.id()))
+                .count();
+        return known > members.size() / 2;
     }
 
     /** The largest difference between this node's wall clock and a peer's, or 0 without readings. */

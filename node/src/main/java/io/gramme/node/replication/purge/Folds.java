@@ -11,6 +11,7 @@ import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Folds {
     private static final int MOST_REMEMBERED = 1_024;
 
-    private final Clock clock;
+    private LongSupplier nowMillis;
     /**
      * The digests of busy documents that are known to be durable. Such a document nearly always waits for an fsync, so a
      * round that finds it waiting prepares the next one.
@@ -28,7 +29,12 @@ final class Folds {
     private final Map<Key, Long> durable = new HashMap<>();
 
     Folds(Clock clock) {
-        this.clock = clock;
+        this.nowMillis = clock::wallMillis;
+    }
+
+    /** Replaces the wall clock with {@link PurgeScope#foldMillis}. */
+    void judgeAgeBy(LongSupplier foldMillis) {
+        nowMillis = foldMillis;
     }
 
     /** Returns this node's state of a fold, or {@code null} if the item is none or its digest differs. */
@@ -57,7 +63,7 @@ final class Folds {
         if (!item.trim() || !(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
             return null;
         }
-        long now = clock.wallMillis();
+        long now = nowMillis.getAsLong();
         KeyRecord record = held.stored().record();
         KeyRecord folded = Folding.fold(record, now);
         return folded == null || Folding.digest(record, now) != item.versionHash()

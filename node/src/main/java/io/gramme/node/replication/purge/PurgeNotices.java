@@ -9,7 +9,6 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -20,7 +19,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +75,7 @@ final class PurgeNotices {
     }
 
     /**
-     * Sends the entries of these keys to all other current and new owners, if the feature level allows it.
+     * Sends the entries of these keys to all other current and new owners in all regions, if the feature level allows it.
      *
      * @param onEnd receives the keys of which an owner held, or may hold, a purged version; possibly within this call
      */
@@ -91,20 +89,9 @@ final class PurgeNotices {
         }
         PurgeNotice notice = new PurgeNotice(partition, ring.epoch(), entries);
         Gather.<Integer, List<Holding>>each(
-                otherOwners(ring, partition),
+                PurgeScope.otherHolders(ring, partition, ports.views().current().selfIndex()),
                 (owner, answer) -> ports.peers().ask(ring, owner, notice, reply -> answer.accept(holdingsOf(reply))),
                 replies -> onEnd.accept(unconfirmed(entries, replies)));
-    }
-
-    private List<Integer> otherOwners(Ring ring, int partition) {
-        int self = ports.views().current().selfIndex();
-        return IntStream.concat(
-                        Arrays.stream(ring.current(partition).toArray()),
-                        Arrays.stream(ring.target(partition).toArray()))
-                .filter(owner -> owner != self)
-                .distinct()
-                .boxed()
-                .toList();
     }
 
     private static List<Holding> holdingsOf(@Nullable Reply reply) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.base.metrics.PurgeMetrics.Block;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
@@ -9,6 +10,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
 import io.gramme.node.replication.purge.PurgeEffect.Apply;
 import io.gramme.node.replication.purge.PurgeEffect.AskHoldings;
 import io.gramme.node.replication.purge.PurgeEffect.Finish;
@@ -46,8 +48,7 @@ final class PurgeOperation {
         int[] polled = Arrays.stream(members(ring))
                 .filter(member -> !job.absent.contains(member))
                 .toArray();
-        this.round =
-                new PurgeRound(new Parties(job.self, ring.current(job.partition).toArray(), polled), job.items);
+        this.round = new PurgeRound(new Parties(job.self, ring.ownersEverywhere(job.partition), polled), job.items);
     }
 
     /**
@@ -77,7 +78,10 @@ final class PurgeOperation {
     /** @param onResult called once, possibly within this call */
     static void start(PurgePeers peers, ClusterView view, Job job, Consumer<PurgeResult> onResult) {
         Ring ring = view.ring();
-        if (ring != null) {
+        if (ring == null || PurgeScope.rank(ring, job.partition, job.self) < 0) {
+            // The ring has changed since the scan.
+            onResult.accept(new PurgeResult(0, 0, job.items.size(), new Blocked(Block.DATA_UNPUSHED, job.self)));
+        } else {
             PurgeOperation operation = new PurgeOperation(peers, ring, job, onResult);
             operation.apply(operation.round.start());
         }

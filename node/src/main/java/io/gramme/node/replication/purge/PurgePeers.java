@@ -106,8 +106,8 @@ public final class PurgePeers {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             return null;
         }
-        boolean moves = !ring.target(partition).isEmpty();
-        if (epoch.packed() < ring.changedAt(partition) || (owner && (moves || !isOwner(partition)))) {
+        boolean settledOwner = PurgeScope.isSettled(ring, partition) && isOwner(partition);
+        if (epoch.packed() < ring.changedAt(partition) || (owner && !settledOwner)) {
             responder.refuse(new Refusal.StaleRing(ring.epoch(), NO_DELTA));
             return null;
         }

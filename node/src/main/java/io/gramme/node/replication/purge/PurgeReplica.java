@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,11 @@ final class PurgeReplica {
 
     void onFolded(Runnable listener) {
         onFolded = listener;
+    }
+
+    /** Sets the time by which folds judge the age of receipts. */
+    void foldAt(LongSupplier foldMillis) {
+        folds.judgeAgeBy(foldMillis);
     }
 
     /** Sets the rule for the records of strong keys. */

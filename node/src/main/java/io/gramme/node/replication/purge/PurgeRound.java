@@ -42,7 +42,7 @@ final class PurgeRound {
     /**
      * The nodes that must agree.
      *
-     * @param owners the node indices of the current replica set, including {@code self}
+     * @param owners the node indices of the current owners in all regions, including {@code self}
      * @param members the node indices of the ring members to poll
      */
     record Parties(int self, int[] owners, int[] members) {

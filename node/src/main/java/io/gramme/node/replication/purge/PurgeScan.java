@@ -28,6 +28,7 @@ final class PurgeScan {
     private final int partition;
     private final long nowMillis;
     private final long ageMillis;
+    private long foldMillis;
     private final boolean allMembersUp;
     private int deferred;
     private @Nullable Key after;
@@ -44,6 +45,13 @@ final class PurgeScan {
         this.partition = partition;
         this.nowMillis = nowMillis;
         this.ageMillis = ageMillis;
+        this.foldMillis = nowMillis;
+    }
+
+    /** Sets the time by which folds judge the age of receipts. Call before the first step. */
+    PurgeScan foldingAt(long millis) {
+        foldMillis = millis;
+        return this;
     }
 
     /** Continues the scan. Returns whether a batch is ready for {@link #take}. */
@@ -84,15 +92,15 @@ final class PurgeScan {
         long due = PurgeRules.after(PurgeRules.deadSinceMillis(record), ageMillis);
         if (due <= nowMillis) {
             add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
-        } else if (Folding.fold(record, nowMillis) != null) {
-            add(new PurgeItem(cursor.key(), Folding.digest(record, nowMillis), true), header);
+        } else if (Folding.fold(record, foldMillis) != null) {
+            add(new PurgeItem(cursor.key(), Folding.digest(record, foldMillis), true), header);
         } else if (PurgeRules.isTrimmable(record)) {
             add(new PurgeItem(cursor.key(), header.versionHash(), true), header);
         } else {
             // A document's young receipts can be dropped once they are old.
             long aged = HybridClock.millis(record.hlc()) + PatchReceipts.KEEP_MILLIS;
             nextDueMillis =
-                    Math.min(nextDueMillis, record.mayNeedFolding() && aged > nowMillis ? Math.min(aged, due) : due);
+                    Math.min(nextDueMillis, record.mayNeedFolding() && aged > foldMillis ? Math.min(aged, due) : due);
         }
         return 1;
     }

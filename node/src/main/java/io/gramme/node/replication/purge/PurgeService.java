@@ -8,12 +8,14 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.replication.purge.HoldingsPoll.Blocked;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ import java.util.function.IntToLongFunction;
  *
  * <p>A partition's first owner purges it; the other owners take over later if it does not. Concurrent purges are
  * harmless. Confined to the shard's event loop.
+ *
+ * <p>With several regions, the owners of the home region start the rounds. The other owners take over only dead records
+ * that the home region has left behind, and several partitions are processed at a time to hide the round trips.
  */
 public final class PurgeService {
     private static final long START_MILLIS = 2_000;
@@ -36,6 +41,9 @@ public final class PurgeService {
     private static final long BUSY_MILLIS = 1_000;
     /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
     private static final long WORTH_TIDYING = 1_000;
+
+    /** The number of partitions that are processed at a time if rounds cross regions. */
+    private static final int WIDE_AREA_LANES = 8;
 
     /** The disk and network cost of one purged record: two small frames and its share of a message. */
     private static final long ITEM_BYTES = 256;
@@ -46,12 +54,17 @@ public final class PurgeService {
     private final int[] partitions;
     private final PurgePeers peers;
     private final Map<Integer, Walked> walked = new HashMap<>();
+    /** Outside the home region: when each partition was last seen unsettled or with an owner down, on the monotonic clock. */
+    private final Map<Integer, Long> blockedAtMillis = new HashMap<>();
+
     private final PurgeReplica replica;
     private final PurgeNotices notices;
     private RecordStore records;
     private long leavings;
     private long removedThisPass;
     private long scannedThisPass;
+    private int nextPlace;
+    private int lanes;
     private boolean began;
     private boolean stopped;
 
@@ -76,7 +89,7 @@ public final class PurgeService {
             Runnable tidy,
             PurgeMetrics metrics) {}
 
-    /** A partition at its last scan: this node's owner slot, the fingerprint, and the next due time. */
+    /** A partition at its last scan: this node's rank among the owners, the fingerprint, and the next due time. */
     private record Walked(int slot, long contents, long dueMillis) {}
 
     /** @param partitions this shard's partitions, ascending */
@@ -94,6 +107,7 @@ public final class PurgeService {
                 ports.unsettled(),
                 new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
         replica.onFolded(ports.metrics()::folded);
+        replica.foldAt(this::foldMillis);
         this.peers = ports.peers();
         this.notices = new PurgeNotices(ports, ledger, () -> stopped);
         records.onPurgedCopy(notices::onPurgedCopy);
@@ -108,7 +122,7 @@ public final class PurgeService {
         if (!began) {
             began = true;
             peers.serve(replica);
-            later(START_MILLIS, () -> walk(0));
+            later(START_MILLIS, this::pass);
         }
     }
 
@@ -136,28 +150,63 @@ public final class PurgeService {
         return ports.clock().wallMillis();
     }
 
-    /** Processes the partitions from the given position on, and pauses after the last one. */
-    private void walk(int place) {
-        if (place >= partitions.length) {
-            later(settings.pauseMillis(scannedThisPass - removedThisPass), () -> walk(0));
+    private long foldMillis() {
+        Ring ring = ports.views().current().ring();
+        return ring == null ? now() : PurgeScope.foldMillis(ring, now());
+    }
+
+    private void pass() {
+        Ring ring = ports.views().current().ring();
+        int count = ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
+        nextPlace = 0;
+        lanes = count;
+        for (int lane = 0; lane < count; lane++) {
+            walkNext();
+        }
+    }
+
+    /** Processes the next partition of this pass. The last lane to run out of partitions pauses until the next pass. */
+    private void walkNext() {
+        if (nextPlace < partitions.length) {
+            walk(nextPlace++);
+        } else if (--lanes == 0) {
+            later(settings.pauseMillis(scannedThisPass - removedThisPass), this::pass);
             scannedThisPass = 0;
             tidy();
-            return;
         }
+    }
+
+    private void walk(int place) {
         int partition = partitions[place];
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        int slot = ring == null || !ring.target(partition).isEmpty()
-                ? -1
-                : ring.current(partition).slotOf(view.selfIndex());
-        if (ring == null || slot < 0 || isQuiet(partition, slot)) {
+        int slot = ring == null ? -1 : PurgeScope.rank(ring, partition, view.selfIndex());
+        if (ring == null || leavesToHome(view, ring, partition, slot) || slot < 0 || isQuiet(partition, slot)) {
             forget(place);
             return;
         }
         long age = settings.afterMillis() + settings.lagMillis(slot);
         Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
         Set<Integer> absent = PurgeOperation.absent(view, ring);
-        step(new Walk(place, now, new PurgeScan(records, partition, now(), age, absent.isEmpty()), absent));
+        PurgeScan scan = new PurgeScan(records, partition, now(), age, absent.isEmpty()).foldingAt(foldMillis());
+        step(new Walk(place, now, scan, absent, PurgeScope.isHome(ring)));
+    }
+
+    /**
+     * Whether an owner outside the home region must wait. After a long cut, all dead records are overdue, so their age
+     * alone would let all regions start the same rounds at once.
+     */
+    private boolean leavesToHome(ClusterView view, Ring ring, int partition, int slot) {
+        if (PurgeScope.isHome(ring)) {
+            return false;
+        }
+        long now = ports.clock().monotonicMillis();
+        if (slot < 0
+                || !Arrays.stream(ring.ownersEverywhere(partition)).allMatch(new OwnerLiveness(view, ring)::isUp)) {
+            blockedAtMillis.put(partition, now);
+        }
+        Long blocked = blockedAtMillis.get(partition);
+        return blocked != null && now - blocked <= settings.lagMillis(slot + 1);
     }
 
     /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
@@ -183,9 +232,13 @@ public final class PurgeService {
         final Walked began;
         final PurgeScan scan;
         final Set<Integer> absent;
+        /** Whether this owner starts trims and folds, which have no age that could order the owners. */
+        final boolean trims;
+
         boolean left;
 
-        Walk(int place, Walked began, PurgeScan scan, Set<Integer> absent) {
+        Walk(int place, Walked began, PurgeScan scan, Set<Integer> absent, boolean trims) {
+            this.trims = trims;
             this.place = place;
             this.began = began;
             this.scan = scan;
@@ -202,8 +255,12 @@ public final class PurgeService {
             later(TURN_MILLIS, () -> step(walk));
             return;
         }
-        List<PurgeItem> items = walk.scan.take();
-        if (items.isEmpty()) {
+        List<PurgeItem> items = walk.scan.take().stream()
+                .filter(item -> walk.trims || !item.trim())
+                .toList();
+        if (items.isEmpty() && !walk.scan.isOver()) {
+            later(TURN_MILLIS, () -> step(walk));
+        } else if (items.isEmpty()) {
             next(walk);
         } else {
             purge(walk, items);
@@ -278,14 +335,14 @@ public final class PurgeService {
         Ring ring = view.ring();
         // The poll would fail while a member is down, so the scan is saved.
         if (ring == null || !PurgeOperation.absent(view, ring).isEmpty()) {
-            later(TURN_MILLIS, () -> walk(place + 1));
+            later(TURN_MILLIS, this::walkNext);
             return;
         }
         LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, notices, () -> stopped);
         new LedgerExpiry(parts, ring, partitions[place], (scanned, dropped) -> {
                     scannedThisPass += scanned;
                     removedThisPass += dropped;
-                    walk(place + 1);
+                    walkNext();
                 })
                 .start();
     }

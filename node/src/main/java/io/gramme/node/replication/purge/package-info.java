@@ -7,6 +7,8 @@
  * node blocks the purge. Each owner adds the record to its purge ledger before removing it, and the entry takes part in
  * every merge until all members have confirmed again. No decision depends on a clock alone.
  *
+ * <p>"Every owner" means the owners of all regions ({@code PurgeScope}), so a region that is cut off stops all purges.
+ *
  * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
  */
 @NullMarked

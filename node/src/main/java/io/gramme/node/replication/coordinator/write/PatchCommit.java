@@ -33,6 +33,7 @@ import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only owners coordinate patches, so a read to which all owners responded shows every patch that was applied. Old
  * receipts are dropped only after such a read. It also proves that whatever a client's context covers beyond the record
- * has been purged or trimmed.
+ * has been purged or trimmed. With several regions, only {@link CrossRegionReads} reaches all owners.
  */
 final class PatchCommit {
     private static final int BUSY_MILLIS = 100;
@@ -71,8 +72,13 @@ final class PatchCommit {
     /** Pauses a shard's optional reads from all owners after one has failed, so that a slow owner delays few patches. */
     static final class FullReads {
         private static final long PAUSE_NANOS = 5_000_000_000L;
+        final CrossRegionReads acrossRegions;
         private boolean failed;
         private long failedNanos;
+
+        FullReads(CrossRegionReads acrossRegions) {
+            this.acrossRegions = acrossRegions;
+        }
 
         boolean arePaused(long nowNanos) {
             return failed && nowNanos - failedNanos < PAUSE_NANOS;
@@ -131,11 +137,27 @@ final class PatchCommit {
     }
 
     private boolean wantsAllOwners(KeyRecord local) {
+        if (route.ring().regions().isSeveral()) {
+            return false;
+        }
         boolean wanted = lacksContext(local)
                 || (route.ring().target(route.partition()).isEmpty()
                         && !fullReads.arePaused(shard.nowNanos())
                         && PatchReceipts.areDue(local, shard.ports.clock().wallMillis()));
         return wanted && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
+    }
+
+    /** Uses the key's last background read from all owners, or starts one for a later commit. */
+    private void ageReceiptsAcrossRegions(KeyRecord local) {
+        CrossRegionReads reads = fullReads.acrossRegions;
+        Key key = lead.write.key();
+        fullReadMillis = reads.take(store, route, key);
+        if (fullReadMillis == 0
+                && !fullReads.arePaused(shard.nowNanos())
+                && reads.mayBegin(route, key)
+                && PatchReceipts.areDue(local, shard.ports.clock().wallMillis())) {
+            reads.begin(store, route, key, () -> fullReads.onFailed(shard.nowNanos()));
+        }
     }
 
     private boolean lacksContext(KeyRecord record) {
@@ -182,7 +204,24 @@ final class PatchCommit {
                 recovers = unreadable;
                 onRead(merged.merged());
             } else {
-                fail(((QuorumRead.Missed) outcome).failure());
+                onMissed(((QuorumRead.Missed) outcome).failure());
+            }
+        });
+    }
+
+    /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
+    private void onMissed(RequestFailure failure) {
+        if (failure.reason() != Reason.STALE
+                || !route.ring().regions().isSeveral()
+                || !CrossRegionReads.isPossible(route)) {
+            fail(failure);
+            return;
+        }
+        fullReads.acrossRegions.read(store, route, lead.write.key(), lead.write.leftMillis(), complete -> {
+            if (complete) {
+                onRead(null);
+            } else {
+                fail(failure);
             }
         });
     }
@@ -211,6 +250,9 @@ final class PatchCommit {
     }
 
     private void apply(StoredRecord base) {
+        if (route.ring().regions().isSeveral() && !recovers) {
+            ageReceiptsAcrossRegions(base.record());
+        }
         long wall = shard.ports.clock().wallMillis();
         Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), wall);

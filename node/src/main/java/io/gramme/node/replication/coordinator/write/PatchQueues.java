@@ -33,7 +33,7 @@ final class PatchQueues {
 
     PatchQueues(Shard shard) {
         this.shard = shard;
-        this.fullReads = new PatchCommit.FullReads();
+        this.fullReads = new PatchCommit.FullReads(new CrossRegionReads(shard));
     }
 
     void submit(ClientWrite write, Route route) {
