@@ -50,8 +50,16 @@ final class MeasuredCluster implements AutoCloseable {
 
     /** Creates a bucket with the given value of the setting {@code siblings}, and waits until every node knows it. */
     void createBucket(String name, String siblings) {
+        createBucket(name, Map.of("siblings", siblings));
+    }
+
+    /** Creates a bucket with settings whose values are strings, and waits until every node knows it. */
+    void createBucket(String name, Map<String, String> wanted) {
         String path = "/v1/buckets/" + name;
-        byte[] settings = ("{\"siblings\":\"" + siblings + "\"}").getBytes(StandardCharsets.UTF_8);
+        List<String> members = wanted.entrySet().stream()
+                .map(one -> '"' + one.getKey() + "\":\"" + one.getValue() + '"')
+                .toList();
+        byte[] settings = ("{" + String.join(",", members) + "}").getBytes(StandardCharsets.UTF_8);
         RawRequest create = new RawRequest("PUT", path, Map.of("Content-Type", "application/json"), settings);
         Await.until("the bucket was not created", PATIENCE, () -> {
             RawAnswer response = nodes.exchange(first(), create);
@@ -61,7 +69,7 @@ final class MeasuredCluster implements AutoCloseable {
             Await.until(node.name() + " does not know the bucket", PATIENCE, () -> {
                 RawAnswer response = nodes.exchange(node, RawRequest.of("GET", path, Map.of()));
                 String known = new String(response.body(), StandardCharsets.UTF_8);
-                return known.contains('"' + siblings + '"') ? "" : known;
+                return members.stream().allMatch(known::contains) ? "" : known;
             });
         }
     }

@@ -31,7 +31,8 @@ public final class ScaleMain {
             new Scene("latest", "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8", LatestScene::run),
             new Scene("strong", StrongScene.DEFAULTS, StrongScene::run),
             new Scene("documents", DocumentsScene.DEFAULTS, DocumentsScene::run),
-            new Scene("feed", FeedScene.DEFAULTS, FeedScene::run));
+            new Scene("feed", FeedScene.DEFAULTS, FeedScene::run),
+            new Scene("regions", RegionsScene.DEFAULTS, RegionsScene::run));
 
     private ScaleMain() {}
 
