@@ -12,6 +12,22 @@ replicas: 3
 # Number of initial members, which bootstrap the cluster. Do not change it after installation.
 founders: 3
 
+# For a cluster in several regions, install one release in each. The releases need different names.
+region:
+  # The region of this release's nodes (node.region).
+  name: ""
+  # A DNS suffix under which all regions resolve this release's pods, as POD.SUFFIX. Defaults to the headless Service.
+  domain: ""
+  # Set these in every release but the first. Its nodes then join that cluster and never bootstrap one.
+  join:
+    # The existing cluster's cluster.name, which is the name of the first release's StatefulSet.
+    clusterName: ""
+    # The peer addresses of some existing nodes, as HOST:7072.
+    seeds: []
+    # A copy of the first release's Secret, from which the chart takes the cluster secret, the access tokens and the
+    # certificate authority at installation. Not needed with secretName.
+    secretName: ""
+
 # Additional node settings, in the format of gramme.yaml:
 #   replication: {w: 2}
 #   limits: {maxValue: 4MiB}

@@ -33,9 +33,26 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 {{- end }}
 
-{{- /* The DNS suffix of all node names. */ -}}
-{{- define "gramme.domain" -}}
+{{- /* The DNS suffix of the pods within their Kubernetes cluster. */ -}}
+{{- define "gramme.localDomain" -}}
 {{ include "gramme.name" . }}-nodes.{{ .Release.Namespace }}.svc
+{{- end }}
+
+{{- /* The DNS suffix of the names that the nodes advertise. */ -}}
+{{- define "gramme.domain" -}}
+{{ dig "domain" "" (.Values.region | default dict) | trimAll "." | default (include "gramme.localDomain" .) }}
+{{- end }}
+
+{{- /* The values of region.join as JSON; empty unless this release joins an existing cluster. */ -}}
+{{- define "gramme.join" -}}
+{{- $region := .Values.region | default dict -}}
+{{- $join := $region.join | default dict -}}
+{{- if or $join.seeds $join.clusterName $join.secretName -}}
+{{- if not (and $region.name $join.seeds $join.clusterName (or $join.secretName .Values.secretName)) -}}
+{{- fail "to join an existing cluster, set all of region.name, region.join.clusterName, region.join.seeds and either region.join.secretName or secretName" -}}
+{{- end -}}
+{{- toJson $join -}}
+{{- end -}}
 {{- end }}
 
 {{- define "gramme.secret" -}}
@@ -54,9 +71,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- define "gramme.hosts" -}}
 {{- $name := include "gramme.name" . -}}
 {{- $service := printf "%s.%s.svc" $name .Release.Namespace -}}
-{{- $pods := printf "*.%s" (include "gramme.domain" .) -}}
+{{- $pods := printf "*.%s" (include "gramme.localDomain" .) -}}
 {{- $domain := .Values.clusterDomain | default "cluster.local" | trimAll "." -}}
-{{- $names := list "localhost" $name (trimSuffix ".svc" $service) $service (printf "%s.%s" $service $domain) $pods (printf "%s.%s" $pods $domain) -}}
+{{- $names := list "localhost" $name (trimSuffix ".svc" $service) $service (printf "%s.%s" $service $domain) $pods (printf "%s.%s" $pods $domain) (printf "*.%s" (include "gramme.domain" .)) -}}
 {{- $addresses := list "127.0.0.1" -}}
 {{- $extra := .Values.tls.extraHosts | default list -}}
 {{- range kindIs "string" $extra | ternary (list $extra) $extra -}}
@@ -87,5 +104,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
   "listen" (dict "data" "0.0.0.0:7070" "admin" "0.0.0.0:7071" "peer" "0.0.0.0:7072")
   "tls" $tls
   "auth" (dict "tokensFile" "/keys/tokens.yaml") -}}
+{{- with dig "name" "" (.Values.region | default dict) -}}
+{{- $_ := set $own.node "region" (toString .) -}}
+{{- end -}}
+{{- with include "gramme.join" . -}}
+{{- $join := fromJson . -}}
+{{- $_ := set $own.cluster "name" $join.clusterName -}}
+{{- $_ := set $own.cluster "seeds" $join.seeds -}}
+{{- $_ := set $own "bootstrap" (dict "auto" false) -}}
+{{- end -}}
 {{- mergeOverwrite $own (deepCopy .Values.settings) | toYaml -}}
 {{- end }}

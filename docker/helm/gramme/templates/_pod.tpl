@@ -63,9 +63,10 @@ spec:
         - name: GRAMME_LISTEN_ADVERTISE
           value: $(GRAMME_NODE_NAME).{{ include "gramme.domain" . }}
         {{- if not (dig "bootstrap" "contacts" "" (.Values.settings | default dict)) }}
+        {{- $contact := include "gramme.join" . | empty | ternary (int .Values.founders) 0 }}
         # Initial members that have lost their volumes look for the cluster at the first pods that were added later.
         - name: GRAMME_BOOTSTRAP_CONTACTS
-          value: {{ printf "%[1]s-%[3]d.%[2]s:7072,%[1]s-%[4]d.%[2]s:7072" (include "gramme.name" .) (include "gramme.domain" .) (int .Values.founders) (add1 .Values.founders) }}
+          value: {{ printf "%[1]s-%[3]d.%[2]s:7072,%[1]s-%[4]d.%[2]s:7072" (include "gramme.name" .) (include "gramme.domain" .) $contact (add1 $contact) }}
         {{- end }}
         - name: ZONE
           valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}

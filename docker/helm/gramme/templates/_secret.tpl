@@ -7,6 +7,15 @@ values for the missing ones. The result is cached in .Values, so that all templa
 {{- $secret := lookup "v1" "Secret" .Release.Namespace (include "gramme.secret" .) -}}
 {{- $data := $secret.data | default dict -}}
 {{- if not .Values.secretName -}}
+{{- $join := include "gramme.join" . -}}
+{{- if and $join (not (get $data "secret")) -}}
+{{- $name := (fromJson $join).secretName -}}
+{{- $copy := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict -}}
+{{- if not (get $copy "secret") -}}
+{{- fail (printf "region.join.secretName is %s, but namespace %s has no such Secret with the key secret; copy it from the first release" $name .Release.Namespace) -}}
+{{- end -}}
+{{- $data = pick $copy "secret" "secret.previous" "admin.token" "metrics.token" "tokens.yaml" "ca.crt" "ca.key" -}}
+{{- end -}}
 {{- $admin := get $data "admin.token" | b64dec | trim | default (randAlphaNum 48) -}}
 {{- $metrics := get $data "metrics.token" | b64dec | trim | default (randAlphaNum 48) -}}
 {{- $tokens := printf "- {name: admin, hash: 'sha256:%s', allow: [read, write, admin]}\n- {name: prometheus, hash: 'sha256:%s', allow: [read], buckets: [none]}\n" (sha256sum $admin) (sha256sum $metrics) -}}

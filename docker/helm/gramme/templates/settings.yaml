@@ -1,4 +1,4 @@
-{{- if lt (int .Values.replicas) (int .Values.founders) }}
+{{- if and (not (include "gramme.join" .)) (lt (int .Values.replicas) (int .Values.founders)) }}
 {{- fail (printf "replicas is %d, but the cluster needs all %d founders (initial members) to bootstrap; for a smaller cluster, set founders equal to replicas" (int .Values.replicas) (int .Values.founders)) }}
 {{- end }}
 apiVersion: v1

@@ -284,4 +284,36 @@ class ChartIT {
     void fewerPodsThanFoundersAreRefused() {
         assertThatThrownBy(() -> Chart.with(Map.of("replicas", 1))).hasMessageContaining("founders");
     }
+
+    @Test
+    void aReleaseJoinsAnExistingClusterAsANewRegion() {
+        Chart europe = Chart.render(Chart.FOLDER, "eu", Map.of("region.name", "eu"), List.of());
+        Secret first = europe.the(Secret.class, "eu-gramme");
+        first.getMetadata().setNamespace("stores");
+        Map<String, Object> values = Map.of(
+                "region.name", "us",
+                "region.domain", "us.example.org",
+                "region.join.clusterName", "eu-gramme",
+                "region.join.seeds[0]", "eu-gramme-0.eu.example.org:7072",
+                "region.join.secretName", "eu-gramme");
+
+        Chart chart = Chart.with(values, first);
+
+        isKnown(chart);
+        GrammeConfig node = settings(chart, 2);
+        assertThat(node.node().region()).isEqualTo("us");
+        assertThat(node.cluster().name()).isEqualTo("eu-gramme");
+        assertThat(node.cluster().seeds()).hasToString("[eu-gramme-0.eu.example.org:7072]");
+        assertThat(node.bootstrap().contacts().get(0).host()).isEqualTo(NAME + "-0.us.example.org");
+        assertThat(node.listen().advertise()).contains(NAME + "-2.us.example.org");
+        Map<String, String> own = chart.the(Secret.class, NAME).getData();
+        for (String key : List.of("secret", "tokens.yaml", "admin.token", "ca.crt")) {
+            assertThat(own.get(key)).as(key).isEqualTo(first.getData().get(key));
+        }
+        assertThat(own.get("tls.crt")).isNotEqualTo(first.getData().get("tls.crt"));
+
+        assertThatThrownBy(() -> Chart.with(values)).hasMessageContaining("copy it from the first release");
+        assertThatThrownBy(() -> Chart.with(Map.of("region.join.clusterName", "eu-gramme")))
+                .hasMessageContaining("set all of region.name");
+    }
 }

@@ -6,6 +6,8 @@ import io.gramme.cli.certificates.IssuedCertificate;
 import io.gramme.cli.certificates.Keys;
 import io.gramme.cli.certificates.Kind;
 import io.gramme.cli.command.CliDirectory;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +30,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterInventory {
     static final String FILE = "machines.properties";
+    /** The name that the ring gives to the region of nodes without {@code node.region}. */
+    static final String DEFAULT_REGION = "default";
+
     private static final int SECRET_BYTES = 32;
     private static final int LETTERS = 26;
 
-    record Machine(String host, String zone) {}
+    /** @param region empty if none is configured */
+    record Machine(String host, String zone, String region) {
+        Machine(String host, String zone) {
+            this(host, zone, "");
+        }
+    }
 
     private final NodeSetup.Cluster cluster;
     private final CertificateAuthority authority;
@@ -95,8 +105,8 @@ final class ClusterInventory {
     private static List<Machine> machines(Properties kept) {
         List<Machine> machines = new ArrayList<>();
         for (int i = 1; kept.getProperty("n" + i) != null; i++) {
-            String[] words = kept.getProperty("n" + i).split(" ", 2);
-            machines.add(new Machine(words[0], words[1]));
+            String[] words = kept.getProperty("n" + i).split(" ", 3);
+            machines.add(new Machine(words[0], words[1], words.length > 2 ? words[2] : ""));
         }
         return machines;
     }
@@ -131,9 +141,11 @@ final class ClusterInventory {
         kept.setProperty("basePort", Integer.toString(cluster.basePort()));
         kept.setProperty("founders", String.join(" ", cluster.initialMembers()));
         for (int i = 0; i < machines.size(); i++) {
+            Machine machine = machines.get(i);
             kept.setProperty(
                     "n" + (i + 1),
-                    machines.get(i).host() + " " + machines.get(i).zone());
+                    String.join(" ", machine.host(), machine.zone(), machine.region())
+                            .strip());
         }
         CliDirectory.write(
                 folder.resolve(FILE), kept, "The machines of this cluster; add one with gramme init --add HOST");
@@ -144,18 +156,42 @@ final class ClusterInventory {
         return number < LETTERS ? Character.toString('a' + number) : "z" + number;
     }
 
-    /** Adds a machine, or updates the zone of a known one, and returns its zero-based number. */
-    int add(String host, @Nullable String zone) {
+    /**
+     * Adds a machine, or updates the zone and region of a known one, and returns its zero-based number.
+     *
+     * @throws CommandFailure if a new machine has no region although the others are in several
+     */
+    int add(String host, @Nullable String zone, @Nullable String region) {
         for (int i = 0; i < machines.size(); i++) {
-            if (machines.get(i).host().equals(host)) {
-                if (zone != null) {
-                    machines.set(i, new Machine(host, zone));
-                }
+            Machine known = machines.get(i);
+            if (known.host().equals(host)) {
+                machines.set(
+                        i,
+                        new Machine(
+                                host, zone == null ? known.zone() : zone, region == null ? known.region() : region));
                 return i;
             }
         }
-        machines.add(new Machine(host, zone == null ? zone(machines.size()) : zone));
+        String chosen = region == null ? onlyRegion(host) : region;
+        long neighbours =
+                machines.stream().filter(each -> each.region().equals(chosen)).count();
+        machines.add(new Machine(host, zone == null ? zone((int) neighbours) : zone, chosen));
         return machines.size() - 1;
+    }
+
+    private String onlyRegion(String host) {
+        List<String> regions = machines.stream().map(Machine::region).distinct().toList();
+        if (regions.size() > 1) {
+            List<String> names = regions.stream()
+                    .map(name -> name.isEmpty() ? DEFAULT_REGION : name)
+                    .distinct()
+                    .toList();
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "the cluster's machines are in several regions: " + String.join(", ", names),
+                    "name the new machine's region: gramme init --add " + host + " --region NAME");
+        }
+        return regions.get(0);
     }
 
     /**
@@ -168,7 +204,13 @@ final class ClusterInventory {
         // Valid for as long as the CA, because nothing renews certificates on the other machines.
         IssuedCertificate issued = authority.issue(Kind.NODE, names(machine.host()), Kind.AUTHORITY.days());
         return new NodeSetup(
-                cluster, "n" + (number + 1), machine.zone(), machine.host(), der(issued), Keys.number(issued.key()));
+                        cluster,
+                        "n" + (number + 1),
+                        machine.zone(),
+                        machine.host(),
+                        der(issued),
+                        Keys.number(issued.key()))
+                .in(machine.region());
     }
 
     /** Includes localhost, for clients on the machine itself. */

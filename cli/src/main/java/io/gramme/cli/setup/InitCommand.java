@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -59,6 +60,14 @@ public final class InitCommand implements Callable<Integer> {
     @Nullable
     String added;
 
+    @Option(
+            names = "--region",
+            paramLabel = "NAME",
+            description = "Region of the listed machines or, with --add, of the additional machine, which may be the"
+                    + " first of a new region (default: the cluster's only region).")
+    @Nullable
+    String region;
+
     @Mixin
     InstallOptions place = new InstallOptions();
 
@@ -69,6 +78,7 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
+        region = region == null ? null : regionName(region);
         if (added != null) {
             return add(added);
         }
@@ -124,6 +134,10 @@ public final class InitCommand implements Callable<Integer> {
         if (basePort != null && basePort != known.data().getPort()) {
             differences.add("its base port is " + known.data().getPort() + ", not " + basePort);
         }
+        String own = known.setting("node", "region");
+        if (added == null && region != null && !region.equalsIgnoreCase(own)) {
+            differences.add("this machine's region is " + (own.isEmpty() ? "not set" : own) + ", not " + region);
+        }
         List<Machine> recorded = ClusterInventory.machinesIn(place.directory);
         if (!hosts.isEmpty() && !areRecorded(recorded, known)) {
             differences.add(
@@ -149,9 +163,9 @@ public final class InitCommand implements Callable<Integer> {
             return false;
         }
         return IntStream.range(0, given.size())
-                .allMatch(i -> hosts.get(i).contains("=")
-                        ? given.get(i).equals(recorded.get(i))
-                        : given.get(i).host().equals(recorded.get(i).host()));
+                .allMatch(i -> given.get(i).host().equals(recorded.get(i).host())
+                        && (!hosts.get(i).contains("=")
+                                || given.get(i).zone().equals(recorded.get(i).zone())));
     }
 
     private static String words(List<Machine> machines) {
@@ -165,7 +179,8 @@ public final class InitCommand implements Callable<Integer> {
         for (String word : hosts.isEmpty() ? List.of(onlyAddress()) : hosts) {
             int sign = word.indexOf('=');
             String zone = sign < 0 ? ClusterInventory.zone(machines.size()) : zone(word.substring(sign + 1));
-            machines.add(new Machine(HostName.read(sign < 0 ? word : word.substring(0, sign)), zone));
+            machines.add(new Machine(
+                    HostName.read(sign < 0 ? word : word.substring(0, sign)), zone, region == null ? "" : region));
         }
         return machines;
     }
@@ -176,6 +191,14 @@ public final class InitCommand implements Callable<Integer> {
                     ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
         }
         return text;
+    }
+
+    private static String regionName(String text) {
+        if (!text.matches("[A-Za-z0-9][A-Za-z0-9-]{0,23}")) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "'" + text + "' is not a valid region; use up to 24 letters, digits and '-'");
+        }
+        return text.toLowerCase(Locale.ROOT);
     }
 
     private static String onlyAddress() {
@@ -239,7 +262,7 @@ public final class InitCommand implements Callable<Integer> {
                             ? "use an address that the other machines can reach"
                             : "start over with an address that other machines can reach: gramme init --force HOST");
         }
-        int number = book.add(host, sign < 0 ? null : zone(word.substring(sign + 1)));
+        int number = book.add(host, sign < 0 ? null : zone(word.substring(sign + 1)), region);
         book.save(place.directory);
         new JoinInvitations(tool, node, book).print(List.of(number));
         return ExitCodes.OK;

@@ -1,5 +1,6 @@
 package io.gramme.cli.setup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
@@ -147,6 +148,17 @@ final class InstalledNodeStarter {
             return missing.isEmpty() ? waiting : "";
         });
         return new Standing(missing, hasRing, needsPlan);
+    }
+
+    /** Whether the cluster has the node's configured region; assumed if the node does not respond. */
+    boolean ringHas(String region) {
+        try {
+            JsonNode ring =
+                    http.send(node.data(), CliRequest.get("/v1/ring")).orFail().json();
+            return ring.path("region").asText(ClusterInventory.DEFAULT_REGION).equals(region);
+        } catch (CommandFailure unavailable) {
+            return true;
+        }
     }
 
     /** The unmet readiness conditions; empty once the node is serving. A node without partitions needs only the ring. */

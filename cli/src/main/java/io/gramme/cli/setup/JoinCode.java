@@ -28,11 +28,12 @@ import java.util.zip.InflaterInputStream;
  * option.
  *
  * <p>Version 2 appends the {@link SharedSettings} to the fields. It is used only if there are any, so that an older
- * release rejects the code instead of setting up a node without them.
+ * release rejects the code instead of setting up a node without them. For the same reason, only the code of a node with a region has version 3, which inserts the region before the settings.
  */
 final class JoinCode {
     private static final int VERSION = 1;
     private static final int VERSION_WITH_SETTINGS = 2;
+    private static final int VERSION_WITH_REGION = 3;
     private static final int MAX_DEFLATED_BYTES = 0xffff;
     private static final int HEAD = 3;
     private static final int CHECKSUM = 4;
@@ -54,11 +55,17 @@ final class JoinCode {
                     "this node's settings are too large for a join code: " + plain.length + " bytes",
                     "shorten tls.clientCa or auth.tokensFile, or configure the new machine manually");
         }
-        int version = setup.shared().isEmpty() ? VERSION : VERSION_WITH_SETTINGS;
         ByteBuffer code = ByteBuffer.allocate(HEAD + fields.length + CHECKSUM);
-        code.put((byte) version).putShort((short) fields.length).put(fields);
+        code.put((byte) version(setup)).putShort((short) fields.length).put(fields);
         code.putInt(checksum(code.array(), code.position()));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(code.array());
+    }
+
+    private static int version(NodeSetup setup) {
+        if (!setup.region().isEmpty()) {
+            return VERSION_WITH_REGION;
+        }
+        return setup.shared().isEmpty() ? VERSION : VERSION_WITH_SETTINGS;
     }
 
     /**
@@ -91,14 +98,14 @@ final class JoinCode {
         if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
             throw wrong("the join code is damaged: a character was changed or appended");
         }
-        if (code[0] != VERSION && code[0] != VERSION_WITH_SETTINGS) {
+        if (code[0] < VERSION || code[0] > VERSION_WITH_REGION) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "the join code was created by a different release",
                     "install the same release on all machines");
         }
         try {
-            return setup(inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
+            return setup(code[0], inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
         } catch (IOException impossible) {
             throw wrong("the join code cannot be read: " + impossible.getMessage());
         }
@@ -140,6 +147,9 @@ final class JoinCode {
             out.write(setup.key());
             out.write(cluster.secret());
             out.write(cluster.token());
+            if (version(setup) == VERSION_WITH_REGION) {
+                out.writeUTF(setup.region());
+            }
             if (!setup.shared().isEmpty()) {
                 out.write(setup.shared().toJson().getBytes(StandardCharsets.UTF_8));
             }
@@ -149,7 +159,7 @@ final class JoinCode {
         return bytes.toByteArray();
     }
 
-    private static NodeSetup setup(byte[] fields) throws IOException {
+    private static NodeSetup setup(int version, byte[] fields) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(fields));
         String cluster = in.readUTF();
         int port = in.readUnsignedShort();
@@ -165,10 +175,12 @@ final class JoinCode {
         byte[] key = in.readNBytes(Keys.LENGTH);
         byte[] secret = in.readNBytes(SECRET_BYTES);
         byte[] token = in.readNBytes(SECRET_BYTES);
+        String region = version == VERSION_WITH_REGION ? in.readUTF() : "";
         byte[] shared = in.readAllBytes();
         return new NodeSetup(
                 new NodeSetup.Cluster(cluster, port, List.of(initialMembers), secret, token, authority),
                 name,
+                region,
                 zone,
                 host,
                 certificate,

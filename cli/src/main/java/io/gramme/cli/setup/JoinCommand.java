@@ -127,6 +127,9 @@ public final class JoinCommand implements Callable<Integer> {
         if (!known.setting("node", "zone").equals(setup.zone())) {
             differences.add("node.zone");
         }
+        if (!known.setting("node", "region").equalsIgnoreCase(setup.region())) {
+            differences.add("node.region");
+        }
         return differences;
     }
 

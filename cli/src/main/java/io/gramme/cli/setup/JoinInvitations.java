@@ -41,11 +41,14 @@ final class JoinInvitations {
         for (int number : numbers) {
             NodeSetup setup = inventory.setup(number).with(shared);
             String code = JoinCode.of(setup);
-            joins.addObject()
+            ObjectNode join = joins.addObject()
                     .put("node", setup.name())
                     .put("host", setup.host())
                     .put("zone", setup.zone())
                     .put("code", code);
+            if (!setup.region().isEmpty()) {
+                join.put("region", setup.region());
+            }
             text.append(text.isEmpty() ? "" : "\n").append("On " + setup.host() + ":\n  gramme join " + code + "\n");
         }
         report(tool, shared);

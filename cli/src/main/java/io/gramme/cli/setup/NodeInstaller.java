@@ -12,6 +12,7 @@ import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +135,13 @@ final class NodeInstaller {
             tool.console().note("\n" + standing.waitingNote());
             return null;
         }
-        return standing.needsPlan()
+        if (!standing.needsPlan()) {
+            return "gramme cluster status";
+        }
+        String region = node.setting("node", "region").toLowerCase(Locale.ROOT);
+        return region.isEmpty() || starter.ringHas(region)
                 ? "gramme plan join " + node.name() + " assigns partitions to it"
-                : "gramme cluster status";
+                : "once all nodes of the new region run, gramme plan region add " + region + " adds it to the ring";
     }
 
     /** Prints the node's state and instructions for managing it. */

@@ -7,19 +7,31 @@ import java.util.List;
  * it to each other machine.
  *
  * @param name the node's name
+ * @param region the node's region; empty if none is configured
  * @param host the name or address that peers and clients use to reach the node
  * @param certificate the node's certificate, DER-encoded
  * @param key the node's private key, as the raw scalar
  * @param shared the operator's changes to the first machine
  */
 record NodeSetup(
-        Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key, SharedSettings shared) {
+        Cluster cluster,
+        String name,
+        String region,
+        String zone,
+        String host,
+        byte[] certificate,
+        byte[] key,
+        SharedSettings shared) {
     NodeSetup(Cluster cluster, String name, String zone, String host, byte[] certificate, byte[] key) {
-        this(cluster, name, zone, host, certificate, key, SharedSettings.none());
+        this(cluster, name, "", zone, host, certificate, key, SharedSettings.none());
     }
 
     NodeSetup with(SharedSettings changes) {
-        return new NodeSetup(cluster, name, zone, host, certificate, key, changes);
+        return new NodeSetup(cluster, name, region, zone, host, certificate, key, changes);
+    }
+
+    NodeSetup in(String newRegion) {
+        return new NodeSetup(cluster, name, newRegion, zone, host, certificate, key, shared);
     }
 
     /**

@@ -91,6 +91,9 @@ final class SetupFiles {
         if (setup.shared().files().containsKey(CLIENT_CA)) {
             copied.put("tls.clientCa", new TextNode(folder.resolve(CLIENT_CA).toString()));
         }
+        if (!setup.region().isEmpty()) {
+            copied.put("node.region", new TextNode(setup.region()));
+        }
         String generated = """
                 cluster:
                   name: %s

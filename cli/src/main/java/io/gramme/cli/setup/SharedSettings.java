@@ -34,6 +34,7 @@ record SharedSettings(SortedMap<String, JsonNode> settings, SortedMap<String, St
             "cluster.previousSecret",
             "cluster.previousSecretFile",
             "node.name",
+            "node.region",
             "node.zone",
             "node.dataDir",
             "listen.data",

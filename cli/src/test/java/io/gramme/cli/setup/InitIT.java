@@ -418,4 +418,39 @@ class InitIT {
                 .contains("systemctl daemon-reload")
                 .contains("systemctl restart gramme");
     }
+
+    private String add(String... words) throws IOException {
+        Ran added = on(
+                1,
+                Stream.concat(Stream.of("init", "-o", "json", "--add"), Stream.of(words))
+                        .toArray(String[]::new));
+        assertThat(added.code()).as(added.err()).isZero();
+        assertThat(added.err()).doesNotContain("node.region");
+        return Json.read(added.out()).path("machines").path(0).path("code").asText();
+    }
+
+    @Test
+    void setsUpMachinesOfTheFirstRegionAndOfANewOne() throws IOException {
+        Ran begun = on(1, "init", "127.0.0.1", "--region", "EU", "--base-port", PORT, "--no-start");
+        assertThat(begun.code()).as(begun.err()).isZero();
+        assertThat(on(2, "join", add("127.0.0.2"), "--no-start").code()).isZero();
+        assertThat(on(3, "join", add("127.0.0.3", "--region", "us"), "--no-start")
+                        .code())
+                .isZero();
+
+        List<String> locations = new ArrayList<>();
+        for (int machine = 1; machine <= 3; machine++) {
+            var node = configuration(machine).config().node();
+            locations.add(node.region() + "/" + node.zone());
+        }
+        assertThat(locations).containsExactly("eu/a", "eu/b", "us/a");
+
+        assertThat(on(3, "join", add("127.0.0.3"), "--no-start").code()).isZero();
+        assertThat(on(3, "join", add("127.0.0.3", "--region", "ap"), "--no-start")
+                        .err())
+                .contains("differs", "node.region");
+        assertThat(on(1, "init", "--add", "127.0.0.4").err()).contains("several regions: eu, ap", "--region NAME");
+        assertThat(on(1, "init", "--region", "us", "--no-start").err()).contains("region is eu, not us");
+        assertThat(on(1, "init", "--add", "127.0.0.4", "--region", "u/s").err()).contains("not a valid region");
+    }
 }

@@ -45,6 +45,16 @@ class JoinCodePropertyTest {
         }
     }
 
+    @Test
+    void carriesTheRegionWithAndWithoutSettings() {
+        SharedSettings shared = new SharedSettings(new TreeMap<>(), new TreeMap<>(), List.of("node.weight"));
+        for (NodeSetup setup : List.of(real.in("us"), real.in("us").with(shared))) {
+            assertThat(JoinCode.read(JoinCode.of(setup)))
+                    .usingRecursiveComparison()
+                    .isEqualTo(setup);
+        }
+    }
+
     private static NodeSetup drawn(Random random) {
         List<String> initialMembers = new ArrayList<>();
         for (int i = 0; i < 1 + random.nextInt(64); i++) {
