@@ -49,9 +49,21 @@ final class Disseminator {
             return;
         }
         roundAtMillis = now + local.config.gossipIntervalMillis();
-        for (Member member : members.pick(local.config.gossipFanout(), member -> hearsRounds(member, now))) {
+        for (Member member : recipients(now)) {
             send(member.meta.peer(), new Message.News(), null);
         }
+    }
+
+    /** Starts with a member of this region, so that a cut link cannot swallow all transmissions of a change. */
+    private List<Member> recipients(long now) {
+        int fanout = local.config.gossipFanout();
+        if (!local.regions.hasRegions()) {
+            return members.pick(fanout, member -> hearsRounds(member, now));
+        }
+        List<Member> recipients = members.pick(1, member -> member.isPresent() && local.regions.isLocal(member.node()));
+        recipients.addAll(members.pick(
+                fanout - recipients.size(), member -> hearsRounds(member, now) && !recipients.contains(member)));
+        return recipients;
     }
 
     private boolean hearsRounds(Member member, long now) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -128,6 +129,16 @@ public final class Gossip {
     public Step onRingMembers(long now, Collection<NodeId> members) {
         begin(now);
         this.members.ringMembers(members);
+        return step(now);
+    }
+
+    /**
+     * Sets the region of each node, including this one, as arbitrary numbers; empty if there is only one region. A fault
+     * of the network between regions then never makes a member suspect within its own region.
+     */
+    public Step onRegions(long now, Map<NodeId, Integer> regions) {
+        begin(now);
+        local.regions.set(regions);
         return step(now);
     }
 

@@ -9,6 +9,7 @@ final class Local {
     final MutableCounters tally = new MutableCounters();
     final Outbox outbox = new Outbox();
 
+    final RegionMap regions;
     ProcessId process;
     Meta meta;
     Marks marks;
@@ -25,6 +26,7 @@ final class Local {
         this.config = config;
         this.cluster = self.cluster();
         this.chance = chance;
+        this.regions = new RegionMap(self.process().node());
         this.process = self.process();
         this.meta = self.meta();
         this.marks = self.marks();

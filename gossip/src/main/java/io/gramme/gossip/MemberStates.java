@@ -60,12 +60,33 @@ final class MemberStates {
                         delta.process(), profile == null ? null : profile.meta().peer())) {
             return member;
         }
+        boolean accusation = delta.state() == MemberState.SUSPECT || delta.state() == MemberState.DEAD;
+        if (accusation && !local.regions.isCredible(delta.accuser(), delta.node())) {
+            verify(member, delta, now);
+            return null;
+        }
         switch (delta.state()) {
             case ALIVE -> alive(member, delta, now);
             case SUSPECT -> suspect(member, delta, now);
             case DEAD, LEFT -> gone(member, delta, now);
         }
         return null;
+    }
+
+    /**
+     * Follows up another region's accusation of a member of this region. An early probe detects a real failure.
+     * Otherwise the member refutes the accusation, which it may not have received.
+     */
+    private void verify(@Nullable Member member, Delta accusation, long now) {
+        if (member == null || !member.isPresent() || !local.regions.isLocal(member.node())) {
+            return;
+        }
+        boolean current = accusation.process().equals(member.process) && accusation.incarnation() >= member.incarnation;
+        if (current && now - member.correctedMillis >= local.config.probeIntervalMillis()) {
+            member.correctedMillis = now;
+            members.probeNext(member);
+            spreader.send(member.meta.peer(), new Message.News(), accusation);
+        }
     }
 
     /** Applies an entry of a peer's full state. A dead entry only causes a suspicion, so that it can be refuted. */
@@ -79,6 +100,7 @@ final class MemberStates {
         if (entry.state() == MemberState.ALIVE) {
             return hear(alive, teller, now);
         }
+        boolean credible = local.regions.isCredible(teller, node);
         if (node.equals(local.node())) {
             selfDefence.hear(
                     new HighestMarks(
@@ -88,7 +110,9 @@ final class MemberStates {
             Member member = members.get(node);
             boolean news = member == null || entry.process().bootCounter() > member.process.bootCounter();
             if (news && !entry.state().isPresent()) {
-                adoptGone(member, entry, now);
+                if (credible || entry.state() == MemberState.LEFT) {
+                    adoptGone(member, entry, now);
+                }
                 return null;
             }
             Member claimed = news ? hear(alive, teller, now) : null;
@@ -97,7 +121,8 @@ final class MemberStates {
             }
         }
         MemberState state = entry.state() == MemberState.DEAD ? MemberState.SUSPECT : entry.state();
-        return hear(Delta.accusation(entry.process(), entry.incarnation(), state, local.node()), teller, now);
+        NodeId accuser = credible ? local.node() : teller;
+        return hear(Delta.accusation(entry.process(), entry.incarnation(), state, accuser), teller, now);
     }
 
     /** Records a previously unknown process that has ended, but only for a known node or a ring member. */
@@ -171,9 +196,20 @@ final class MemberStates {
         MemberView before = member.view();
         member.incarnation = delta.incarnation();
         changeState(member, MemberState.SUSPECT, now);
-        member.suspicion = new Suspicion(local.config, members.size(), delta.accuser(), now);
+        member.suspicion = new Suspicion(local.config, witnesses(member), delta.accuser(), now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
         spreader.spread(delta);
+    }
+
+    /** The number of members that a suspicion can count on: those of this region, and the suspect. */
+    private int witnesses(Member suspect) {
+        if (!local.regions.hasRegions()) {
+            return members.size();
+        }
+        long others = members.all().stream()
+                .filter(member -> member == suspect || (member.isPresent() && local.regions.isLocal(member.node())))
+                .count();
+        return 1 + (int) others;
     }
 
     private void gone(@Nullable Member member, Delta delta, long now) {

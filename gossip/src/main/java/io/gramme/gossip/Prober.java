@@ -100,12 +100,15 @@ final class Prober {
         begin(member, start, local.config.probeIntervalMillis()).ofLink = pings;
     }
 
+    /** Helpers come from this region, because a missing nack must indicate a local problem and not a cut link. */
     private void askOthers(Probe probe) {
         probe.indirect = true;
         NodeId target = probe.target.node();
         List<Member> helpers = members.pick(
                 local.config.indirectProbes(),
-                member -> member.state == MemberState.ALIVE && !member.node().equals(target));
+                member -> member.state == MemberState.ALIVE
+                        && !member.node().equals(target)
+                        && local.regions.isLocal(member.node()));
         probe.helpers = helpers.size();
         Message ask = new Message.IndirectPing(probe.sequence, target, probe.target.bootCounter(), probe.address);
         for (Member helper : helpers) {
@@ -129,7 +132,8 @@ final class Prober {
             return;
         }
         local.tally.probesFailed++;
-        local.health.add(probe.helpers > 0 ? Math.max(0, probe.helpers - probe.nacks) : 1);
+        int unaided = local.regions.isLocal(probe.target.node()) ? 1 : 0;
+        local.health.add(probe.helpers > 0 ? Math.max(0, probe.helpers - probe.nacks) : unaided);
         if (member != null && known && local.able) {
             beliefs.accuse(member, MemberState.SUSPECT, now);
             if (probe.nacks < probe.helpers) {

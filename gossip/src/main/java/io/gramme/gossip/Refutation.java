@@ -48,15 +48,16 @@ final class Refutation {
         if (delta.incarnation() < local.incarnation) {
             spreader.spread(local.delta());
         } else if (local.able) {
-            refute(delta.incarnation());
+            refute(delta.incarnation(), local.regions.isLocal(delta.accuser()));
         } else {
             accusedIncarnation = Math.max(accusedIncarnation, delta.incarnation());
         }
     }
 
-    private void refute(long incarnation) {
+    /** @param nearby whether the accuser is in this region; otherwise the link is more likely at fault than this process */
+    private void refute(long incarnation, boolean nearby) {
         local.incarnation = incarnation + 1;
-        local.health.add(1);
+        local.health.add(nearby ? 1 : 0);
         local.tally.refutations++;
         spreader.spread(local.delta());
     }
@@ -64,7 +65,7 @@ final class Refutation {
     /** Refutes the accusations that arrived while this process was unhealthy. */
     void onAble() {
         if (accusedIncarnation >= local.incarnation) {
-            refute(accusedIncarnation);
+            refute(accusedIncarnation, true);
         }
         accusedIncarnation = -1;
     }

@@ -17,6 +17,9 @@ final class StateExchange {
     /** The deadline of the first push-pull, which catches up on gossip missed while many members start together. */
     private static final int SETTLING_MILLIS = 5_000;
 
+    /** The reconnect interval while a member of another region is dead, since replication lags until it is back. */
+    private static final int REGION_RETRY_MILLIS = 5_000;
+
     private final Local local;
     private final MemberTable members;
     private final StateMessages messages;
@@ -61,12 +64,28 @@ final class StateExchange {
         }
         if (reconnectMillis <= now) {
             reconnect();
-            int interval = members.isAlone() ? local.config.seedRetryMillis() : local.config.reconnectMillis();
+            int interval = reconnectIntervalMillis();
             // Jitter of 10% in each direction keeps the members' cycles from synchronizing.
             reconnectMillis = now + interval - interval / 10 + local.chance.nextInt(interval / 5 + 1);
-        } else if (members.isAlone()) {
-            reconnectMillis = Math.min(reconnectMillis, now + local.config.seedRetryMillis());
+        } else if (members.isAlone() || missesAnotherRegion()) {
+            reconnectMillis = Math.min(reconnectMillis, now + reconnectIntervalMillis());
         }
+    }
+
+    private int reconnectIntervalMillis() {
+        if (members.isAlone()) {
+            return local.config.seedRetryMillis();
+        }
+        int usual = local.config.reconnectMillis();
+        return missesAnotherRegion() ? Math.min(usual, REGION_RETRY_MILLIS) : usual;
+    }
+
+    private boolean missesAnotherRegion() {
+        return local.regions.hasRegions()
+                && members.all().stream()
+                        .anyMatch(member -> member.state == MemberState.DEAD
+                                && members.isRingMember(member.node())
+                                && !local.regions.isLocal(member.node()));
     }
 
     long dueMillis() {

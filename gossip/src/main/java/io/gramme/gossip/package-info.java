@@ -20,6 +20,9 @@
  *   <li>The first push-pull happens within five seconds.
  * </ul>
  *
+ * <p>In a cluster with regions, only a member's own region can make it suspect there, and indirect probes use helpers
+ * of the prober's region ({@code RegionMap}).
+ *
  * <p>A signed packet can be replayed. A replay cannot restore an older entry, but an old ack may count for a probe in
  * flight.
  *

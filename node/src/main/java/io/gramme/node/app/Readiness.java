@@ -83,7 +83,7 @@ final class Readiness {
             return Optional.empty();
         }
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
-        List<Integer> others = ring.members().all().stream()
+        List<Integer> others = ring.localMembers().stream()
                 .map(Member::index)
                 .filter(node -> node != view.selfIndex())
                 .toList();

@@ -298,4 +298,25 @@ class TokenSpreadSimTest {
         assertThat(made.reach().pending()).isEmpty();
         assertThat(standing(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.GOOD);
     }
+
+    @Test
+    void aRegionThatIsCutOffRevokesTokensButCreatesNone() {
+        RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(200));
+        done(scene.cluster, create(scene.process(0), "root", Permission.ADMIN));
+        done(scene.cluster, create(scene.process(0), "cart", Permission.READ));
+        scene.cut("us");
+
+        done(scene.cluster, revoke(scene.process(3), "cart"));
+        assertThat(standing(scene.process(5), "cart")).isEqualTo(AccessTokenStatus.REVOKED);
+        assertThat(standing(scene.process(0), "cart")).isEqualTo(standing(scene.process(0), "root"));
+        // The other region may have revoked the caller's token.
+        assertThat(ended(scene.cluster, create(scene.process(3), "late", Permission.READ)))
+                .isInstanceOfSatisfying(
+                        Refused.class, refused -> assertThat(refused.reason()).isEqualTo(Reason.NO_MAJORITY));
+
+        scene.run(Duration.ofMinutes(1));
+        scene.heal();
+        scene.run(Duration.ofSeconds(15));
+        assertThat(scene.cluster.alive()).allMatch(process -> standing(process, "cart") == AccessTokenStatus.REVOKED);
+    }
 }

@@ -12,7 +12,6 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -61,8 +60,10 @@ public final class PeerClocks {
      * One peer's clock reading.
      *
      * @param distanceMillis the peer's wall clock minus this node's monotonic clock
+     * @param errorMillis for a peer in another region, half the round trip, by which a slow direction or a handshake
+     *     may have distorted the reading; otherwise 0
      */
-    private record ClockReading(long distanceMillis, long atMillis) {}
+    private record ClockReading(long distanceMillis, long errorMillis, long atMillis) {}
 
     /**
      * The two peer clocks that bound the median of all clocks, including this node's, as offsets from this node's
@@ -157,14 +158,14 @@ public final class PeerClocks {
         return known > members.size() / 2;
     }
 
-    /** The largest difference between this node's wall clock and a peer's, or 0 without readings. */
+    /** The largest difference between this node's wall clock and a peer's that the readings prove, or 0. */
     public long greatestSkewMillis() {
         long now = ports.clock().monotonicMillis();
         long wall = ports.clock().ownWallMillis();
-        return Arrays.stream(distances(now, FRESH_MILLIS))
-                .map(distance -> Math.abs(wall - now - distance))
-                .max()
-                .orElse(0);
+        return heard.values().stream()
+                .filter(one -> now - one.atMillis() <= FRESH_MILLIS)
+                .mapToLong(one -> Math.abs(wall - now - one.distanceMillis()) - one.errorMillis())
+                .reduce(0, Math::max);
     }
 
     private void ask() {
@@ -193,7 +194,13 @@ public final class PeerClocks {
     private void onAnswer(NodeId peer, long wallMillis, long sentMillis) {
         long now = ports.clock().monotonicMillis();
         long middle = sentMillis + (now - sentMillis) / 2;
-        heard.put(peer, new ClockReading(wallMillis - middle, now));
+        Ring ring = ports.views().current().ring();
+        boolean remote = ring != null
+                && ring.members()
+                        .byId(peer)
+                        .filter(member -> !ring.isLocal(member.index()))
+                        .isPresent();
+        heard.put(peer, new ClockReading(wallMillis - middle, remote ? now - middle : 0, now));
         pauseMillis = PAUSE_MILLIS;
         settle();
     }

@@ -31,7 +31,7 @@ public final class ClusterView {
      *     and its store accepts writes
      */
     public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
-        this(ring, self, peers, new Self(mayCoordinate, true, "", List.of(), OtherClusters.NONE, Set.of()));
+        this(ring, self, peers, new Self(mayCoordinate, true, "", Map.of(), List.of(), OtherClusters.NONE, Set.of()));
     }
 
     /** This node's own state and findings; see the methods of the same names. */
@@ -39,6 +39,7 @@ public final class ClusterView {
             boolean mayCoordinate,
             boolean isDiskConfirmed,
             String lostMajority,
+            Map<String, String> unreachableRegions,
             List<String> unheard,
             OtherClusters otherClusters,
             Set<Integer> voteless) {}
@@ -107,12 +108,17 @@ public final class ClusterView {
         return itself.isDiskConfirmed;
     }
 
-    /** A message that names the missing members if this node cannot reach a majority; otherwise empty. */
+    /** A message that names the missing members if this node cannot reach a majority of its region; otherwise empty. */
     public String lostMajority() {
         return itself.lostMajority;
     }
 
-    /** The names of the unreachable members while there is no majority, so that operators need not query them. */
+    /** A message for each other region of which this node cannot reach a majority, by the region's name. */
+    public Map<String, String> unreachableRegions() {
+        return itself.unreachableRegions;
+    }
+
+    /** The names of the unreachable members of the regions without a majority, so that operators need not query them. */
     public List<String> unheard() {
         return itself.unheard;
     }

@@ -72,7 +72,10 @@ public final class ClusterViewPublisher {
         this.self = self;
         this.diskConfirmed = newDisk;
         ClusterView first = new ClusterView(
-                null, self, Map.of(), new ClusterView.Self(false, newDisk, "", List.of(), otherClusters, Set.of()));
+                null,
+                self,
+                Map.of(),
+                new ClusterView.Self(false, newDisk, "", Map.of(), List.of(), otherClusters, Set.of()));
         ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
     }
 
@@ -170,10 +173,11 @@ public final class ClusterViewPublisher {
         publishing = false;
         boolean alone = ring != null && ring.members().all().size() == 1;
         String lostMajority = troubles == null ? "" : troubles.lostMajority();
+        Map<String, String> regions = troubles == null ? Map.of() : troubles.unreachableRegions();
         List<String> unheard = troubles == null ? List.of() : troubles.unheard();
         boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
-        ClusterView.Self itself =
-                new ClusterView.Self(mayCoordinate(), confirmed, lostMajority, unheard, otherClusters, voteless());
+        ClusterView.Self itself = new ClusterView.Self(
+                mayCoordinate(), confirmed, lostMajority, regions, unheard, otherClusters, voteless());
         ClusterView view = new ClusterView(ring, self, peers(), itself);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);

@@ -4,9 +4,12 @@ import io.gramme.gossip.MemberView;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Tracks connectivity problems with individual peers and the loss of a majority, and reports changes as cluster events.
+ * Tracks connectivity problems with individual peers and the loss of a majority in each region, and reports changes as cluster events.
  * These problems begin and end with the passage of time, so this class must be polled. Confined to the control loop.
  */
 final class ConnectivityMonitor {
@@ -25,8 +28,9 @@ final class ConnectivityMonitor {
     private final BooleanSupplier silence;
     private final ClusterEvents events;
     private Map<NodeId, Set<PeerProblem>> known = new HashMap<>();
-    private final MajorityMonitor majority = new MajorityMonitor();
-    private String lostMajority = "";
+    private Map<Scope, MajorityMonitor> majorities = new LinkedHashMap<>();
+
+    private record Scope(String region, boolean local) {}
 
     /**
      * @param members supplies a node's gossip state
@@ -50,7 +54,7 @@ final class ConnectivityMonitor {
             // The first view with a ring arrives in a separate task, which may run late after a process pause.
             return false;
         }
-        boolean changed = lookForMajority(view, ring, nowMillis);
+        boolean changed = lookForMajorities(view, ring, nowMillis);
         Map<NodeId, Set<PeerProblem>> found = new HashMap<>();
         for (Member member : ring.members().all()) {
             boolean another = !member.id().equals(view.self());
@@ -67,14 +71,31 @@ final class ConnectivityMonitor {
         return changed;
     }
 
-    /** A message if this node cannot reach a majority; otherwise empty. */
+    /** A message if this node cannot reach a majority of its own region; otherwise empty. */
     String lostMajority() {
-        return lostMajority;
+        return majorities.entrySet().stream()
+                .filter(entry -> entry.getKey().local)
+                .map(entry -> entry.getValue().lost())
+                .findFirst()
+                .orElse("");
     }
 
-    /** The names of the unreachable members while there is no majority. */
+    /** A message for each other region of which this node cannot reach a majority, by the region's name. */
+    SortedMap<String, String> unreachableRegions() {
+        SortedMap<String, String> unreachable = new TreeMap<>();
+        majorities.forEach((scope, majority) -> {
+            if (!scope.local && !majority.lost().isEmpty()) {
+                unreachable.put(scope.region, majority.lost());
+            }
+        });
+        return Collections.unmodifiableSortedMap(unreachable);
+    }
+
+    /** The names of the unreachable members of the regions without a majority. */
     List<String> unheard() {
-        return majority.unheard();
+        return majorities.values().stream()
+                .flatMap(majority -> majority.unheard().stream())
+                .toList();
     }
 
     /** Returns the current problems with a peer. */
@@ -100,20 +121,45 @@ final class ConnectivityMonitor {
         return verdict == Liveness.ALIVE && silent ? Liveness.SUSPECT : verdict;
     }
 
-    private boolean lookForMajority(ClusterView view, Ring ring, long nowMillis) {
-        String before = lostMajority;
+    private boolean lookForMajorities(ClusterView view, Ring ring, long nowMillis) {
+        Map<Scope, MajorityMonitor> current = new LinkedHashMap<>();
+        boolean changed = false;
+        for (Region region : ring.regions().all()) {
+            Scope scope = new Scope(
+                    ring.regions().isSeveral() ? region.name() : "",
+                    region.id() == ring.region().id());
+            MajorityMonitor kept = majorities.remove(scope);
+            MajorityMonitor majority = kept == null ? new MajorityMonitor(scope.region, scope.local) : kept;
+            current.put(scope, majority);
+            changed |= lookForMajority(majority, view, others(view, ring, region), nowMillis);
+        }
+        for (MajorityMonitor obsolete : majorities.values()) {
+            changed |= !obsolete.lost().isEmpty();
+        }
+        majorities = current;
+        return changed;
+    }
+
+    private SortedMap<String, Liveness> others(ClusterView view, Ring ring, Region region) {
         SortedMap<String, Liveness> others = new TreeMap<>();
         for (Member member : ring.members().all()) {
-            if (member.index() != view.selfIndex() && member.state() != MemberState.LOST) {
+            boolean counts = member.region() == region.id() && member.state() != MemberState.LOST;
+            if (counts && member.index() != view.selfIndex()) {
                 others.put(member.name(), heard(member, view));
             }
         }
-        lostMajority = majority.look(view.selfName(), others, silence.getAsBoolean(), nowMillis);
-        if (before.isEmpty() && !lostMajority.isEmpty()) {
-            events.alarm(lostMajority);
-        } else if (!before.isEmpty() && lostMajority.isEmpty()) {
+        return others;
+    }
+
+    private boolean lookForMajority(
+            MajorityMonitor majority, ClusterView view, SortedMap<String, Liveness> others, long nowMillis) {
+        String before = majority.lost();
+        String lost = majority.look(view.selfName(), others, silence.getAsBoolean(), nowMillis);
+        if (before.isEmpty() && !lost.isEmpty()) {
+            events.alarm(lost);
+        } else if (!before.isEmpty() && lost.isEmpty()) {
             events.tell("resolved: " + before);
         }
-        return !before.equals(lostMajority);
+        return !before.equals(lost);
     }
 }

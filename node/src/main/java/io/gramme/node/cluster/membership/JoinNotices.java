@@ -4,14 +4,16 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.ProvisionalNames;
+import io.gramme.ring.Ring;
 import java.util.Optional;
 
-/** Notifies the operator if this node has not joined the ring, or is a member under another name. */
+/** Notifies the operator if this node has not joined the ring, or is a member under another name or in another region. */
 final class JoinNotices {
     private JoinNotices() {}
 
-    /** @param name the configured node name */
-    static void tell(ClusterEvents events, Members members, NodeId self, String name) {
+    static void tell(ClusterEvents events, Ring ring, NodeId self, NodeProfile own) {
+        Members members = ring.members();
+        String name = own.name();
         Optional<Member> seat = members.byId(self);
         String shown = nameBeforeJoining(members, self, name);
         if (seat.isPresent()) {
@@ -19,12 +21,35 @@ final class JoinNotices {
                 events.tell("this node is " + seat.get().name() + " in the ring and " + name
                         + " in its configuration; the ring's name is in use");
             }
+            tellRegion(events, ring, own.region());
         } else if (members.byName(name).isPresent()) {
             events.alarm("the ring has a node " + name + " with another identity, so this node is named " + shown
                     + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " "
                     + shown);
+        } else if (own.region().isEmpty() && ring.regions().isSeveral()) {
+            events.alarm("this node cannot join the ring, because the cluster has several regions and node.region is"
+                    + " empty; set it and restart the node");
+        } else if (!own.region().isEmpty()
+                && ring.regions().byName(own.region()).isEmpty()) {
+            events.tell("this node has not joined the ring, which has no region " + own.region()
+                    + "; to add the region, start all of its nodes and run gramme plan region add " + own.region());
         } else {
             events.tell("this node has not joined the ring; to add it, run gramme plan join " + name);
+        }
+    }
+
+    /** A name that the ring lacks is expected after a region was renamed. The name of another region is a mistake. */
+    private static void tellRegion(ClusterEvents events, Ring ring, String configured) {
+        if (configured.isEmpty() || configured.equals(ring.region().name())) {
+            return;
+        }
+        String difference = "this node is in region " + ring.region().name() + " in the ring and in " + configured
+                + " in its configuration; the ring's region is in use";
+        if (ring.regions().byName(configured).isPresent()) {
+            events.alarm(difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
+                    + " its data directory and let it join again");
+        } else {
+            events.tell(difference);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that this node and the peers it can reach are not a majority of the ring members. It is polled several times
+ * Detects that this node and the peers it can reach are not a majority of the members of one region. It is polled several times
  * per second. After a process pause, it waits for new packets before it reports anything. A pure state machine,
  * confined to the control loop.
  */
@@ -21,6 +21,8 @@ final class MajorityMonitor {
 
     private static final int NAMED = 5;
 
+    private final String region;
+    private final boolean local;
     private long firstMillis = -1;
     private long lookedMillis;
     /** The time at which the majority was lost. */
@@ -32,6 +34,15 @@ final class MajorityMonitor {
 
     private String lost = "";
     private List<String> unheard = List.of();
+
+    /**
+     * @param region the region's name for messages; empty if the cluster has only one
+     * @param local whether this node is in that region, and counts towards its majority
+     */
+    MajorityMonitor(String region, boolean local) {
+        this.region = region;
+        this.local = local;
+    }
 
     /**
      * Performs one check.
@@ -54,7 +65,7 @@ final class MajorityMonitor {
         List<String> missed = others.keySet().stream()
                 .filter(name -> isUnheard(others.get(name), silent, starting))
                 .toList();
-        int all = others.size() + 1;
+        int all = others.size() + (local ? 1 : 0);
         if (2 * (all - missed.size()) > all) {
             without = false;
             unheard = List.of();
@@ -71,6 +82,11 @@ final class MajorityMonitor {
         return lost;
     }
 
+    /** The result of the last check. */
+    String lost() {
+        return lost;
+    }
+
     /** The names of the unreachable members while there is no majority. */
     List<String> unheard() {
         return unheard;
@@ -80,10 +96,15 @@ final class MajorityMonitor {
         return liveness == Liveness.UNKNOWN ? !starting : silent || liveness != Liveness.ALIVE;
     }
 
-    private static String text(String self, List<String> unheard) {
+    private String text(String self, List<String> unheard) {
         String names = String.join(", ", unheard.subList(0, Math.min(NAMED, unheard.size())));
         String more = unheard.size() > NAMED ? " and " + (unheard.size() - NAMED) + " more" : "";
-        return self + " cannot reach a majority of the nodes: no contact with " + names + more
+        if (!local) {
+            return self + " cannot reach region " + region + ": no contact with " + names + more
+                    + "; either they are down or the link between the regions is cut";
+        }
+        return self + " cannot reach a majority of the nodes" + (region.isEmpty() ? "" : " in region " + region)
+                + ": no contact with " + names + more
                 + "; either they are down or the network has cut " + self + " off, unless the machines are overloaded";
     }
 }

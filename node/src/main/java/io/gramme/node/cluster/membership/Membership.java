@@ -44,6 +44,7 @@ public final class Membership {
     private final StallDetector health;
     private final GossipDriver driver;
     private final PeerAddressBook peers;
+    private final PeerRegions regions;
     private final KnownPeerStore memory;
     private final GossipCounts gossipCounts;
     private final GenerationUpdater raiser;
@@ -112,6 +113,7 @@ public final class Membership {
         this.health = new StallDetector(ports.view(), ports.watched(), this::onHealth);
         this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
         this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
+        this.regions = new PeerRegions(self(), driver, peers);
         this.memory = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
         this.gossipCounts = new GossipCounts(ports.metrics());
         this.raiser = new GenerationUpdater(parts, this::onRaised, ports.fatal());
@@ -156,11 +158,7 @@ public final class Membership {
                 joining.seeds().stream().map(GossipConversions::gossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
         tellRing();
-        JoinNotices.tell(
-                parts.events(),
-                first.ring().members(),
-                self(),
-                announced.profile().name());
+        JoinNotices.tell(parts.events(), first.ring(), self(), profile());
         if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
             parts.board().bar(WriteBlock.UNANSWERED, false);
         } else {
@@ -194,8 +192,9 @@ public final class Membership {
     }
 
     private void tellRing() {
-        Members members =
-                Invariants.present(known, "joined without a ring").ring().members();
+        Ring ring = Invariants.present(known, "joined without a ring").ring();
+        Members members = ring.members();
+        regions.onRing(ring, profile());
         driver.on((gossip, now) -> gossip.onRingMembers(
                 now,
                 members.all().stream()
@@ -439,6 +438,7 @@ public final class Membership {
             announced.onMemberAlive(now());
             parts.board().bar(WriteBlock.UNANSWERED, false);
         }
+        regions.onMember(after);
         peers.heard(
                 GossipConversions.ring(after.node()),
                 GossipConversions.transport(after.meta().peer()));
@@ -459,7 +459,8 @@ public final class Membership {
     }
 
     private void onForgotten(MemberView last) {
-        peers.forget(GossipConversions.ring(last.node()));
+        peers.forget(idOf(last));
+        regions.forget(idOf(last));
         parts.board().publish();
         KnownRing ring = known;
         boolean left = ring != null && ring.ring().members().hasDeparted(GossipConversions.ring(last.node()));

@@ -9,6 +9,7 @@ import io.gramme.ring.Ring;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class PeerAddressBook {
     private final NodeTransport transport;
     private final Map<NodeId, PeerAddress> heard = new HashMap<>();
     private Map<NodeId, PeerAddress> published = Map.of();
+    private Set<NodeId> remote = Set.of();
     private @Nullable Ring ring;
 
     PeerAddressBook(NodeId self, NodeTransport transport) {
@@ -30,6 +32,14 @@ final class PeerAddressBook {
     void ring(Ring newest) {
         ring = newest;
         publish();
+    }
+
+    /** Sets the nodes that are in other regions. */
+    void remote(Set<NodeId> nodes) {
+        if (!nodes.equals(remote)) {
+            remote = nodes;
+            transport.publish(PeerDirectory.of(published, remote));
+        }
     }
 
     void heard(NodeId node, PeerAddress address) {
@@ -62,7 +72,7 @@ final class PeerAddressBook {
         addresses.putAll(heard);
         if (!addresses.equals(published)) {
             published = Collections.unmodifiableMap(addresses);
-            transport.publish(PeerDirectory.of(addresses));
+            transport.publish(PeerDirectory.of(addresses, remote));
         }
     }
 }

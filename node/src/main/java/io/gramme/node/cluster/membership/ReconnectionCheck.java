@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Tracks whether a restarted member has connections to and from every live member. A connection carries requests in
+ * Tracks whether a restarted member has connections to and from every live member of its region. A connection carries requests in
  * one direction only, so a node that reaches its peers may still be unreachable for them, typically because DNS still
  * returns its old address. Stopping another node at that time would cost quorums.
  *
@@ -84,7 +84,7 @@ public final class ReconnectionCheck {
         if (ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return List.of();
         }
-        return ring.members().all().stream()
+        return ring.localMembers().stream()
                 .filter(member -> member.index() != view.selfIndex())
                 .filter(member -> !view.peer(member.index()).liveness().isGone())
                 .toList();

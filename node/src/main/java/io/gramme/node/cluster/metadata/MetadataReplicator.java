@@ -47,6 +47,7 @@ public final class MetadataReplicator {
     private static final long FIRST_ASK_MILLIS = 100;
     private static final long ASK_MILLIS = 500;
     private static final int MOST_ASKED = 5;
+    private static final int RETURN_ATTEMPTS = 4;
     /** How long a starting node waits for the first response from any peer. */
     private static final long ALONE_MILLIS = 2_000;
 
@@ -150,9 +151,18 @@ public final class MetadataReplicator {
             Liveness was = before.peer(member.index()).liveness();
             boolean gone = was == Liveness.DEAD || was == Liveness.LEFT;
             if (gone && after.peer(member.index()).liveness() == Liveness.ALIVE) {
-                exchange(member.id(), given -> {});
+                exchangeAfterReturn(member.id(), RETURN_ATTEMPTS);
             }
         }
+    }
+
+    /** Retries, because gossip can see the peer again before the transport has reconnected. */
+    private void exchangeAfterReturn(NodeId peer, int attempts) {
+        exchange(peer, given -> {
+            if (given == PushResult.NOT_YET && attempts > 1) {
+                ports.timers().schedule(ASK_MILLIS, () -> exchangeAfterReturn(peer, attempts - 1));
+            }
+        });
     }
 
     /** Whether this node is an initial member. No map existed before the first ring. */

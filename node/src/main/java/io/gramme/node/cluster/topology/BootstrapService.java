@@ -414,7 +414,7 @@ final class BootstrapService {
                 own,
                 ports.proposals().randomness().nextLong(),
                 BUDGET_MILLIS,
-                RingRegister.PHASE_MILLIS);
+                RingRegister.phaseMillis(ring));
         ports.events()
                 .tell("bootstrapping the cluster with "
                         + initialMembers.stream()

@@ -4,10 +4,12 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.KnownRing;
+import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -58,6 +60,19 @@ public final class RingProposer {
             }
         }
         return dead;
+    }
+
+    /** Whether this node is cut off from the other regions' voters, and too few remain to decide a ring version. */
+    public boolean isCutOffFromVoters(Ring ring) {
+        if (!ring.regions().isSeveral()) {
+            return false;
+        }
+        ClusterView view = board.current();
+        List<Integer> voters = ring.group().nodes();
+        long present = voters.stream()
+                .filter(node -> ring.isLocal(node) || view.peer(node).liveness() == Liveness.ALIVE)
+                .count();
+        return present <= voters.size() / 2;
     }
 
     /** Returns the members that are not gone and report a condition, including this node. */

@@ -38,7 +38,9 @@ public final class RingRegister {
     private static final int TERM_BUDGET_MILLIS = 2_000;
 
     /** The first attempt succeeds if two fsyncs take no longer than this. */
-    static final int PHASE_MILLIS = 500;
+    private static final int PHASE_MILLIS = 500;
+    /** Also allows for a round trip between regions, and for the handshake of a new connection. */
+    private static final int WIDE_AREA_PHASE_MILLIS = 1_500;
 
     private final Ports ports;
     private final RingStore keeper;
@@ -93,7 +95,13 @@ public final class RingRegister {
                 .map(Member::index)
                 .limit(ProposalPlan.MAX_ACCEPTORS)
                 .toList();
-        propose(known, next, members, TERM_BUDGET_MILLIS, onProposed);
+        int budgetMillis = known.ring().regions().isSeveral() ? BUDGET_MILLIS : TERM_BUDGET_MILLIS;
+        propose(known, next, members, budgetMillis, onProposed);
+    }
+
+    /** How long the first attempt waits for each phase's responses from the members of this ring. */
+    static int phaseMillis(Ring ring) {
+        return ring.regions().isSeveral() ? WIDE_AREA_PHASE_MILLIS : PHASE_MILLIS;
     }
 
     private void propose(
@@ -110,7 +118,7 @@ public final class RingRegister {
                 Math.max(0, ownIndexIn(known.ring())),
                 ports.proposals().randomness().nextLong(),
                 budgetMillis,
-                PHASE_MILLIS);
+                phaseMillis(known.ring()));
         ProposalShell.start(plan, ports.proposals(), courier(known.ring()), outcome -> {
             proposing = false;
             if (outcome instanceof Outcome.Decided decided) {

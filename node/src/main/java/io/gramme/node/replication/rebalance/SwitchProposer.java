@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 /**
  * Proposes the next ring version from the members' reports: it switches partitions that all live owners have sealed,
  * and retires members that no longer own anything. It proposes one ring version at a time, so at most one per round.
- * Confined to the control loop.
+ * It handles only this node's region, because members of another one may merely be cut off. Confined to the control loop.
  */
 final class SwitchProposer {
     /** How long an unreachable leaving member has to return and hand off data that only it may hold. */
@@ -62,7 +62,8 @@ final class SwitchProposer {
     /** @param ringAgeMillis how long this node has used the ring of the reports */
     void onReports(MemberReports reports, long ringAgeMillis) {
         Ring ring = reports.ring();
-        if (busy || !ring.equals(rings.ring())) {
+        // A seal rejects some writes until the switch, which cannot be decided without the voters.
+        if (busy || !ring.equals(rings.ring()) || rings.isCutOffFromVoters(ring)) {
             return;
         }
         SwitchRules.Next next = SwitchRules.next(ring, reports.live(), reports.states());

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class MajorityMonitorTest {
     private static final long EVERY_MILLIS = 500;
 
-    private final MajorityMonitor watch = new MajorityMonitor();
+    private final MajorityMonitor watch = new MajorityMonitor("", true);
     private final SortedMap<String, Liveness> others = new TreeMap<>();
     private boolean silent;
     private long now = 5_000;

@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.datagram.DatagramSocket;
+import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
@@ -84,16 +85,33 @@ public final class VertxSockets {
 
     /** Dials IP addresses. A stream belongs to the event loop that dialed it. */
     public Network network() {
-        return this::dial;
+        return network(times.connect());
     }
 
-    private void dial(PeerAddress address, boolean encrypted, Network.OnDialed onDialed) {
+    private Network network(int timeoutMillis) {
+        return new Network() {
+            @Override
+            public void dial(PeerAddress address, boolean encrypted, OnDialed onDialed) {
+                connect(address, encrypted, timeoutMillis, onDialed);
+            }
+
+            @Override
+            public Network wideArea() {
+                return network(times.wideAreaConnect());
+            }
+        };
+    }
+
+    private void connect(PeerAddress address, boolean encrypted, int timeoutMillis, Network.OnDialed onDialed) {
         if (!IpAddresses.isValid(address.host())) {
             failLater(onDialed);
             return;
         }
         try {
-            client.connect(address.port(), address.host())
+            client.connect(new ConnectOptions()
+                            .setHost(address.host())
+                            .setPort(address.port())
+                            .setTimeout(timeoutMillis))
                     .onComplete(result ->
                             onDialed.onDialed(result.succeeded() ? dialed(result.result(), encrypted) : null));
         } catch (IllegalStateException closed) {

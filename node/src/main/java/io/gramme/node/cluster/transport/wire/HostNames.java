@@ -69,6 +69,11 @@ public final class HostNames {
             }
 
             @Override
+            public Network wideArea() {
+                return network(sockets.wideArea());
+            }
+
+            @Override
             public boolean doubt(PeerAddress peer) {
                 return !isAddress(peer.host()) && distrusted(peer.host());
             }

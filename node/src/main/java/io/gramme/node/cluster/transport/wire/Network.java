@@ -14,6 +14,11 @@ public interface Network {
      */
     void dial(PeerAddress address, boolean encrypted, OnDialed onDialed);
 
+    /** Returns the same network with the longer connect timeout for peers in other regions. */
+    default Network wideArea() {
+        return this;
+    }
+
     /**
      * Reports that the connection to this address broke or reached the wrong node, so that its host name is resolved
      * again soon.

@@ -157,7 +157,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         state = State.DIALING;
         redial = null;
         int dial = ++dials;
-        network().dial(address, isEncrypted(), pipe -> onDialed(dial, pipe));
+        Network network = shard.isRemote(address) ? network().wideArea() : network();
+        network.dial(address, isEncrypted(), pipe -> onDialed(dial, pipe));
     }
 
     private boolean isEncrypted() {

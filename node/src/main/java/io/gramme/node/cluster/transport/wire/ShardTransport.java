@@ -111,6 +111,10 @@ final class ShardTransport implements Transport, Connection.Owner {
         return oldestVersion;
     }
 
+    boolean isRemote(PeerAddress address) {
+        return directory.isRemote(address);
+    }
+
     long nowMillis() {
         return node.ports().clock().monotonicMillis();
     }

@@ -42,7 +42,12 @@ public record TransportConfig(
      * @param backoffMax the longest reconnect delay; each actual delay is drawn from the upper half of the current one
      */
     public record Times(
-            int connect, int handshake, int pingAfter, int idle, int unused, int backoffMin, int backoffMax) {}
+            int connect, int handshake, int pingAfter, int idle, int unused, int backoffMin, int backoffMax) {
+        /** The dial timeout for a peer in another region, which allows for a lost packet. */
+        public int wideAreaConnect() {
+            return 3 * connect;
+        }
+    }
 
     public static final TransportConfig DEFAULTS = new TransportConfig(
             2048, 1 << 20, 36 << 20, 64 << 20, 1 << 14, new Times(1_000, 3_000, 2_000, 6_000, 120_000, 100, 5_000));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one process has of the network, as {@code transport.vertx} has it of the operating system. */
 public final class SimSockets {
-    private static final long CONNECT_NANOS = TransportConfig.DEFAULTS.times().connect() * 1_000_000L;
+    private static final TransportConfig.Times TIMES = TransportConfig.DEFAULTS.times();
 
     private static final byte[] PLAIN = {};
 
@@ -106,7 +106,21 @@ public final class SimSockets {
 
     /** Opens streams that belong to one of the loops. */
     public Network network(int loop) {
-        return (to, encrypted, onDialed) -> new Dial(loops.get(loop), to, encrypted, onDialed).send();
+        return network(loops.get(loop), TIMES.connect());
+    }
+
+    private Network network(SimExecutor loop, int timeoutMillis) {
+        return new Network() {
+            @Override
+            public void dial(PeerAddress to, boolean encrypted, OnDialed onDialed) {
+                new Dial(loop, to, encrypted, timeoutMillis, onDialed).send();
+            }
+
+            @Override
+            public Network wideArea() {
+                return network(loop, TIMES.wideAreaConnect());
+            }
+        };
     }
 
     /** A dial under way. As in TCP, the acceptor learns of the stream from the third packet, which the first bytes follow. */
@@ -119,13 +133,13 @@ public final class SimSockets {
         private final SimLoop.Event timeout;
         private boolean over;
 
-        Dial(SimExecutor loop, PeerAddress to, boolean encrypted, OnDialed onDialed) {
+        Dial(SimExecutor loop, PeerAddress to, boolean encrypted, int timeoutMillis, OnDialed onDialed) {
             this.loop = loop;
             this.to = to;
             this.encrypted = encrypted;
             this.onDialed = onDialed;
             this.there = new Direction(machine(), SimNetwork.machine(to));
-            this.timeout = network.loop().schedule(CONNECT_NANOS, machine(), () -> answer(null));
+            this.timeout = network.loop().schedule(timeoutMillis * 1_000_000L, machine(), () -> answer(null));
         }
 
         void send() {

@@ -1,0 +1,40 @@
+package io.gramme.gossip;
+
+import java.util.Map;
+
+/**
+ * The region of each member, which decides whose evidence counts. A probe that fails between two regions may show only
+ * a fault of the link between them. An accusation is therefore believed only if it comes from the accused member's
+ * region, or from this process's region, which shares its links. Without regions, all members count as neighbours.
+ */
+final class RegionMap {
+    private final NodeId self;
+    private Map<NodeId, Integer> regions = Map.of();
+
+    RegionMap(NodeId self) {
+        this.self = self;
+    }
+
+    /** A process that has no region itself ignores those of the others. */
+    void set(Map<NodeId, Integer> newest) {
+        regions = newest.containsKey(self) ? Map.copyOf(newest) : Map.of();
+    }
+
+    boolean hasRegions() {
+        return !regions.isEmpty();
+    }
+
+    /** Whether a node is in this process's region. */
+    boolean isLocal(NodeId node) {
+        return regions.isEmpty() || areTogether(self, node);
+    }
+
+    boolean isCredible(NodeId accuser, NodeId accused) {
+        return !regions.containsKey(accused) || isLocal(accuser) || areTogether(accuser, accused);
+    }
+
+    private boolean areTogether(NodeId one, NodeId other) {
+        Integer region = regions.get(one);
+        return region != null && region.equals(regions.get(other));
+    }
+}
