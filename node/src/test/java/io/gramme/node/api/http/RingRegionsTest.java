@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code /v1/ring} in a cluster of several regions. */
+/** What clients learn about a cluster of several regions from {@code /v1/ring} and from batches. */
 class RingRegionsTest {
     private final RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(100));
 
@@ -44,6 +44,21 @@ class RingRegionsTest {
                         .toList());
         assertThat(scene.http.data(4).get("/v1/ring").header("ETag"))
                 .isNotEqualTo(scene.http.data(0).get("/v1/ring").header("ETag"));
+    }
+
+    /** The SDK parses both with the same code. */
+    @Test
+    void theResultsOfABatchReportRegionsLikeTheHeader() {
+        StrongClient http = new StrongClient(scene.http.data(4));
+        String operations = "{'op':'get','bucket':'b','key':'k'},"
+                + "{'op':'put','bucket':'b','key':'k','text':'v','regions':'each'},"
+                + "{'op':'get','bucket':'b','key':'k','regions':'each'}";
+
+        String results = http.expect(200, DocumentClient.json("POST /v1/batch {'operations':[" + operations + "]}"))
+                .text();
+
+        assertThat(Json.parse(results.getBytes(StandardCharsets.UTF_8)).findValuesAsText("regions"))
+                .containsExactly("1/2; local=us", "2/2; local=us", "2/2; local=us");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
 import io.gramme.node.base.requests.SpanNames;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -283,14 +284,14 @@ public final class BatchRoutes {
 
         private ObjectNode read(BatchOperation operation, Key key, ReadResult result) {
             if (result instanceof ReadResult.Found found) {
-                return found(key, found.view());
+                return withRegions(found(key, found.view()), found.achieved());
             }
             if (result instanceof ReadResult.NotFound missing) {
                 ObjectNode json = failed(operation, ReadResponses.NOT_FOUND);
                 if (missing.context() != null) {
                     json.put("context", services.shown().tokens().encode(key, missing.context()));
                 }
-                return json;
+                return withRegions(json, missing.achieved());
             }
             return failed(operation, Problem.of((RequestFailure) result));
         }
@@ -314,11 +315,12 @@ public final class BatchRoutes {
             json.put("durable", written.achieved().durable());
             json.put("owners", written.achieved().owners());
             json.put("hinted", written.achieved().hinted());
-            AchievedRegions regions = written.achieved().regions();
-            if (regions != null) {
-                json.put("regions", regions.reached().size());
-            }
-            return json;
+            return withRegions(json, written.achieved());
+        }
+
+        private static ObjectNode withRegions(ObjectNode json, AchievedQuorum achieved) {
+            AchievedRegions regions = achieved.regions();
+            return regions == null ? json : json.put("regions", ValueResponses.text(regions));
         }
 
         private ObjectNode strong(BatchOperation operation, StrongRequest request, StrongResult result) {

@@ -43,14 +43,18 @@ public final class ValueResponses {
         exchange.put(Headers.REPLIES, achieved.replies() + "/" + achieved.asked());
         AchievedRegions regions = achieved.regions();
         if (regions != null) {
-            exchange.put(
-                    Headers.REGIONS, regions.reached().size() + "/" + regions.total() + "; local=" + regions.local());
+            exchange.put(Headers.REGIONS, text(regions));
         }
         if (write) {
             exchange.put(
                     Headers.DURABLE,
                     achieved.durable() + "; owners=" + achieved.owners() + "; hinted=" + achieved.hinted());
         }
+    }
+
+    /** Formats the regions that a request reached, as in {@code 1/2; local=eu}. */
+    static String text(AchievedRegions regions) {
+        return regions.reached().size() + "/" + regions.total() + "; local=" + regions.local();
     }
 
     /** Sets the context header, unless the key is strong: those have versions instead. */
