@@ -35,11 +35,10 @@ import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.feed.Feeds;
 import io.gramme.node.replication.handoff.HintTarget;
-import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.rebalance.Rebalancer;
+import io.gramme.node.replication.region.NodeRegions;
+import io.gramme.node.replication.region.RegionStatus;
 import io.gramme.node.replication.repair.DiskMonitor;
-import io.gramme.node.replication.restore.QuarantineFiles;
-import io.gramme.node.replication.strong.PromiseStore;
 import io.gramme.node.store.causality.ActorIdentity;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.engine.Engine;
@@ -81,6 +80,7 @@ public final class Node {
     private final RingService rings;
     private final CounterRangeReserver counterRange;
     private final Rebalancer moves;
+    private final NodeRegions regions;
     private final AuditLog audit;
     private final Tasks tasks;
     final NodeMaps maps;
@@ -127,14 +127,16 @@ public final class Node {
         this.audit = new AuditLog(ports.files(), ports.cells());
         String nonce = Integer.toHexString(ports.randomness().fork("tasks").nextInt(1 << 24));
         this.tasks = new Tasks(ports.clock(), nonce);
-        this.shards = new NodeShards(
-                config, shared(), membership, tasks, disk.doubts().orElse(new byte[0]));
+        NodeShard.Shared shared = shared();
+        this.shards =
+                new NodeShards(config, shared, membership, tasks, disk.doubts().orElse(new byte[0]));
         this.moves = RebalancerWiring.make(
                 config,
                 ports,
                 new RebalancerWiring.With(
                         identity, membership, board, rings, transport, hooks.budget(), disk.tenures()),
                 shards.all());
+        this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
         connect();
     }
 
@@ -162,14 +164,7 @@ public final class Node {
                 maps.buckets(),
                 counterRange,
                 hooks.budget(),
-                new QuarantineFiles(
-                        new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cells(), ports.fatal())),
-                new PurgeHorizonStore(
-                        config.replication().partitions(),
-                        disk.horizons(),
-                        NodeDisk.Cell.PURGE_HORIZONS.writer(ports),
-                        ports.control().loop()),
-                new PromiseStore(disk.promises(), NodeDisk.Cell.PROMISES.writer(ports), control()),
+                disk.stores(config, ports),
                 events,
                 hooks.syncs());
     }
@@ -478,6 +473,11 @@ public final class Node {
     /** Returns the rebalancer, which moves partitions. Control loop only. */
     public Rebalancer moves() {
         return moves;
+    }
+
+    /** Returns the lag between the regions and the progress of their changes. Thread-safe. */
+    public RegionStatus regions() {
+        return regions.status();
     }
 
     /** Returns this process's identity. Control loop only. */

@@ -5,10 +5,14 @@ import io.gramme.node.base.runtime.CellWriter;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.topology.RingService;
+import io.gramme.node.replication.purge.PurgeHorizonStore;
 import io.gramme.node.replication.rebalance.Rebalancer.Saved;
+import io.gramme.node.replication.region.SavedReports;
+import io.gramme.node.replication.restore.QuarantineFiles;
 import io.gramme.node.replication.strong.PromiseStore;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -34,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * meta/doubts      untrusted partitions: lost or restored, and not repaired yet
  * meta/keys        hash keys fixed at bootstrap
  * meta/fences      purge horizons
+ * meta/lags        the last lag reports of all members, if there are several regions
  * meta/promises    the highest ballot for the strong keys of each partition
  * </pre>
  *
@@ -55,6 +60,7 @@ record NodeDisk(
         Optional<byte[]> horizons,
         Optional<byte[]> doubts,
         Saved tenures,
+        byte[] lagReports,
         List<PromiseStore.Entry> promises) {
     static final String META = "meta";
 
@@ -74,6 +80,7 @@ record NodeDisk(
         TENURES("tenures", "this node's partition roles"),
         UNTRUSTED_PARTITIONS("doubts", "the list of untrusted partitions"),
         PROMISES("promises", "the promises for strong keys"),
+        LAG_REPORTS("lags", "the lag reports"),
         KEYS("keys", "the cluster's keys");
 
         private final String file;
@@ -172,8 +179,20 @@ record NodeDisk(
                 Cell.PURGE_HORIZONS.in(files).read(),
                 Cell.UNTRUSTED_PARTITIONS.in(files).read(),
                 Saved.read(Cell.TENURES.in(files)),
+                SavedReports.read(Cell.LAG_REPORTS.in(files)),
                 PromiseStore.read(
                         Cell.PROMISES.in(files), config.replication().partitions(), generation, identity.generation()));
+    }
+
+    /** Creates the stores through which the shards write cells and files. */
+    NodeShard.Stores stores(GrammeConfig config, NodePorts ports) {
+        SerialExecutor control = ports.control().loop();
+        return new NodeShard.Stores(
+                new QuarantineFiles(
+                        new QuarantineFiles.Ports(ports.files(), ports.clock(), ports.cells(), ports.fatal())),
+                new PurgeHorizonStore(
+                        config.replication().partitions(), horizons, Cell.PURGE_HORIZONS.writer(ports), control),
+                new PromiseStore(promises, Cell.PROMISES.writer(ports), control));
     }
 
     private static void closeQuietly(AutoCloseable lock, Exception fault) {

@@ -10,6 +10,7 @@ import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.admin.PlanRoutes;
+import io.gramme.node.api.http.admin.RegionRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
@@ -171,6 +172,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
                 new PlanRoutes(node.moves().plans(), views()),
                 new BootstrapRoutes(node.rings()),
                 new UpgradeRoutes(node.moves().levels()),
+                new RegionRoutes(node::regions, views()),
                 new TransferRoutes(node.moves()),
                 new RepairRoutes(node.shards.repair(), views()),
                 new ThrottleRoutes(node.shards.repair().budget()),

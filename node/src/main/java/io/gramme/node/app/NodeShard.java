@@ -39,6 +39,8 @@ import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.node.replication.rebalance.LedgerImporter;
 import io.gramme.node.replication.rebalance.ShardRebalancer;
 import io.gramme.node.replication.rebalance.TransferStore;
+import io.gramme.node.replication.region.ShardParts;
+import io.gramme.node.replication.region.ShardRegions;
 import io.gramme.node.replication.repair.AntiEntropy;
 import io.gramme.node.replication.repair.ExchangePorts;
 import io.gramme.node.replication.repair.ShardRepair;
@@ -95,6 +97,7 @@ final class NodeShard {
     private final ShardRepair repair;
     private final ShardHandoff handoff;
     private @Nullable ShardStrong strong;
+    private @Nullable ShardRegions regions;
     private List<ShardService> services = List.of();
     private Predicate<Key> takesLive = key -> false;
     private ShardActorNumbers epochs = new ShardActorNumbers();
@@ -111,11 +114,12 @@ final class NodeShard {
             BucketRegistry buckets,
             CounterRangeReserver counterRange,
             BackgroundBudget budget,
-            QuarantineFiles quarantine,
-            PurgeHorizonStore horizons,
-            PromiseStore promises,
+            Stores stores,
             ClusterEvents events,
             SlowSyncs syncs) {}
+
+    /** The stores of the files that the shards share. */
+    record Stores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
 
     /** The shard's storage and Merkle trees, the key for version hashes, and a task that reclaims freed space. */
     record Store(Storage storage, Trees trees, SipHash versions, Runnable tidy) {}
@@ -144,7 +148,7 @@ final class NodeShard {
         BucketViews buckets = node.buckets().views(number);
         this.recent = new RecentRequests(
                 new BucketLevels(buckets, config.objectives()), ports.metrics().objectives());
-        this.tracer = tracer(randomness.fork("traces"));
+        this.tracer = TraceExport.tracer(config, ports, randomness.fork("traces"));
         this.coordinator = new ShardCoordinator(
                 new CoordinatorPorts(
                         ports.clock(),
@@ -160,7 +164,7 @@ final class NodeShard {
                         tracer),
                 settings(config));
         views.onChange(new ReconnectTrigger(transport));
-        this.horizon = node.horizons().port(loop.loop());
+        this.horizon = node.stores().horizons().port(loop.loop());
         this.purge = newPurge();
         this.trust = new ShardTrust(
                 new ShardTrust.Ports(
@@ -168,23 +172,13 @@ final class NodeShard {
                         views,
                         budget(),
                         purge.peers(),
-                        node.quarantine().port(loop.loop()),
+                        node.stores().quarantine().port(loop.loop()),
                         ports.metrics().purge(),
                         ports.metrics().antiEntropy()),
                 own);
         this.repair = newRepair(randomness.fork("repair"), Math.max(1, EXCHANGES / division.count()));
         this.handoff = newHandoff();
         coordinator.lastRepair(repair::lastRoundMillis);
-    }
-
-    private Tracer tracer(Randomness randomness) {
-        GrammeConfig.Traces settings = config.traces();
-        return settings.isOn()
-                ? new Tracer(
-                        new Tracer.Ports(ports.spans(), ports.clock(), randomness),
-                        config.node().name(),
-                        settings.ratio())
-                : Tracer.OFF;
     }
 
     private Background budget() {
@@ -268,6 +262,10 @@ final class NodeShard {
         return Invariants.present(strong, "the shard must be assembled first");
     }
 
+    ShardRegions regions() {
+        return Invariants.present(regions, "the shard must be assembled first");
+    }
+
     ShardRepair repair() {
         return repair;
     }
@@ -304,7 +302,7 @@ final class NodeShard {
         strong = new ShardStrong(
                 coordinator,
                 new ShardStrong.Ports(
-                        node.promises().forShard(loop.loop()),
+                        node.stores().promises().forShard(loop.loop()),
                         horizon::newest,
                         ShardAdapters.strongMoves(moves),
                         trust::restoredAt,
@@ -312,6 +310,10 @@ final class NodeShard {
                         this::alarm),
                 own);
         repair.onVoteLost(strong::onVoteLost);
+        ShardParts parts =
+                new ShardParts(coordinator, repair.exchanges(), trust, horizon, this::hints, moves::isUnsettled);
+        ShardRegions rounds = RegionWiring.shard(config, node, number, parts, own);
+        regions = rounds;
         services = List.of(
                 new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
@@ -322,6 +324,8 @@ final class NodeShard {
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
                 new ShardService(store -> openCoordinator(store, moves), IGNORES_VIEWS, () -> {}),
                 repairAndTrust(),
+                new ShardService(
+                        store -> rounds.open(store.records(), store.trees(), partitions), rounds::onView, rounds::stop),
                 new ShardService(
                         store -> strong().open(store.records().identity().generation()),
                         (before, after) -> strong().onView(),

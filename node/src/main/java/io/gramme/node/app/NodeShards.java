@@ -109,7 +109,7 @@ final class NodeShards {
                         ports.control().loop(),
                         ports.control().timers(),
                         () -> (int) membership.disk().generation(),
-                        node.horizons()::newestOfAll),
+                        node.stores().horizons()::newestOfAll),
                 partitions(),
                 config.repair().ledgerKeep().toMillis());
     }

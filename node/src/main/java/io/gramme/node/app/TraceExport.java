@@ -2,11 +2,13 @@ package io.gramme.node.app;
 
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.metrics.TraceMetrics;
+import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.nio.ThreadExecutor;
 import io.gramme.node.base.traces.SpanQueue;
 import io.gramme.node.base.traces.SpanSender;
 import io.gramme.node.base.traces.Spans;
+import io.gramme.node.base.traces.Tracer;
 import io.gramme.node.base.traces.http.CollectorClient;
 import io.gramme.node.base.traces.otlp.OtlpSender;
 import io.gramme.node.base.traces.zipkin.ZipkinSender;
@@ -70,5 +72,16 @@ final class TraceExport {
         if (!sent.await(PATIENCE.toSeconds(), TimeUnit.SECONDS) || !thread.stop(Duration.ofSeconds(1))) {
             LOG.warn("the last traces were not sent");
         }
+    }
+
+    /** Creates a shard's tracer. */
+    static Tracer tracer(GrammeConfig config, NodePorts ports, Randomness randomness) {
+        GrammeConfig.Traces settings = config.traces();
+        return settings.isOn()
+                ? new Tracer(
+                        new Tracer.Ports(ports.spans(), ports.clock(), randomness),
+                        config.node().name(),
+                        settings.ratio())
+                : Tracer.OFF;
     }
 }

@@ -37,6 +37,11 @@ public interface AntiEntropyMetrics {
     /** Adjusts the number of (partition, peer) pairs that are due for an exchange ahead of schedule. */
     default void due(int more) {}
 
+    /** The metrics of the replication to other regions. */
+    default RegionMetrics regions() {
+        return RegionMetrics.NONE;
+    }
+
     /** The result of an exchange. */
     enum Outcome implements Label {
         EQUAL("equal"),

@@ -28,4 +28,5 @@ public sealed interface Message
                 TraceMessage,
                 StrongMessage,
                 FeedMessage,
+                RoundMessage,
                 AntiEntropyMessage {}

@@ -24,6 +24,7 @@ import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +74,12 @@ public final class Hints implements HintStore {
     /** Returns the hint counts by ascending node index. Incomplete until the initial count has finished. */
     public List<HintTarget> view() {
         return counts.view(ports.clock().wallMillis());
+    }
+
+    /** Whether a partition has a hint for one of the selected nodes. */
+    public boolean keepsFor(int partition, IntPredicate nodes) {
+        ensureCounted(partition);
+        return counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.keeps(node, partition));
     }
 
     private void countFrom(int next) {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  *
  * <p>Each event returns the next effect. Pure: the data of both sides is passed as arguments.
  */
-final class ExchangeCore {
+public final class ExchangeCore {
     /** The pause between the two leaf comparisons. */
     static final long PAUSE_MILLIS = 500;
 
@@ -50,14 +50,23 @@ final class ExchangeCore {
     private int pulled;
     private List<Push> push = List.of();
     private boolean mayGoOn = true;
+    private boolean pulls = true;
 
-    ExchangeCore(Partitions partitions) {
+    public ExchangeCore(Partitions partitions) {
         this.partitions = partitions;
     }
 
     ExchangeEffect start() {
         enter(State.NEW, State.BRANCHES);
         return new AskBranches();
+    }
+
+    /** Starts an exchange that compares the keys of the given leaves and only pushes, as a round between regions does. */
+    public ExchangeEffect startPushing(int[] differing) {
+        enter(State.NEW, State.KEYS);
+        pulls = false;
+        leaves = differing.clone();
+        return new AskKeyList(leaves, false, 0);
     }
 
     /** Ends the exchange after the current page of keys, so that other partitions are served. */
@@ -112,7 +121,7 @@ final class ExchangeCore {
      * Compares both sides' pages of keys, which start at the same position. If one page ends earlier, the rest of the
      * other is left for the next page.
      */
-    ExchangeEffect onKeys(KeyList mine, KeyList theirs) {
+    public ExchangeEffect onKeys(KeyList mine, KeyList theirs) {
         lastPage = mine.complete() && theirs.complete();
         KeyDifferences found;
         if (lastPage) {
@@ -122,7 +131,7 @@ final class ExchangeCore {
             found = KeyDifferences.between(upTo(pageEnd, mine), upTo(pageEnd, theirs));
         }
         anyDifference |= !found.isEmpty();
-        pull = found.pull();
+        pull = pulls ? found.pull() : new long[0];
         pulled = 0;
         push = found.push();
         enter(State.KEYS, State.PULLING);
@@ -162,7 +171,7 @@ final class ExchangeCore {
     }
 
     /** Called after the peer has acknowledged all pushed keys. */
-    ExchangeEffect onPushed() {
+    public ExchangeEffect onPushed() {
         if (lastPage || !mayGoOn) {
             enter(State.PUSHING, State.OVER);
             return new End(lastPage, !anyDifference);

@@ -4,7 +4,7 @@ import io.gramme.node.replication.repair.KeyDifferences.Push;
 import java.util.List;
 
 /** The next action of an exchange. Each effect completes before the next one is issued. */
-sealed interface ExchangeEffect {
+public sealed interface ExchangeEffect {
     /** Compare the roots. */
     record AskBranches() implements ExchangeEffect {}
 

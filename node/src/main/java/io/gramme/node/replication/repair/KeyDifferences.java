@@ -12,14 +12,14 @@ import java.util.List;
  * @param pull key hashes for which the peer has versions that this node lacks, ascending
  * @param push keys for which this node may have versions that the peer lacks, ascending
  */
-record KeyDifferences(long[] pull, List<Push> push) {
+public record KeyDifferences(long[] pull, List<Push> push) {
     /**
      * A key hash to push.
      *
      * @param theirs the peer's version hashes for it; a record that matches one after the pull is not sent
      */
-    record Push(long keyHash, long[] theirs) {
-        boolean isThere(long versionHash) {
+    public record Push(long keyHash, long[] theirs) {
+        public boolean isThere(long versionHash) {
             for (long their : theirs) {
                 if (their == versionHash) {
                     return true;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Provides an exchange with this node's Merkle tree sums, key lists and records, read from the index and the log.
  * Confined to the shard's event loop.
  */
-final class PartitionContents {
+public final class PartitionContents {
     /** Keys per page, limited to keep event loop tasks short. */
     static final int PAGE_KEYS = 1024;
 
@@ -35,24 +35,24 @@ final class PartitionContents {
     private final Storage storage;
     private final Trees trees;
 
-    PartitionContents(Partitions partitions, Storage storage, Trees trees) {
+    public PartitionContents(Partitions partitions, Storage storage, Trees trees) {
         this.partitions = partitions;
         this.storage = storage;
         this.trees = trees;
     }
 
-    Sums root(int partition) {
+    public Sums root(int partition) {
         PartitionTree tree = trees.tree(partition);
         return tree == null ? empty(1) : tree.root();
     }
 
-    Sums branches(int partition) {
+    public Sums branches(int partition) {
         PartitionTree tree = trees.tree(partition);
         return tree == null ? empty(partitions.fanout()) : tree.branches();
     }
 
     /** Returns the sums of the given leaves, in the same order. */
-    Sums leaves(int partition, int[] leaves) {
+    public Sums leaves(int partition, int[] leaves) {
         PartitionTree tree = trees.tree(partition);
         long[] sums = new long[leaves.length];
         int[] counts = new int[leaves.length];
@@ -69,12 +69,12 @@ final class PartitionContents {
     }
 
     /** Whether all the leaf numbers are within range. */
-    boolean hasLeaves(int[] leaves) {
+    public boolean hasLeaves(int[] leaves) {
         return leaves[leaves.length - 1] < partitions.leaves();
     }
 
     /** The partition's index could not be read to the end. The remaining keys are unknown, not absent. */
-    static final class Interrupted extends Exception {
+    public static final class Interrupted extends Exception {
         private static final long serialVersionUID = 1;
 
         Interrupted(Storage.Unreadable why) {
@@ -87,7 +87,7 @@ final class PartitionContents {
      * set. A page ends between two hashes, unless more keys share one hash than fit in a message, which requires
      * deliberate collisions. The exchange may then miss some of them, and the trees continue to differ.
      */
-    KeyList keys(int partition, int[] leaves, boolean resumes, long after) throws Interrupted {
+    public KeyList keys(int partition, int[] leaves, boolean resumes, long after) throws Interrupted {
         long[] keyHashes = new long[AntiEntropyMessage.MAX_KEYS];
         long[] versionHashes = new long[AntiEntropyMessage.MAX_KEYS];
         int count = 0;
@@ -168,7 +168,7 @@ final class PartitionContents {
         return keys;
     }
 
-    Prefetcher prefetcher() {
+    public Prefetcher prefetcher() {
         return storage.prefetcher();
     }
 
@@ -178,10 +178,10 @@ final class PartitionContents {
     }
 
     /** A key whose record may have to be sent. */
-    record Candidate(Key key, long versionHash, int payloadBytes) {}
+    public record Candidate(Key key, long versionHash, int payloadBytes) {}
 
     /** Returns the keys with a hash. The hash may come from a peer, so it need not belong to the partition. */
-    List<Candidate> keysOf(int partition, long keyHash) throws Interrupted {
+    public List<Candidate> keysOf(int partition, long keyHash) throws Interrupted {
         List<Candidate> keys = new ArrayList<>();
         if (partitions.of(keyHash) != partition) {
             return keys;
@@ -196,7 +196,7 @@ final class PartitionContents {
     }
 
     /** Returns a key's latest record in wire format, or {@code null} if it is missing or unreadable. */
-    byte @Nullable [] wire(Key key) {
+    public byte @Nullable [] wire(Key key) {
         return wire(storage.read(Space.LIVE, key));
     }
 
@@ -212,11 +212,11 @@ final class PartitionContents {
     }
 
     /** Whether the key no longer has a record. */
-    boolean isGone(Key key) {
+    public boolean isGone(Key key) {
         return storage.header(Space.LIVE, key) instanceof Storage.Absent;
     }
 
-    Partitions partitions() {
+    public Partitions partitions() {
         return partitions;
     }
 }

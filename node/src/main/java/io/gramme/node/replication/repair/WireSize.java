@@ -10,13 +10,13 @@ import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 
 /** Approximate size of a message on the wire, for the budget and for statistics. */
-final class WireSize {
+public final class WireSize {
     /** The fixed overhead: numbers, partition, epoch and framing. */
     private static final long OTHER_BYTES = 40;
 
     private WireSize() {}
 
-    static long of(Object message) {
+    public static long of(Object message) {
         if (message instanceof LeavesRequest ask) {
             return OTHER_BYTES + ask.leaves().length;
         } else if (message instanceof TreeNodes nodes) {

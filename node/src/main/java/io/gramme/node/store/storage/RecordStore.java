@@ -65,6 +65,7 @@ public final class RecordStore {
     private Predicate<Key> takesLive = key -> true;
     private Predicate<Key> heldBack = key -> false;
     private Consumer<Key> onPurgedCopy = key -> {};
+    private Consumer<Key> onHandedOver = key -> {};
     private IntConsumer onDiscarded = versions -> {};
     private @Nullable ChangeListener onChange;
 
@@ -148,6 +149,11 @@ public final class RecordStore {
     /** Sets the listener for incoming records whose versions were all purged. Call it once, before use. */
     public void onPurgedCopy(Consumer<Key> listener) {
         onPurgedCopy = listener;
+    }
+
+    /** Sets the listener for live records that a hint or a transfer changes, called when they are applied. */
+    public void onHandedOver(Consumer<Key> listener) {
+        onHandedOver = listener;
     }
 
     /** Sets the listener for changes to live data. Call it once, before use. */
@@ -264,6 +270,9 @@ public final class RecordStore {
         storage.write(room, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {
             onExpiring.accept(key, entry);
+        }
+        if (cause == Cause.HANDOFF || cause == Cause.TRANSFER) {
+            onHandedOver.accept(key);
         }
     }
 

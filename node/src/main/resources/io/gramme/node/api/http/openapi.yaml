@@ -2028,6 +2028,60 @@ paths:
       responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
       x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":4'}]
+  /v1/admin/regions:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: regions
+      summary: Lists the regions with their state and replication lag, from the members' last reports to this node.
+      responses:
+        "200":
+          description: The regions, oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [local, regions]
+                properties:
+                  local: {type: string, description: The region of the responding node.}
+                  regions:
+                    type: array
+                    items:
+                      type: object
+                      required: [name, state, "n", home, nodes, nodesAlive, voters, lag]
+                      properties:
+                        name: {type: string}
+                        state: {type: string, enum: [filling, serving, leaving]}
+                        "n": {type: integer, description: The region's replication factor.}
+                        home: {type: boolean, description: Whether the region holds the acceptors of strong keys.}
+                        nodes: {type: integer}
+                        nodesAlive: {type: integer}
+                        voters: {type: integer}
+                        roundTripMillis: {type: integer, description: From this node to the region's nearest member. Absent if none responds.}
+                        replicatedUntil: {type: string, format: date-time, description: "Every earlier write of the region is also in another serving region. If the region is lost, later writes may be missing. Absent if unknown."}
+                        progress:
+                          type: object
+                          description: Present while the region is filling or leaving.
+                          required: [done, total, waitingFor]
+                          properties:
+                            done: {type: integer, description: The partitions that all required owners have pushed.}
+                            total: {type: integer}
+                            waitingFor: {type: array, items: {type: string}, description: "The nodes that do not report, or still have hints or purge ledgers to transfer."}
+                        lag:
+                          type: array
+                          description: From this region to each other one. There is none from a filling region or to a leaving one.
+                          items:
+                            type: object
+                            required: [to, seconds, partitionsDue, reportedSecondsAgo]
+                            properties:
+                              to: {type: string}
+                              seconds: {type: number, description: The age of the oldest write that the other region may lack. It keeps growing while reports are overdue.}
+                              partitionsDue: {type: integer, description: The partitions that need a push round.}
+                              reportedSecondsAgo: {type: integer}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Problem"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+      x-examples: [{path: /v1/admin/regions, status: 200, contains: '"local":"default"'}]
   /v1/admin/transfers:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:

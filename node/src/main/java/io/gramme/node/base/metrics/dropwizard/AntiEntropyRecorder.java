@@ -2,6 +2,7 @@ package io.gramme.node.base.metrics.dropwizard;
 
 import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.AntiEntropyMetrics;
+import io.gramme.node.base.metrics.RegionMetrics;
 
 /** Records anti-entropy metrics. */
 final class AntiEntropyRecorder implements AntiEntropyMetrics {
@@ -13,6 +14,7 @@ final class AntiEntropyRecorder implements AntiEntropyMetrics {
     private final Counter damaged;
     private final Counter rescued;
     private final Counter untrusted;
+    private final RegionMetrics regions;
 
     AntiEntropyRecorder(Instruments instruments) {
         this.exchanges = instruments.cells(Families.EXCHANGE_SECONDS, Outcome.class);
@@ -23,6 +25,12 @@ final class AntiEntropyRecorder implements AntiEntropyMetrics {
         this.damaged = instruments.counter(Families.DAMAGED_RECORDS);
         this.rescued = instruments.counter(Families.RESCUED_RECORDS);
         this.untrusted = instruments.counter(Families.UNTRUSTED);
+        this.regions = new RegionRecorder(instruments);
+    }
+
+    @Override
+    public RegionMetrics regions() {
+        return regions;
     }
 
     @Override

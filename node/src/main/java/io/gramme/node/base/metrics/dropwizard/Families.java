@@ -177,6 +177,21 @@ final class Families {
             "gramme_antientropy_partitions_untrusted",
             "Partitions that are untrusted on this node until they are repaired.");
 
+    static final Family REGION_LAG = Family.gauge(
+            "gramme_region_lag_seconds",
+            "Age of the oldest write of this node that another region may lack.",
+            "region");
+    static final Family REGION_DUE = Family.gauge(
+            "gramme_region_partitions_due", "Partitions that this node must push to another region.", "region");
+    static final Family REGION_RELAYS = Family.counter(
+            "gramme_region_relays_total",
+            "Writes relayed to another region; push rounds deliver the missed ones.",
+            "outcome");
+    static final Family REGION_BYTES = Family.counter(
+            "gramme_region_bytes_total",
+            "Bytes of the records that this node relayed or pushed to other regions, and of its comparisons with them.",
+            "kind");
+
     static final Family PURGED =
             Family.counter("gramme_purged_total", "Dead records that this node confirmed as purged from every owner.");
     static final Family CLOCKS_TRIMMED = Family.counter(
@@ -319,6 +334,10 @@ final class Families {
             DAMAGED_RECORDS,
             RESCUED_RECORDS,
             UNTRUSTED,
+            REGION_LAG,
+            REGION_DUE,
+            REGION_RELAYS,
+            REGION_BYTES,
             PURGED,
             CLOCKS_TRIMMED,
             PURGES_BLOCKED,

@@ -63,6 +63,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Outbid;
 import io.gramme.node.cluster.transport.StrongMessage.Peek;
@@ -186,6 +187,17 @@ public final class MessageRegistry {
             new Entry<>(297, Relayed.class, RelayWire::writeRelayed, RelayWire::readRelayed).fromLevel(4),
             new Entry<>(298, RelayRead.class, RelayWire::writeRead, RelayWire::readRead).fromLevel(4),
             new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(4),
+            new Entry<>(304, RoundMessage.RoundCompare.class, RoundWire::writeCompare, RoundWire::readCompare)
+                    .fromLevel(4),
+            new Entry<>(305, RoundMessage.RoundOffer.class, RoundWire::writeOffer, RoundWire::readOffer).fromLevel(4),
+            new Entry<>(306, RoundMessage.RoundRecords.class, RoundWire::writeRecords, RoundWire::readRecords)
+                    .fromLevel(4),
+            new Entry<>(307, RoundMessage.RoundEnd.class, RoundWire::writeEnd, RoundWire::readEnd).fromLevel(4),
+            new Entry<>(308, RoundMessage.RoundAck.class, RoundWire::writeAck, RoundWire::readAck).fromLevel(4),
+            new Entry<>(309, RoundMessage.MarkDue.class, RoundWire::writeDue, RoundWire::readDue).fromLevel(4),
+            new Entry<>(310, RoundMessage.LagRequest.class, RoundWire::writeRequest, RoundWire::readRequest)
+                    .fromLevel(4),
+            new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport).fromLevel(4),
             new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(4),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(4),
             new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(4),

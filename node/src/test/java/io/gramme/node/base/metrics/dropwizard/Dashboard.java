@@ -38,6 +38,7 @@ final class Dashboard {
         board.documents();
         board.strong();
         board.feeds();
+        board.regions();
         board.behind();
         board.runningOut();
         ObjectNode all = JSON.createObjectNode();
@@ -228,6 +229,30 @@ final class Dashboard {
                 "Feed lag by node, p99 (10 s means 10 s or more)",
                 "s",
                 new Curve("{{instance}}", quantile("0.99", Families.FEED_BEHIND, "instance")));
+    }
+
+    private void regions() {
+        row("Regions");
+        panel(
+                Families.REGION_LAG,
+                "Replication lag, by node and receiving region",
+                "s",
+                new Curve("{{instance}} to {{region}}", of(Families.REGION_LAG)));
+        panel(
+                Families.REGION_DUE,
+                "Partitions to push, by node and receiving region",
+                "short",
+                new Curve("{{instance}} to {{region}}", of(Families.REGION_DUE)));
+        panel(
+                Families.REGION_RELAYS,
+                "Relays to other regions",
+                "ops",
+                new Curve("{{outcome}}", rate(Families.REGION_RELAYS, "outcome")));
+        panel(
+                Families.REGION_BYTES,
+                "Traffic to other regions",
+                "Bps",
+                new Curve("{{kind}}", rate(Families.REGION_BYTES, "kind")));
     }
 
     private void behind() {

@@ -61,6 +61,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
+import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.TransferMessage.Checked;
@@ -85,6 +86,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.List;
 
 /** One message of each type, with values that show each field's width and order. */
@@ -180,6 +182,19 @@ final class MessageSamples {
             new StrongMessage.Peek(7, ROWS, Key.of("b", "k").strong(), -2),
             new StrongMessage.Peeked(true),
             new StrongMessage.Propose(7, ROWS, Key.of("b", "k").strong(), bytes("proposal"), true),
+            new RoundMessage.RoundCompare(new AntiEntropyMessage.LeavesRequest(9, new Epoch(1, 2), new int[] {3, 70})),
+            new RoundMessage.RoundOffer(
+                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.Keyed(Key.of("b", "k"), bytes("o")))),
+            new RoundMessage.RoundRecords(
+                    9, new Epoch(1, 2), List.of(new AntiEntropyMessage.Keyed(Key.of("b", "k"), bytes("r")))),
+            new RoundMessage.RoundEnd(9, new Epoch(1, 2)),
+            new RoundMessage.RoundAck(3),
+            new RoundMessage.MarkDue(9, new Epoch(1, 2), 1, 60_000),
+            new RoundMessage.LagRequest(),
+            new RoundMessage.LagReport(
+                    new Epoch(1, 2), -5, true, List.of(new RoundMessage.Lag(1, 200, true, BitSet.valueOf(new byte[] {
+                        5, 1
+                    })))),
             new FeedMessage.NoticeRequest(bytes("b"), bytes("k"), 4, 8, new FeedMessage.Place(1, 300, 200), 2_500),
             new FeedMessage.Notices(
                     List.of(

@@ -1,0 +1,47 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.cluster.topology.RingProposer;
+import io.gramme.node.replication.region.NodeRegions;
+import io.gramme.node.replication.region.RegionPorts;
+import io.gramme.node.replication.region.SavedReports;
+import io.gramme.node.replication.region.ShardParts;
+import io.gramme.node.replication.region.ShardRegions;
+
+/** Assembles a node's replication to other regions. */
+final class RegionWiring {
+    private RegionWiring() {}
+
+    /** Creates one shard's part, and registers its handlers. */
+    static ShardRegions shard(GrammeConfig config, NodeShard.Shared node, int number, ShardParts parts, int[] own) {
+        ShardRegions.Settings settings = ShardRegions.Settings.of(
+                config.regions().throttleBytesPerSecond(),
+                config.repair().interval(),
+                node.ports().shards().size());
+        return new ShardRegions(ports(node, number, "rounds " + number), parts, settings, own);
+    }
+
+    /** Creates the node-wide part. The shards must be assembled. */
+    static NodeRegions node(GrammeConfig config, Node node, NodeShard.Shared shared, byte[] savedReports) {
+        return new NodeRegions(
+                new NodeRegions.Ports(
+                        ports(shared, 0, "regions"),
+                        node.ports.loops(),
+                        node.events(),
+                        new RingProposer(node.ring(), node.register(), node.membership(), node.board())),
+                node.shards.all().stream().map(NodeShard::regions).toList(),
+                new SavedReports(savedReports, NodeDisk.Cell.LAG_REPORTS.writer(node.ports)),
+                config.replication().w().orElse(Integer.MAX_VALUE));
+    }
+
+    private static RegionPorts ports(NodeShard.Shared node, int shard, String name) {
+        NodePorts ports = node.ports();
+        return new RegionPorts(
+                ports.clock(),
+                ports.shards().get(shard).timers(),
+                node.transport().shard(shard),
+                node.board().views(shard),
+                ports.randomness().fork(name),
+                ports.metrics().antiEntropy().regions());
+    }
+}

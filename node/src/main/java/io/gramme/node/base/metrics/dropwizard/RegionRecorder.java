@@ -1,0 +1,41 @@
+package io.gramme.node.base.metrics.dropwizard;
+
+import com.codahale.metrics.Counter;
+import io.gramme.node.base.metrics.RegionMetrics;
+import io.gramme.node.base.metrics.RegionMetrics.RelayOutcome;
+import io.gramme.node.base.metrics.RegionMetrics.Traffic;
+
+/** Records the metrics of the replication to other regions. */
+final class RegionRecorder implements RegionMetrics {
+    private final Instruments instruments;
+    private final ByLabel<RelayOutcome, Counter> relays;
+    private final ByLabel<Traffic, Counter> bytes;
+
+    RegionRecorder(Instruments instruments) {
+        this.instruments = instruments;
+        this.relays = instruments.counters(Families.REGION_RELAYS, RelayOutcome.class);
+        this.bytes = instruments.counters(Families.REGION_BYTES, Traffic.class);
+    }
+
+    @Override
+    public void lag(String region, long millis, int partitionsDue) {
+        instruments.millisLevel(Families.REGION_LAG, region).set(millis);
+        instruments.level(Families.REGION_DUE, region).set(partitionsDue);
+    }
+
+    @Override
+    public void forget(String region) {
+        instruments.remove(Families.REGION_LAG, region);
+        instruments.remove(Families.REGION_DUE, region);
+    }
+
+    @Override
+    public void relayed(RelayOutcome outcome) {
+        relays.of(outcome).inc();
+    }
+
+    @Override
+    public void moved(Traffic kind, long count) {
+        bytes.of(kind).inc(count);
+    }
+}

@@ -1,0 +1,159 @@
+package io.gramme.node.cluster.transport.kryo;
+
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
+import io.gramme.node.cluster.transport.RoundMessage;
+import io.gramme.node.cluster.transport.RoundMessage.Lag;
+import io.gramme.node.cluster.transport.RoundMessage.LagReport;
+import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
+import io.gramme.node.cluster.transport.RoundMessage.MarkDue;
+import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
+import io.gramme.node.cluster.transport.RoundMessage.RoundCompare;
+import io.gramme.node.cluster.transport.RoundMessage.RoundEnd;
+import io.gramme.node.cluster.transport.RoundMessage.RoundOffer;
+import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Partitions;
+import io.gramme.ring.Regions;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/** Serializes the messages of push rounds and lag reports. The field order must never change. */
+final class RoundWire {
+    private static final int ROOT = 0;
+    private static final int LEAVES = 1;
+    private static final int KEYS = 2;
+    private static final int LEAST_ITEM_BYTES = 4;
+
+    private RoundWire() {}
+
+    static void writeCompare(Output output, RoundCompare request) {
+        if (request.question() instanceof CompareRoot root) {
+            output.writeByte(ROOT);
+            AntiEntropyWire.writeRoot(output, root);
+        } else if (request.question() instanceof LeavesRequest leaves) {
+            output.writeByte(LEAVES);
+            AntiEntropyWire.writeLeaves(output, leaves);
+        } else {
+            output.writeByte(KEYS);
+            AntiEntropyWire.writeKeys(output, (LeafKeysRequest) request.question());
+        }
+    }
+
+    static RoundCompare readCompare(Input input) {
+        int kind = input.readByte();
+        return new RoundCompare(
+                switch (kind) {
+                    case ROOT -> AntiEntropyWire.readRoot(input);
+                    case LEAVES -> AntiEntropyWire.readLeaves(input);
+                    case KEYS -> AntiEntropyWire.readKeys(input);
+                    default -> throw new KryoException("unknown kind of comparison: " + kind);
+                });
+    }
+
+    static void writeOffer(Output output, RoundOffer offer) {
+        writeHead(output, offer.partition(), offer.epoch());
+        writeKeyed(output, offer.outlines());
+    }
+
+    static RoundOffer readOffer(Input input) {
+        return new RoundOffer(input.readVarInt(true), BoundedInput.epoch(input), readKeyed(input));
+    }
+
+    static void writeRecords(Output output, RoundRecords batch) {
+        writeHead(output, batch.partition(), batch.epoch());
+        writeKeyed(output, batch.records());
+    }
+
+    static RoundRecords readRecords(Input input) {
+        return new RoundRecords(input.readVarInt(true), BoundedInput.epoch(input), readKeyed(input));
+    }
+
+    static void writeEnd(Output output, RoundEnd end) {
+        writeHead(output, end.partition(), end.epoch());
+    }
+
+    static RoundEnd readEnd(Input input) {
+        return new RoundEnd(input.readVarInt(true), BoundedInput.epoch(input));
+    }
+
+    static void writeAck(Output output, RoundAck ack) {
+        output.writeVarInt(ack.refused(), true);
+    }
+
+    static RoundAck readAck(Input input) {
+        return new RoundAck(input.readVarInt(true));
+    }
+
+    static void writeDue(Output output, MarkDue mark) {
+        writeHead(output, mark.partition(), mark.epoch());
+        output.writeVarInt(mark.region(), true);
+        output.writeVarLong(mark.ageMillis(), true);
+    }
+
+    static MarkDue readDue(Input input) {
+        return new MarkDue(
+                input.readVarInt(true), BoundedInput.epoch(input), input.readVarInt(true), input.readVarLong(true));
+    }
+
+    static void writeRequest(Output output, LagRequest request) {}
+
+    static LagRequest readRequest(Input input) {
+        return new LagRequest();
+    }
+
+    static void writeReport(Output output, LagReport report) {
+        BoundedInput.writeEpoch(output, report.epoch());
+        output.writeLong(report.process());
+        output.writeBoolean(report.settled());
+        output.writeVarInt(report.lags().size(), true);
+        for (Lag lag : report.lags()) {
+            output.writeVarInt(lag.region(), true);
+            output.writeVarLong(lag.millis(), true);
+            output.writeBoolean(lag.bounded());
+            BoundedInput.writeBytes(output, lag.due().toByteArray());
+        }
+    }
+
+    static LagReport readReport(Input input) {
+        Epoch epoch = BoundedInput.epoch(input);
+        long process = input.readLong();
+        boolean settled = BoundedInput.flag(input);
+        List<Lag> lags = new ArrayList<>();
+        for (int left = BoundedInput.count(input, Regions.MAX, LEAST_ITEM_BYTES); left > 0; left--) {
+            lags.add(new Lag(
+                    input.readVarInt(true),
+                    input.readVarLong(true),
+                    BoundedInput.flag(input),
+                    BitSet.valueOf(BoundedInput.bytes(input, Partitions.MAX / Byte.SIZE))));
+        }
+        return new LagReport(epoch, process, settled, lags);
+    }
+
+    private static void writeHead(Output output, int partition, Epoch epoch) {
+        output.writeVarInt(partition, true);
+        BoundedInput.writeEpoch(output, epoch);
+    }
+
+    private static void writeKeyed(Output output, List<Keyed> all) {
+        output.writeVarInt(all.size(), true);
+        for (Keyed each : all) {
+            BoundedInput.writeKey(output, each.key());
+            BoundedInput.writeBytes(output, each.record());
+        }
+    }
+
+    private static List<Keyed> readKeyed(Input input) {
+        List<Keyed> all = new ArrayList<>();
+        for (int left = BoundedInput.count(input, RoundMessage.MAX_RECORDS, LEAST_ITEM_BYTES); left > 0; left--) {
+            all.add(new Keyed(BoundedInput.key(input), BoundedInput.body(input)));
+        }
+        return all;
+    }
+}

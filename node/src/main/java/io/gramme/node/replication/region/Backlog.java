@@ -1,0 +1,160 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.RoundMessage.Lag;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Tracks which of a shard's partitions are due to one other region, and since when. Each mark has the time of the
+ * oldest write that the region may lack. Pure: monotonic time is an argument. Holds one entry per partition.
+ *
+ * <p>A round covers only the marks that were made before it began, and they remain until it has completed.
+ */
+final class Backlog {
+    /** The time of a mark that does not exist. */
+    static final long NONE = Long.MAX_VALUE;
+
+    private static final long REST_MILLIS = 1_000;
+    private static final int MOST_DOUBLINGS = 5;
+
+    private final Map<Integer, Entry> entries = new LinkedHashMap<>();
+    private final LongSupplier intervalMillis;
+
+    /** The result of a round, or of handing a mark over to the owners. */
+    enum Result {
+        COMPLETE,
+        /** The round completed, but this node's copy may lack records, so it must be repeated after the repair. */
+        COMPLETE_UNTRUSTED,
+        /** The gateway was busy with another owner or did not respond, or the ring changed. */
+        POSTPONED,
+        FAILED
+    }
+
+    private static final class Entry {
+        private long waitingSince = NONE;
+        private long coveredSince = NONE;
+        private long periodicAt;
+        private long restsUntil = Long.MIN_VALUE;
+        private int failures;
+        private boolean running;
+        private boolean neverPushed;
+        private boolean awaitsTrust;
+
+        long since() {
+            return Math.min(waitingSince, coveredSince);
+        }
+    }
+
+    /** @param intervalMillis returns the time from one round to the next periodic one */
+    Backlog(int[] partitions, LongSupplier intervalMillis, long nowMillis) {
+        this.intervalMillis = intervalMillis;
+        for (int partition : partitions) {
+            Entry entry = new Entry();
+            entry.periodicAt = nowMillis + intervalMillis.getAsLong();
+            entries.put(partition, entry);
+        }
+    }
+
+    private Entry entry(int partition) {
+        return Invariants.present(entries.get(partition), "the partition belongs to another shard");
+    }
+
+    void mark(int partition, long sinceMillis) {
+        Entry entry = entry(partition);
+        entry.waitingSince = Math.min(entry.waitingSince, sinceMillis);
+    }
+
+    /** Records that the region may also lack writes from before a partition's mark. */
+    void neverPushed(int partition) {
+        entry(partition).neverPushed = true;
+    }
+
+    /** Marks the partitions again that were last pushed while untrusted, and can now be vouched for. */
+    void markTrusted(IntPredicate trusted, long nowMillis) {
+        entries.forEach((partition, entry) -> {
+            if (entry.awaitsTrust && trusted.test(partition)) {
+                entry.awaitsTrust = false;
+                mark(partition, nowMillis);
+            }
+        });
+    }
+
+    /**
+     * Returns the partition that has been due the longest, or else one whose periodic round is next; -1 if there is
+     * none.
+     *
+     * @param periodic whether this node runs the partition's periodic rounds
+     */
+    int next(long nowMillis, IntPredicate possible, IntPredicate periodic) {
+        int best = -1;
+        long bestSince = NONE;
+        for (Map.Entry<Integer, Entry> each : entries.entrySet()) {
+            Entry entry = each.getValue();
+            boolean better = entry.waitingSince < bestSince
+                    || (best < 0 && entry.periodicAt <= nowMillis && periodic.test(each.getKey()));
+            if (better && !entry.running && entry.restsUntil <= nowMillis && possible.test(each.getKey())) {
+                best = each.getKey();
+                bestSince = entry.waitingSince;
+            }
+        }
+        return best;
+    }
+
+    /** Records the start of a round, and returns the time of the oldest mark that it covers. */
+    long began(int partition) {
+        Entry entry = entry(partition);
+        entry.running = true;
+        entry.coveredSince = entry.waitingSince;
+        entry.waitingSince = NONE;
+        return entry.coveredSince;
+    }
+
+    void ended(int partition, Result result, long nowMillis) {
+        Entry entry = entry(partition);
+        entry.running = false;
+        entry.restsUntil = nowMillis + REST_MILLIS;
+        if (result == Result.COMPLETE || result == Result.COMPLETE_UNTRUSTED) {
+            entry.failures = 0;
+            entry.neverPushed = false;
+            entry.awaitsTrust = result == Result.COMPLETE_UNTRUSTED;
+            entry.periodicAt = nowMillis + intervalMillis.getAsLong();
+        } else {
+            entry.waitingSince = entry.since();
+            if (result == Result.FAILED) {
+                entry.restsUntil = nowMillis + (REST_MILLIS << Math.min(entry.failures++, MOST_DOUBLINGS));
+            }
+        }
+        entry.coveredSince = NONE;
+    }
+
+    /** Returns the number of consecutive failed rounds. */
+    int failures(int partition) {
+        return entry(partition).failures;
+    }
+
+    /** Ends all backoffs, because the cause of the failures may be gone. */
+    void retryAt(long millis) {
+        for (Entry entry : entries.values()) {
+            entry.failures = 0;
+            entry.restsUntil = millis;
+        }
+    }
+
+    /** @param oldestRelayMillis the time of the oldest unanswered relay, or {@link #NONE} */
+    Lag lag(int region, long oldestRelayMillis, long nowMillis) {
+        BitSet due = new BitSet();
+        long oldest = Math.min(oldestRelayMillis, nowMillis);
+        boolean bounded = true;
+        for (Map.Entry<Integer, Entry> each : entries.entrySet()) {
+            Entry entry = each.getValue();
+            due.set(each.getKey(), entry.since() != NONE || entry.awaitsTrust);
+            oldest = Math.min(oldest, entry.since());
+            bounded &= !entry.neverPushed;
+        }
+        return new Lag(region, nowMillis - oldest, bounded, due);
+    }
+}

@@ -1,0 +1,34 @@
+package io.gramme.node.replication.region;
+
+/**
+ * The size of the batches that a shard sends to one region. They grow while they are acknowledged quickly, so that they
+ * fill a link with a long round trip, and shrink before they time out on a thin one. Pure.
+ */
+final class BatchSize {
+    static final int SMALLEST_BYTES = 16 << 10;
+    static final int LARGEST_BYTES = 1 << 20;
+
+    private static final long QUICK_MILLIS = 1_000;
+    private static final long SLOW_MILLIS = 2_000;
+
+    private final int largestBytes;
+    private int bytes = SMALLEST_BYTES;
+
+    /** @param rounds the number of concurrent rounds, whose batches together use at most half a second of the rate */
+    BatchSize(long bytesPerSecond, int rounds) {
+        this.largestBytes = (int) Math.max(SMALLEST_BYTES, Math.min(LARGEST_BYTES, bytesPerSecond / 2 / rounds));
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    /** Records how long a batch took to be acknowledged or to fail. */
+    void onBatch(long sentBytes, long tookMillis) {
+        if (tookMillis > SLOW_MILLIS) {
+            bytes = Math.max(SMALLEST_BYTES, bytes / 2);
+        } else if (tookMillis < QUICK_MILLIS && sentBytes * 2 > bytes) {
+            bytes = Math.min(largestBytes, bytes * 2);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.write.Gateway;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Stores the batches of push rounds in this region, in the order of their arrival. Only a window of records is in
+ * flight, so that they neither crowd out the clients' writes nor overflow the connections to the other owners.
+ * Confined to the shard's event loop.
+ */
+final class IncomingRecords {
+    private static final int WINDOW_RECORDS = 128;
+    private static final int WINDOW_BYTES = 256 << 10;
+    private static final int STORE_MILLIS = 5_000;
+    static final long MAX_QUEUED_BYTES = 32 << 20;
+
+    private final RegionPorts ports;
+    private final Gateway gateway;
+    private final Deque<Batch> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private int flyingRecords;
+    private long flyingBytes;
+    private boolean scheduled;
+    private boolean stopped;
+
+    private static final class Batch {
+        private final Deque<Keyed> left;
+        private final WriteKind kind;
+        private final Responder responder;
+        private int unanswered;
+        private int refused;
+
+        Batch(List<Keyed> records, WriteKind kind, Responder responder) {
+            this.left = new ArrayDeque<>(records);
+            this.kind = kind;
+            this.responder = responder;
+            this.unanswered = records.size();
+        }
+
+        void onStored(boolean stored) {
+            refused += stored ? 0 : 1;
+            if (--unanswered == 0) {
+                responder.reply(new RoundAck(refused));
+            }
+        }
+    }
+
+    IncomingRecords(RegionPorts ports, Gateway gateway) {
+        this.ports = ports;
+        this.gateway = gateway;
+    }
+
+    void add(List<Keyed> records, WriteKind kind, Responder responder) {
+        if (queuedBytes >= MAX_QUEUED_BYTES) {
+            responder.refuse(new NotServed(Refusal.Reason.BUSY));
+            return;
+        }
+        queuedBytes += records.stream().mapToLong(IncomingRecords::bytesOf).sum();
+        queue.add(new Batch(records, kind, responder));
+        workSoon();
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    private static long bytesOf(Keyed each) {
+        return (long) PagePush.keyBytes(each.key()) + each.record().length;
+    }
+
+    private boolean hasWork() {
+        return !stopped && !queue.isEmpty() && flyingRecords < WINDOW_RECORDS && flyingBytes < WINDOW_BYTES;
+    }
+
+    private void workSoon() {
+        if (!scheduled && hasWork()) {
+            scheduled = true;
+            ports.timers().schedule(0, () -> {
+                for (int i = 0; i < Slices.KEYS && hasWork(); i++) {
+                    storeNext();
+                }
+                scheduled = false;
+                workSoon();
+            });
+        }
+    }
+
+    private void storeNext() {
+        Batch batch = queue.element();
+        Keyed each = batch.left.remove();
+        long bytes = bytesOf(each);
+        queuedBytes -= bytes;
+        if (batch.left.isEmpty()) {
+            queue.remove();
+        }
+        if (ports.clock().monotonicNanos() - batch.responder.deadlineNanos() >= 0) {
+            // The sender has given up, and the key may have been purged since the record was read.
+            batch.onStored(false);
+            return;
+        }
+        flyingRecords++;
+        flyingBytes += bytes;
+        gateway.store(new Gateway.Incoming(each.key(), each.record(), batch.kind), STORE_MILLIS, result -> {
+            flyingRecords--;
+            flyingBytes -= bytes;
+            batch.onStored(result == Gateway.Result.STORED);
+            workSoon();
+        });
+    }
+}

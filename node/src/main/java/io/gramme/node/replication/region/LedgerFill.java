@@ -1,0 +1,84 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/**
+ * Copies the purge ledgers and horizons of a shard's partitions into a filling region. Merkle trees do not cover them,
+ * so push rounds leave them out. Without them the region would accept delayed copies of keys that were purged before it
+ * existed. One owner is enough, because all owners take part in each purge. Confined to the shard's event loop.
+ */
+final class LedgerFill {
+    private static final int AT_ONCE = 16;
+    private static final int ASK_MILLIS = 5_000;
+
+    private final RegionPorts ports;
+    private final ShardParts parts;
+    private final int[] partitions;
+    private final BitSet copied = new BitSet();
+    private final BitSet running = new BitSet();
+
+    LedgerFill(RegionPorts ports, ShardParts parts, int[] partitions) {
+        this.ports = ports;
+        this.parts = parts;
+        this.partitions = partitions;
+    }
+
+    private IntStream missing(ClusterView view, Ring ring) {
+        return Arrays.stream(partitions).filter(each -> !copied.get(each) && ring.isOwner(each, view.selfIndex()));
+    }
+
+    boolean isDone(ClusterView view, Ring ring) {
+        return missing(view, ring).findAny().isEmpty();
+    }
+
+    void work(ClusterView view, Ring ring) {
+        missing(view, ring).forEach(partition -> {
+            if (!running.get(partition) && running.cardinality() < AT_ONCE) {
+                int[] sources = Arrays.stream(
+                                ring.regions().home().current(partition).toArray())
+                        .filter(new OwnerLiveness(view, ring)::isUp)
+                        .toArray();
+                Member source = sources.length == 0
+                        ? null
+                        : ring.member(sources[ports.randomness().nextInt(sources.length)]);
+                if (source != null) {
+                    copy(ring, partition, source);
+                }
+            }
+        });
+    }
+
+    /** The horizon comes last, so that it covers the entries that the source drops during the copy. */
+    private void copy(Ring ring, int partition, Member source) {
+        running.set(partition);
+        parts.trust().copyLedger(partition, source.index(), done -> {
+            if (!done) {
+                running.clear(partition);
+                return;
+            }
+            TreeSumsRequest request = new TreeSumsRequest(partition, ring.epoch(), TreeSumsRequest.PURGE_HORIZON);
+            ports.transport().request(source.id(), request, ASK_MILLIS, outcome -> onHorizon(partition, outcome));
+        });
+    }
+
+    private void onHorizon(int partition, Outcome outcome) {
+        if (outcome instanceof TreeSums reply && reply.sums().length >= Long.BYTES) {
+            parts.horizon().raise(partition, ByteBuffer.wrap(reply.sums()).getLong(), () -> {
+                running.clear(partition);
+                copied.set(partition);
+            });
+        } else {
+            running.clear(partition);
+        }
+    }
+}

@@ -1,0 +1,284 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.SerialExecutor;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.topology.RingProposer;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.RoundMessage.Lag;
+import io.gramme.node.cluster.transport.RoundMessage.LagReport;
+import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the lag of this node's shards and of all other members, and publishes it as a {@link RegionStatus}. It does
+ * nothing in a cluster of one region. Confined to the control loop, except for {@link #status}.
+ *
+ * <p>When a member of this region dies or restarts, it may have acknowledged writes whose relays never left. All
+ * partitions then become due, and this node takes over that member's last reported lag.
+ */
+public final class NodeRegions {
+    private static final long TICK_MILLIS = 1_000;
+    private static final int SAVE_EVERY_TICKS = 10;
+    private static final int ASK_MILLIS = 3_000;
+    /** Consecutive failed requests after which a member that is unknown to gossip counts as down. */
+    private static final int FAILED_ASKS = 5;
+
+    private final Ports ports;
+    private final List<ShardRegions> shards;
+    private final SavedReports saved;
+    private final int writeQuorum;
+    private final TransitionProposer proposer;
+    private final long process;
+    private final Map<Integer, NodeReport> reports = new TreeMap<>();
+    private final Map<Integer, Integer> failedAsks = new TreeMap<>();
+    private final Set<Integer> outstanding = new HashSet<>();
+    /** The members whose lag this node has taken over since their last report. */
+    private final Set<Integer> takenOver = new HashSet<>();
+
+    private volatile RegionStatus status = RegionStatus.NONE;
+    private Set<String> shown = Set.of();
+    private int nextPolled;
+    private long samples;
+    private boolean ticking;
+    private boolean stopped;
+
+    /**
+     * The dependencies.
+     *
+     * @param shard the ports of shard 0, whose event loop is the control loop
+     * @param loops the event loops of all shards
+     */
+    public record Ports(RegionPorts shard, List<SerialExecutor> loops, ClusterEvents events, RingProposer rings) {}
+
+    /**
+     * Registers with the transport. Call before any event loop uses the shards.
+     *
+     * @param writeQuorum the configured W, or a larger number if it is a majority
+     */
+    public NodeRegions(Ports ports, List<ShardRegions> shards, SavedReports saved, int writeQuorum) {
+        this.ports = ports;
+        this.shards = shards;
+        this.saved = saved;
+        this.writeQuorum = writeQuorum;
+        this.proposer = new TransitionProposer(ports.rings(), writeQuorum);
+        this.process = ports.shard().randomness().nextLong();
+        Map<Integer, NodeReport> earlier = saved.load(ports.shard().clock());
+        reports.putAll(earlier);
+        shards.forEach(shard -> shard.resumeFrom(earlier));
+        shards.get(0).onStop(() -> stopped = true);
+        ports.shard().transport().handle(LagRequest.class, (request, responder) -> respond(responder));
+        ports.shard().views().onChange(this::onView);
+    }
+
+    /** Returns the status, which is renewed every second. Thread-safe. */
+    public RegionStatus status() {
+        return status;
+    }
+
+    private ClusterView view() {
+        return ports.shard().views().current();
+    }
+
+    private void onView(ClusterView before, ClusterView after) {
+        Ring old = before.ring();
+        if (old != null && after.ring() != null && old.regions().isSeveral()) {
+            reportLostRegions(old, after.ring());
+            for (Member member : old.localMembers()) {
+                if (!isGone(before, member.index()) && isGone(after, member.index())) {
+                    takeOver(member.index());
+                }
+            }
+        }
+        if (!ticking && ShardRegions.ringOfSeveral(after) != null) {
+            tick();
+        }
+    }
+
+    private static boolean isGone(ClusterView view, int node) {
+        Ring ring = view.ring();
+        return ring == null
+                || ring.member(node) == null
+                || view.peer(node).liveness().isGone();
+    }
+
+    private void reportLostRegions(Ring old, Ring now) {
+        for (Region region : old.regions().others()) {
+            if (region.isServing() && now.regions().byId(region.id()) == null) {
+                OptionalLong since = new RegionStatus(snapshot(old), writeQuorum).missingSinceMillis(region.id());
+                String writes = since.isPresent()
+                        ? "the writes that it accepted since " + Instant.ofEpochMilli(since.getAsLong())
+                        : "any writes that it accepted";
+                ports.events()
+                        .alarm("region " + region.name() + " was removed; if it was declared lost, " + writes
+                                + " with regions=local may be missing");
+            }
+        }
+    }
+
+    private void takeOver(int node) {
+        NodeReport last = reports.get(node);
+        NodeReport recent = last == null || last.isSaved() ? null : last;
+        takenOver.add(node);
+        for (int i = 0; i < shards.size(); i++) {
+            ShardRegions shard = shards.get(i);
+            ports.loops().get(i).execute(() -> shard.takeOver(recent));
+        }
+    }
+
+    private void tick() {
+        Ring ring = ShardRegions.ringOfSeveral(view());
+        ticking = ring != null && !stopped;
+        if (ring == null) {
+            publish(null);
+        } else if (ticking) {
+            ports.shard().timers().schedule(TICK_MILLIS, this::tick);
+            poll(ring);
+            sample();
+        }
+    }
+
+    private void poll(Ring ring) {
+        ClusterView view = view();
+        List<Member> members = ring.members().all();
+        for (int i = 0; i < Math.min(members.size(), Reports.POLLED_AT_ONCE); i++) {
+            nextPolled = (nextPolled + 1) % members.size();
+            Member member = members.get(nextPolled);
+            int node = member.index();
+            if (node != view.selfIndex() && !isGone(view, node) && outstanding.add(node)) {
+                ask(member);
+            }
+        }
+    }
+
+    private void ask(Member member) {
+        Clock clock = ports.shard().clock();
+        long asked = clock.monotonicMillis();
+        long askedWall = clock.wallMillis();
+        ports.shard().transport().request(member.id(), new LagRequest(), ASK_MILLIS, outcome -> {
+            outstanding.remove(member.index());
+            if (outcome instanceof LagReport report) {
+                onReport(member.index(), new NodeReport(report, asked, askedWall, clock.monotonicMillis() - asked));
+            } else if (!(outcome instanceof Failure.Refused)) {
+                failedAsks.merge(member.index(), 1, (one, more) -> Math.min(FAILED_ASKS, one + more));
+            }
+        });
+    }
+
+    private void onReport(int node, NodeReport report) {
+        NodeReport last = reports.get(node);
+        Ring ring = view().ring();
+        boolean restarted = last != null
+                && !last.isSaved()
+                && last.report().process() != report.report().process();
+        if (restarted && ring != null && ring.isLocal(node) && !takenOver.contains(node)) {
+            takeOver(node);
+        }
+        takenOver.remove(node);
+        failedAsks.remove(node);
+        reports.put(node, report);
+    }
+
+    private void respond(Responder responder) {
+        gather(report -> {
+            if (report.epoch().equals(Epoch.NONE)) {
+                responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+            } else {
+                responder.reply(report);
+            }
+        });
+    }
+
+    private void gather(Consumer<LagReport> onReport) {
+        Gather.onLoops(
+                ports.loops(),
+                ports.loops().get(0),
+                shard -> shards.get(shard).report(),
+                all -> onReport.accept(combine(all)));
+    }
+
+    private LagReport combine(List<LagReport> ofShards) {
+        LagReport oldest = Collections.min(ofShards, Comparator.comparing(LagReport::epoch));
+        List<Lag> lags = new ArrayList<>();
+        for (Lag first : oldest.lags()) {
+            List<Lag> all = ofShards.stream()
+                    .map(shard -> shard.towards(first.region()))
+                    .filter(Objects::nonNull)
+                    .toList();
+            BitSet due = new BitSet();
+            all.forEach(lag -> due.or(lag.due()));
+            long millis = all.stream().mapToLong(Lag::millis).max().orElse(0);
+            lags.add(new Lag(first.region(), millis, all.stream().allMatch(Lag::bounded), due));
+        }
+        return new LagReport(oldest.epoch(), process, ofShards.stream().allMatch(LagReport::settled), lags);
+    }
+
+    private void sample() {
+        long asked = ports.shard().clock().monotonicMillis();
+        long askedWall = ports.shard().clock().wallMillis();
+        gather(own -> {
+            Ring ring = ShardRegions.ringOfSeveral(view());
+            if (ring == null || stopped || own.epoch().equals(Epoch.NONE)) {
+                return;
+            }
+            reports.put(view().selfIndex(), new NodeReport(own, asked, askedWall, 0));
+            reports.keySet().removeIf(node -> ring.member(node) == null);
+            Reports now = snapshot(ring);
+            publish(now);
+            proposer.onReports(now);
+            if (++samples % SAVE_EVERY_TICKS == 0) {
+                saved.save(reports);
+            }
+        });
+    }
+
+    private Reports snapshot(Ring ring) {
+        ClusterView view = view();
+        Set<Integer> silent = failedAsks.keySet().stream()
+                .filter(node -> failedAsks.getOrDefault(node, 0) >= FAILED_ASKS)
+                .filter(node -> view.peer(node).liveness() == Liveness.UNKNOWN)
+                .collect(Collectors.toSet());
+        return new Reports(view, ring, reports, silent, ports.shard().clock().monotonicMillis());
+    }
+
+    private void publish(@Nullable Reports now) {
+        status = new RegionStatus(now, writeQuorum);
+        Set<String> names = new HashSet<>();
+        for (Region region :
+                now == null ? List.<Region>of() : now.ring().regions().others()) {
+            RegionLag lag = status.ownLag(region.id());
+            if (lag != null) {
+                names.add(region.name());
+                ports.shard().metrics().lag(region.name(), lag.millis(), lag.partitionsDue());
+            }
+        }
+        shown.stream()
+                .filter(name -> !names.contains(name))
+                .forEach(ports.shard().metrics()::forget);
+        shown = names;
+    }
+}

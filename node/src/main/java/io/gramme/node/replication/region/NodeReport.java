@@ -1,0 +1,22 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.transport.RoundMessage.Lag;
+import io.gramme.node.cluster.transport.RoundMessage.LagReport;
+
+/**
+ * A node's last report. Its times are those of the request, on the requester's clocks. The report is therefore never
+ * older than they suggest, and clocks need not agree.
+ *
+ * @param roundTripMillis negative for a report that was saved by an earlier process
+ */
+record NodeReport(LagReport report, long askedMillis, long askedWallMillis, long roundTripMillis) {
+    boolean isSaved() {
+        return roundTripMillis < 0;
+    }
+
+    /** The wall-clock time before which all of the node's writes are in a region; 0 if it is unknown. */
+    long completeUntilMillis(int region) {
+        Lag lag = report.towards(region);
+        return lag == null || !lag.bounded() ? 0 : Math.max(0, askedWallMillis - lag.millis());
+    }
+}

@@ -1,0 +1,72 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.Failure;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.RoundMessage.MarkDue;
+import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Asks the owners in other regions to push partitions to this one, and repeats each request until it is acknowledged.
+ * Holds at most one entry for each partition and owner. Confined to the shard's event loop.
+ */
+final class PushRequests {
+    private static final int ASK_MILLIS = 5_000;
+    private static final int AT_ONCE = 256;
+
+    private final RegionPorts ports;
+    private final Set<Pending> pending = new LinkedHashSet<>();
+    private int outstanding;
+
+    private record Pending(int partition, int owner) {}
+
+    PushRequests(RegionPorts ports) {
+        this.ports = ports;
+    }
+
+    /** Sends a mark to an owner, and reports whether that owner has taken it. */
+    static void send(RegionPorts ports, Member owner, MarkDue mark, Consumer<Boolean> onEnd) {
+        ports.transport().request(owner.id(), mark, ASK_MILLIS, outcome -> {
+            if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.StaleRing stale) {
+                ports.views().wantRing(stale.epoch(), owner.id());
+            }
+            onEnd.accept(outcome instanceof RoundAck);
+        });
+    }
+
+    void add(Ring ring, int partition) {
+        for (int owner : ring.ownersEverywhere(partition)) {
+            if (!ring.isLocal(owner)) {
+                pending.add(new Pending(partition, owner));
+            }
+        }
+    }
+
+    void work(ClusterView view, Ring ring) {
+        // A node that gains a partition pushes it anyway.
+        pending.removeIf(each -> !ring.isOwnerAnywhere(each.partition, each.owner));
+        for (Pending each : List.copyOf(pending)) {
+            Member owner = ring.member(each.owner);
+            if (owner != null && outstanding < AT_ONCE && view.peer(each.owner).reachable()) {
+                pending.remove(each);
+                outstanding++;
+                send(
+                        ports,
+                        owner,
+                        new MarkDue(each.partition, ring.epoch(), ring.region().id(), 0),
+                        taken -> {
+                            outstanding--;
+                            if (!taken) {
+                                pending.add(each);
+                            }
+                        });
+            }
+        }
+    }
+}

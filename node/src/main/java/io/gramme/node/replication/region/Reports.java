@@ -1,0 +1,38 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.ring.Ring;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The members' last reports at one time. Immutable.
+ *
+ * @param byNode includes this node's own
+ * @param silent the members that gossip has never seen and that do not respond, so they died before this node started
+ * @param nowMillis the monotonic time
+ */
+record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set<Integer> silent, long nowMillis) {
+    /** The number of members that a node polls each second. */
+    static final int POLLED_AT_ONCE = 16;
+
+    Reports {
+        byNode = Map.copyOf(byNode);
+        silent = Set.copyOf(silent);
+    }
+
+    boolean isGone(int node) {
+        return node != view.selfIndex()
+                && (ring.isLost(node) || view.peer(node).liveness().isGone() || silent.contains(node));
+    }
+
+    long ageMillis(NodeReport report) {
+        return Math.max(0, nowMillis - report.askedMillis());
+    }
+
+    /** Whether several newer reports should have arrived by now. */
+    boolean isOverdue(NodeReport report) {
+        long sweepMillis = (ring.members().all().size() / POLLED_AT_ONCE + 1) * 1_000L;
+        return report.isSaved() || ageMillis(report) > 3 * sweepMillis + 1_000;
+    }
+}

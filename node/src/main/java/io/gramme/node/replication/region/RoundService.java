@@ -1,0 +1,193 @@
+package io.gramme.node.replication.region;
+
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.Refusal.Reason;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.RoundMessage.RoundCompare;
+import io.gramme.node.cluster.transport.RoundMessage.RoundEnd;
+import io.gramme.node.cluster.transport.RoundMessage.RoundOffer;
+import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
+import io.gramme.node.cluster.transport.RoundMessage.RoundRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Wanted;
+import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.repair.PartitionContents;
+import io.gramme.node.replication.repair.PartitionContents.Interrupted;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordOutline;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.tree.Sums;
+import io.gramme.ring.Member;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's side of push rounds. It serves only the partition's owners in other regions, and only with a copy that
+ * has been checked after any restore. Confined to the shard's event loop.
+ */
+final class RoundService {
+    private static final byte[] NO_DELTA = {};
+
+    private final RegionPorts ports;
+    private final ShardParts parts;
+    private final RoundLeases leases = new RoundLeases();
+    private final IncomingRecords incoming;
+    private final Confirmations confirmations;
+    private @Nullable OpenRecords store;
+
+    /** Registers the handlers, which reject all requests until {@link #open} is called. */
+    RoundService(RegionPorts ports, ShardParts parts) {
+        this.ports = ports;
+        this.parts = parts;
+        this.incoming = new IncomingRecords(ports, parts.coordinator().gateway());
+        this.confirmations = new Confirmations(ports, parts.exchanges());
+        ports.transport().handle(RoundCompare.class, this::onRequest);
+        ports.transport().handle(RoundOffer.class, this::onRequest);
+        ports.transport().handle(RoundRecords.class, this::onRequest);
+        ports.transport().handle(RoundEnd.class, this::onRequest);
+    }
+
+    /** Sets the store. Running rounds end, because a new identity means that the disk may have lost their records. */
+    void open(OpenRecords opened) {
+        store = opened;
+        leases.clear();
+    }
+
+    void stop() {
+        store = null;
+        incoming.stop();
+        confirmations.stop();
+    }
+
+    static byte[] encode(Sums sums) {
+        ByteBuffer encoded = ByteBuffer.allocate(sums.size() * Sums.NODE_BYTES);
+        sums.encode(encoded);
+        return encoded.array();
+    }
+
+    private void onRequest(RoundRequest request, Responder responder) {
+        Ring ring = ports.views().current().ring();
+        OpenRecords open = store;
+        if (ring == null || open == null) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+            return;
+        }
+        int from = ring.members().byId(responder.from()).map(Member::index).orElse(ClusterView.NOT_JOINED);
+        Refusal refusal = refusal(ring, request, from, responder);
+        if (refusal != null) {
+            responder.refuse(refusal);
+        } else if (request instanceof RoundCompare compare && compare.question() instanceof CompareRoot root) {
+            onRoot(open, root, from, responder);
+        } else if (!leases.renew(request.partition(), from, ports.nowMillis())) {
+            responder.refuse(new NotServed(Reason.BUSY));
+        } else if (request instanceof RoundCompare compare) {
+            onCompare(open.contents(), compare.question(), responder);
+        } else if (request instanceof RoundOffer offer) {
+            onOffer(open, offer, responder);
+        } else if (request instanceof RoundRecords batch) {
+            // A fill adds data, so it stops at the disk watermark like a move.
+            boolean fills = ring.region().state() == RegionState.FILLING;
+            incoming.add(batch.records(), fills ? WriteKind.TRANSFER : WriteKind.ANTI_ENTROPY, responder);
+        } else {
+            confirm(open, request.partition(), from, responder);
+        }
+    }
+
+    private @Nullable Refusal refusal(Ring ring, RoundRequest request, int from, Responder responder) {
+        ClusterView view = ports.views().current();
+        int partition = request.partition();
+        if (partition >= ring.shape().partitions().count() || !isWithinPartition(ring, request)) {
+            return new NotServed(Reason.MALFORMED);
+        }
+        if (request.epoch().isAfter(ring.epoch())) {
+            ports.views().wantRing(request.epoch(), responder.from());
+            return new NotServed(Reason.BUSY);
+        }
+        boolean owners = from != ClusterView.NOT_JOINED
+                && ring.isOwnerAnywhere(partition, from)
+                && ring.isOwner(partition, view.selfIndex());
+        if (!owners || request.epoch().packed() < ring.changedAt(partition)) {
+            return new Refusal.StaleRing(ring.epoch(), NO_DELTA);
+        }
+        return parts.isChecked(view, partition) ? null : new NotServed(Reason.NOT_READY);
+    }
+
+    /** A key of another partition may belong to another shard. */
+    private static boolean isWithinPartition(Ring ring, RoundRequest request) {
+        List<Keyed> items = request instanceof RoundOffer offer
+                ? offer.outlines()
+                : request instanceof RoundRecords batch ? batch.records() : List.of();
+        return items.stream().allMatch(each -> ring.partition(each.key()) == request.partition());
+    }
+
+    private void onRoot(OpenRecords open, CompareRoot root, int from, Responder responder) {
+        int partition = root.partition();
+        if (Arrays.equals(encode(open.contents().root(partition)), root.root())) {
+            confirm(open, partition, from, responder);
+        } else if (leases.acquire(partition, from, ports.nowMillis())) {
+            responder.reply(new TreeNodes(encode(open.contents().branches(partition))));
+        } else {
+            responder.refuse(new NotServed(Reason.BUSY));
+        }
+    }
+
+    private static void onCompare(PartitionContents contents, AntiEntropyRequest question, Responder responder) {
+        try {
+            if (question instanceof LeavesRequest ask && contents.hasLeaves(ask.leaves())) {
+                responder.reply(new TreeNodes(encode(contents.leaves(ask.partition(), ask.leaves()))));
+            } else if (question instanceof LeafKeysRequest ask && contents.hasLeaves(ask.leaves())) {
+                responder.reply(contents.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
+            } else {
+                responder.refuse(new NotServed(Reason.MALFORMED));
+            }
+        } catch (Interrupted damaged) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
+        }
+    }
+
+    private void onOffer(OpenRecords open, RoundOffer offer, Responder responder) {
+        List<Keyed> outlines = offer.outlines();
+        List<Integer> wanted = new ArrayList<>();
+        Consumer<Integer> check = position -> {
+            if (!holdsNewer(open.records(), outlines.get(position))) {
+                wanted.add(position);
+            }
+        };
+        new Slices(ports.timers(), open.contents().prefetcher(), () -> store == null)
+                .each(
+                        IntStream.range(0, outlines.size()).boxed().toList(),
+                        position -> outlines.get(position).key(),
+                        check,
+                        () -> responder.reply(new Wanted(wanted)));
+    }
+
+    private static boolean holdsNewer(RecordStore records, Keyed outline) {
+        try {
+            return records.lookup(Space.LIVE, outline.key()) instanceof RecordStore.Held held
+                    && RecordOutline.decode(outline.record())
+                            .isOlderThan(held.stored().record());
+        } catch (MalformedRecordException malformed) {
+            return false;
+        }
+    }
+
+    private void confirm(OpenRecords open, int partition, int from, Responder responder) {
+        leases.release(partition, from);
+        open.records().storage().force(() -> confirmations.add(partition, responder));
+    }
+}
