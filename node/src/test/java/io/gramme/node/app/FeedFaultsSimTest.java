@@ -321,8 +321,8 @@ class FeedFaultsSimTest {
         scene.put(1, KEY, "1");
         scene.run(MOMENT);
         FeedCursor last = consumer.last().cursor();
-        FeedCursor ahead =
-                new FeedCursor(last.epoch(), last.completeMillis() + 5_000, last.horizonMillis(), last.places(), null);
+        FeedCursor ahead = new FeedCursor(
+                last.epoch(), last.region(), last.completeMillis() + 5_000, last.horizonMillis(), last.places(), null);
         FeedRequest request = new FeedRequest(FeedConsumer.BUCKET, ahead, 5_000);
         consumer.pages.clear();
 

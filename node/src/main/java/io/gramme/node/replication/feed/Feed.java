@@ -6,6 +6,7 @@ import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
 import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer's change feed. It has a {@link LogFollower} for each ring member and perhaps an {@link InitialCopy},
+ * One consumer's change feed. It has a {@link LogFollower} for each member of this region and perhaps an {@link InitialCopy},
  * which hand keys to {@link KeyReads}. It collects the resulting changes into pages, each with a cursor that lies
  * beyond no undelivered change. Confined to the event loop on which it was opened.
  */
@@ -127,6 +128,10 @@ public final class Feed {
     private void follow(Map<Integer, Place> places) {
         Ring newest = Objects.requireNonNullElse(ports.shard().views().current().ring(), ring());
         ring = newest;
+        RequestFailure leaving = RegionStatus.refusal(newest);
+        if (leaving != null) {
+            fail(leaving);
+        }
         FeedProgress progress = running().progress;
         progress.onRing(newest);
         if (newest.members().byId(ports.shard().views().current().self()).isEmpty()) {
@@ -146,7 +151,7 @@ public final class Feed {
                 Invariants.present(logs.remove(index), "a followed member").stop();
             }
         }
-        for (Member member : newest.members().all()) {
+        for (Member member : newest.localMembers()) {
             if (!logs.containsKey(member.index())) {
                 Place place = places.getOrDefault(member.index(), Place.BEGINNING);
                 LogFollower log = new LogFollower(ports, this, member, place, progress.completeNanos());
@@ -297,6 +302,7 @@ public final class Feed {
         long completeMillis = Math.max(0, ports.wallMillis() - behindMillis);
         FeedCursor cursor = new FeedCursor(
                 ring().epoch(),
+                ring().region().id(),
                 completeMillis,
                 progress.horizonMillis(),
                 places,

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Everything that any node needs to continue a feed.
  *
  * @param epoch the ring version whose members {@code places} lists
+ * @param region the id of the region whose logs the feed reads
  * @param completeMillis the wall-clock time up to which all changes have been delivered
  * @param horizonMillis the newest purge horizon that is known to be harmless; see {@link FeedProgress}
  * @param places the place in each member's log, by node index; a missing member is read from its beginning
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FeedCursor(
         Epoch epoch,
+        int region,
         long completeMillis,
         long horizonMillis,
         SortedMap<Integer, Place> places,

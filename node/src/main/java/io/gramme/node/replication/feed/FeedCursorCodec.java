@@ -7,6 +7,7 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
+import io.gramme.ring.Region;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,19 +18,25 @@ import org.jspecify.annotations.Nullable;
  * Numbers are varints unless they have a length.
  *
  * <pre>
- * cursor = 1 | epoch (8) | complete | horizon | n place* | [order (1) | hash (8) | name]
+ * cursor = 1, or 2 and a region id other than 0 | epoch (8) | complete | horizon | n place* | [order (1) | hash (8) | name]
  * place  = node index | generation | segment | offset | 0, or 1 + the gap's start
  * </pre>
  */
 public final class FeedCursorCodec {
     private static final int VERSION = 1;
+    private static final int REGION_VERSION = 2;
     private static final int SMALLEST_PLACE = 5;
 
     private FeedCursorCodec() {}
 
     public static byte[] encode(FeedCursor cursor) {
         ByteSink sink = new ByteSink(32 + 16 * cursor.places().size());
-        sink.raw(VERSION).fixed64(cursor.epoch().packed());
+        if (cursor.region() == 0) {
+            sink.raw(VERSION);
+        } else {
+            sink.raw(REGION_VERSION).varint(cursor.region());
+        }
+        sink.fixed64(cursor.epoch().packed());
         sink.varint(cursor.completeMillis()).varint(cursor.horizonMillis());
         sink.varint(cursor.places().size());
         cursor.places().forEach((member, place) -> {
@@ -54,9 +61,11 @@ public final class FeedCursorCodec {
     }
 
     private static @Nullable FeedCursor read(ByteReader<IllegalArgumentException> in) {
-        if (in.raw() != VERSION) {
+        int version = in.raw();
+        if (version != VERSION && version != REGION_VERSION) {
             return null;
         }
+        int region = version == VERSION ? 0 : in.upTo(Region.MAX_IDS - 1);
         Epoch epoch = Epoch.unpack(in.fixed64());
         long completeMillis = in.varint();
         long horizonMillis = in.varint();
@@ -68,7 +77,8 @@ public final class FeedCursorCodec {
             long gap = in.varint();
             places.put(member, gap == 0 ? Place.at(generation, position) : new Place(generation, position, gap - 1));
         }
-        return new FeedCursor(epoch, completeMillis, horizonMillis, places, in.remaining() == 0 ? null : copy(in));
+        return new FeedCursor(
+                epoch, region, completeMillis, horizonMillis, places, in.remaining() == 0 ? null : copy(in));
     }
 
     private static ListPosition copy(ByteReader<IllegalArgumentException> in) {

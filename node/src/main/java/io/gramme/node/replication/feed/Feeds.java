@@ -7,6 +7,7 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -68,6 +69,10 @@ public final class Feeds {
                     + partitions + " partitions; use at most that many";
             return RequestFailure.of(Reason.INVALID_PARAMETER, Outcome.NONE, detail);
         } else if (request.start() instanceof FeedCursor cursor
+                && cursor.region() != ring.region().id()) {
+            ports.metrics().cursorTooOld();
+            return ofAnotherRegion(ring, cursor);
+        } else if (request.start() instanceof FeedCursor cursor
                 && cursor.epoch().isAfter(ring.epoch())) {
             return retryable(
                     Reason.STALE,
@@ -75,6 +80,18 @@ public final class Feeds {
                             + "; retry");
         }
         return null;
+    }
+
+    /** The regions receive changes at different times, so a place in one region's logs says nothing about another's. */
+    private static RequestFailure ofAnotherRegion(Ring ring, FeedCursor cursor) {
+        Region issuer = ring.regions().byId(cursor.region());
+        String here = ", but this node is in region " + ring.region().name() + "; ";
+        String detail = issuer == null
+                ? "the cursor was issued in a region that is no longer part of the cluster" + here
+                        + "start again with from=start"
+                : "the cursor was issued in region " + issuer.name() + here + "continue at a node of " + issuer.name()
+                        + ", or start again with from=start";
+        return RequestFailure.of(Reason.CURSOR_TOO_OLD, Outcome.NONE, detail);
     }
 
     static RequestFailure notAMember() {

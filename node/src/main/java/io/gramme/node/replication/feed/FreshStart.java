@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the first cursor of a consumer that has none: the end of each member's log. A member that does not respond is
+ * Makes the first cursor of a consumer that has none: the end of each local member's log. A member that does not respond is
  * followed from the position that it last announced, which can only repeat events. Confined to the feed's event loop.
  */
 final class FreshStart {
@@ -37,7 +37,7 @@ final class FreshStart {
     }
 
     void start() {
-        for (Member member : ring.members().all()) {
+        for (Member member : ring.localMembers()) {
             ports.logs().poll(member.id(), feed.noticeRequest(Place.END, false), reply -> onReply(member, reply));
         }
     }
@@ -53,7 +53,7 @@ final class FreshStart {
 
     private void onPlace(Member member, Place place) {
         places.put(member.index(), place);
-        if (places.size() < ring.members().all().size()) {
+        if (places.size() < ring.localMembers().size()) {
             return;
         }
         Partitions partitions = ring.shape().partitions();
@@ -62,7 +62,7 @@ final class FreshStart {
             rereadIfOwnersAreReplaced(ring.current(partition), ring.target(partition));
         }
         ListPosition copy = copies ? ListPosition.atHash(partitions.firstHash(first)) : null;
-        onCursor.accept(new FeedCursor(ring.epoch(), beganMillis, horizonMillis, places, copy));
+        onCursor.accept(new FeedCursor(ring.epoch(), ring.region().id(), beganMillis, horizonMillis, places, copy));
     }
 
     /**
