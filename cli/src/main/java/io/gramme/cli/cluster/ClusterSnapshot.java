@@ -15,13 +15,14 @@ import io.gramme.cli.output.TextTable;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a cluster-wide snapshot. All members take their parts concurrently under one name, and each part then receives
  * a manifest with the outcome of all parts. The snapshot is complete only if every member has a part and all parts were
- * taken under the same ring version.
+ * taken under the same ring version. Every serving region holds all data, so a snapshot may be limited to one.
  */
 final class ClusterSnapshot {
     static final String ROUTE = "/v1/admin/snapshot";
@@ -33,6 +34,7 @@ final class ClusterSnapshot {
     /** The progress of one member's part. */
     private static final class Part {
         final String node;
+        final String region;
 
         @Nullable
         URI admin;
@@ -44,8 +46,9 @@ final class ClusterSnapshot {
         String epoch = "";
         String problem = "";
 
-        Part(String node) {
+        Part(String node, String region) {
             this.node = node;
+            this.region = region;
         }
     }
 
@@ -57,13 +60,18 @@ final class ClusterSnapshot {
     /**
      * Takes the snapshot.
      *
-     * @throws CommandFailure if no member took a part
+     * @param region the only region whose members take part, or {@code null} for all
+     * @throws CommandFailure if no member took a part, or the cluster has no such region
      */
-    static ClusterSnapshot take(CliContext tool, String name) {
+    static ClusterSnapshot take(CliContext tool, String name, @Nullable String region) {
         ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
         AdminClient peek = AdminClient.of(tool);
-        for (JsonNode member : ClusterCommand.byName(peek.cluster().path("members"))) {
-            if (!hasDeparted(member)) {
+        List<JsonNode> members = ClusterCommand.byName(peek.cluster().path("members"));
+        if (region != null) {
+            checkRegion(members, region);
+        }
+        for (JsonNode member : members) {
+            if (!hasDeparted(member) && (region == null || region.equals(regionOf(member)))) {
                 snapshot.begin(peek, member);
             }
         }
@@ -71,6 +79,31 @@ final class ClusterSnapshot {
         snapshot.compare();
         snapshot.describe();
         return snapshot;
+    }
+
+    /** Empty if the cluster has only one region. */
+    private static String regionOf(JsonNode member) {
+        return member.path("region").asText();
+    }
+
+    private static void checkRegion(List<JsonNode> members, String region) {
+        List<String> known = members.stream()
+                .map(ClusterSnapshot::regionOf)
+                .distinct()
+                .sorted()
+                .toList();
+        if (known.contains("")) {
+            throw new CommandFailure(ExitCodes.USAGE, "the cluster has only one region", "omit --region");
+        } else if (!known.contains(region)) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "there is no region " + region + "; known regions: " + String.join(", ", known));
+        }
+        if (members.stream().anyMatch(member -> regionOf(member).equals(region) && member.has("regionState"))) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    "region " + region + " is not serving, so it may lack data",
+                    "choose a serving region; gramme cluster regions lists them");
+        }
     }
 
     /** Whether a removed member has handed over its partitions and stopped. The ring lists it for up to a minute. */
@@ -81,7 +114,7 @@ final class ClusterSnapshot {
     }
 
     private void begin(AdminClient peek, JsonNode member) {
-        Part part = new Part(member.path("name").asText());
+        Part part = new Part(member.path("name").asText(), regionOf(member));
         parts.add(part);
         String state = member.path("state").asText();
         if (!state.equals("alive")) {
@@ -165,6 +198,16 @@ final class ClusterSnapshot {
 
     boolean isComplete() {
         return parts.stream().allMatch(part -> part.problem.isEmpty());
+    }
+
+    /** A region in which every member has taken its part; empty if there is none or the cluster has only one. */
+    Optional<String> completeRegion() {
+        return parts.stream()
+                .map(part -> part.region)
+                .filter(region -> !region.isEmpty())
+                .filter(region ->
+                        parts.stream().allMatch(part -> !part.region.equals(region) || part.problem.isEmpty()))
+                .findFirst();
     }
 
     /** Lists the members whose parts are missing, with the reasons. */

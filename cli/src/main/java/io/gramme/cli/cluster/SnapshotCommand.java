@@ -7,6 +7,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
@@ -58,14 +59,29 @@ public final class SnapshotCommand {
                             paramLabel = "NODE",
                             description = "Takes a snapshot of only this node; it cannot restore the cluster.")
                     @Nullable
-                    String node) {
+                    String node,
+            @Option(
+                            names = "--region",
+                            paramLabel = "REGION",
+                            description =
+                                    "Takes a snapshot of only this region, without the writes that have not reached it.")
+                    @Nullable
+                    String region) {
+        if (node != null && region != null) {
+            throw new CommandFailure(ExitCodes.USAGE, "--node and --region cannot be combined; pass one of them");
+        }
         if (node != null) {
             return createAt(name, node);
         }
-        ClusterSnapshot snapshot = ClusterSnapshot.take(tool, name == null ? "s-" + NAME.format(Instant.now()) : name);
+        ClusterSnapshot snapshot =
+                ClusterSnapshot.take(tool, name == null ? "s-" + NAME.format(Instant.now()) : name, region);
         tool.console().document(snapshot.document(), snapshot::table);
         if (!snapshot.isComplete()) {
             tool.console().warn("the snapshot is not complete; " + snapshot.missing());
+            snapshot.completeRegion()
+                    .ifPresent(whole -> tool.console()
+                            .next("gramme snapshot create --region " + whole
+                                    + " takes a complete snapshot of that region"));
             return ExitCodes.ERROR;
         }
         tool.console().next("copy the directories off the nodes; gramme snapshot list");

@@ -58,14 +58,29 @@ public final class ExplainCommand implements Runnable {
         if (!name.strong() && account.path("agreement").asText().equals("different")) {
             tool.console()
                     .next("gramme get " + name.arguments() + " --r " + owners(account)
-                            + " reads all owners and repairs them");
+                            + (hasRegions(account) ? " --regions each" : "") + " reads all owners and repairs them");
         }
     }
 
+    private static boolean hasRegions(JsonNode account) {
+        return account.path("replicas").path(0).has("region");
+    }
+
+    /** The node's name, after that of its region if the cluster has several. */
+    private static String node(JsonNode replica) {
+        return (replica.has("region") ? replica.path("region").asText() + "/" : "")
+                + replica.path("node").asText();
+    }
+
+    /** The number of owners in the responding node's region, which is listed first. */
     private static int owners(JsonNode account) {
+        JsonNode region = account.path("replicas").path(0).path("region");
         int owners = 0;
         for (JsonNode replica : account.path("replicas")) {
-            owners += replica.path("role").asText().equals("owner") ? 1 : 0;
+            owners += replica.path("role").asText().equals("owner")
+                            && replica.path("region").equals(region)
+                    ? 1
+                    : 0;
         }
         return Math.max(1, owners);
     }
@@ -79,7 +94,7 @@ public final class ExplainCommand implements Runnable {
             JsonNode hint = replica.path("hint");
             JsonNode record = copyOf(replica);
             replicas.row(
-                    replica.path("node").asText(),
+                    node(replica),
                     replica.path("role").asText(),
                     replica.path("status").asText(),
                     record.path("versionHash").asText("-"),
@@ -92,7 +107,7 @@ public final class ExplainCommand implements Runnable {
             for (JsonNode version : record.path("siblings")) {
                 any = true;
                 versions.row(
-                        replica.path("node").asText(),
+                        node(replica),
                         version.path("tag").asText(),
                         version.path("dot").asText("-"),
                         version.path("lastModified").asText("-"),
@@ -117,7 +132,7 @@ public final class ExplainCommand implements Runnable {
             if (!document.isMissingNode()) {
                 any = true;
                 table.row(
-                        replica.path("node").asText(),
+                        node(replica),
                         copyOf(replica).path("bytes").asText(),
                         document.path("registers").asText(),
                         document.path("elements").asText(),
@@ -141,7 +156,7 @@ public final class ExplainCommand implements Runnable {
             JsonNode voting = replica.path("voting");
             if (!replica.path("role").asText().equals("fallback") || !record.isMissingNode()) {
                 table.row(
-                        replica.path("node").asText(),
+                        node(replica),
                         replica.path("role").asText(),
                         replica.path("status").asText(),
                         voting.isMissingNode() ? "-" : voting.asBoolean() ? "yes" : "no",

@@ -98,6 +98,13 @@ final class SnapshotCommand {
                 ring.members().all().stream().map(Member::name).sorted().collect(Collectors.joining(", "));
         if (manifest.isEmpty()) {
             errors.println("! this is a snapshot of a single node; its cluster had the members " + members);
+        } else if (manifest.get().isComplete() && isOfOneRegion(ring, manifest.get())) {
+            errors.println("this is the part of " + manifest.get().node() + " in a snapshot of one region, with "
+                    + manifest.get().parts().stream()
+                            .map(ClusterManifest.Part::node)
+                            .collect(Collectors.joining(", "))
+                    + "; to restore the cluster from it, restore and start all of them, then run gramme cluster"
+                    + " recover --lost-region for each other region");
         } else if (manifest.get().isComplete()) {
             errors.println("this is the part of " + manifest.get().node() + " in a snapshot of " + members
                     + "; to restore the whole cluster, restore and start all of them");
@@ -106,6 +113,17 @@ final class SnapshotCommand {
                     + " in an incomplete snapshot, which lacks "
                     + manifest.get().missing());
         }
+    }
+
+    private static boolean isOfOneRegion(Ring ring, ClusterManifest manifest) {
+        return ring.regions().isSeveral()
+                && ring.members().all().stream()
+                                .filter(member -> manifest.parts().stream()
+                                        .anyMatch(part -> part.node().equals(member.name())))
+                                .map(Member::region)
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     private static List<SnapshotMerger.PartDirectory> parts(List<Path> folders) throws IOException {

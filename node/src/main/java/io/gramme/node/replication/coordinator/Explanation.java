@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The stored state of a key on each of its replicas.
  *
  * @param epoch the ring version that supplied the replicas
- * @param replicas current owners, then new owners, then fallbacks in preference order
+ * @param replicas the current and new owners of each region, then the fallbacks in preference order
  * @param notAsked the number of further fallbacks that were skipped because of the limit
  */
 public record Explanation(Epoch epoch, int partition, List<Replica> replicas, int notAsked) {
@@ -37,8 +37,10 @@ public record Explanation(Epoch epoch, int partition, List<Replica> replicas, in
     /**
      * One node's response.
      *
+     * @param region the name of its region; empty if the cluster has only one
      * @param account its stored state, or {@code null} if the query failed
      * @param failure a short reason for the failure; empty on success
      */
-    public record Replica(int node, Role role, @Nullable KeyReplicaState account, String failure) {}
+    public record Replica(
+            int node, String region, Role role, @Nullable KeyReplicaState account, String failure) {}
 }

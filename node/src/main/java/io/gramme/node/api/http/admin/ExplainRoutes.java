@@ -126,6 +126,9 @@ public final class ExplainRoutes implements AdminRoutes {
     private ObjectNode replica(ClusterView view, Replica replica) {
         ObjectNode json = Json.object();
         json.put("node", view.name(replica.node()));
+        if (!replica.region().isEmpty()) {
+            json.put("region", replica.region());
+        }
         json.put("role", replica.role().text());
         KeyReplicaState account = replica.account();
         if (account == null) {

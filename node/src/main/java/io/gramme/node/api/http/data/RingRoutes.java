@@ -144,6 +144,16 @@ public final class RingRoutes {
         json.put("id", member.id().toString());
         json.put("name", member.name());
         json.put("zone", member.zone());
+        Ring ring = view.ring();
+        Region region = ring == null || !ring.regions().isSeveral()
+                ? null
+                : ring.regions().byId(member.region());
+        if (region != null) {
+            json.put("region", region.name());
+            if (!region.isServing()) {
+                json.put("regionState", region.state().text());
+            }
+        }
         json.put("weight", member.weight());
         json.put("data", member.addresses().data());
         json.put("admin", member.addresses().admin());

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.replica;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AdminMessage.Explain;
 import io.gramme.node.cluster.transport.AdminMessage.Explained;
 import io.gramme.node.cluster.transport.Refusal;
@@ -31,7 +32,10 @@ import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Region;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -44,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * repair. Confined to the shard's event loop.
  */
 public final class Explainer {
-    /** Maximum nodes queried for one key: up to 14 owners, then fallbacks in preference order. */
+    /** Maximum nodes queried for one key: the owners, then fallbacks in preference order. */
     static final int MAX_ASKED = 64;
 
     private final Shard shard;
@@ -206,14 +210,9 @@ public final class Explainer {
         }
 
         void start(int budgetMillis) {
-            int[] owners = route.preferences().owners();
-            int[] fallbacks = IntStream.of(route.preferences().fallbacks())
-                    .filter(node -> !route.preferences().target().contains(node))
-                    .toArray();
-            int[] nodes = IntStream.concat(IntStream.of(owners), IntStream.of(fallbacks))
-                    .limit(MAX_ASKED)
-                    .toArray();
-            notAsked = owners.length + fallbacks.length - nodes.length;
+            int[] candidates = candidates();
+            int[] nodes = Arrays.copyOf(candidates, Math.min(candidates.length, MAX_ASKED));
+            notAsked = candidates.length - nodes.length;
             left = nodes.length;
             for (int i = 0; i < nodes.length; i++) {
                 answers.add(null);
@@ -223,9 +222,30 @@ public final class Explainer {
             }
         }
 
+        /** The owners of all regions and then their fallbacks, each beginning with this node's region. */
+        private int[] candidates() {
+            IntStream owners = IntStream.of(route.preferences().owners());
+            IntStream fallbacks = IntStream.of(route.preferences().fallbacks());
+            for (Region other : route.ring().regions().others()) {
+                IntStream current =
+                        IntStream.of(other.current(route.partition()).toArray());
+                IntStream target = IntStream.of(other.target(route.partition()).toArray());
+                owners = IntStream.concat(owners, IntStream.concat(current, target));
+                fallbacks = IntStream.concat(
+                        fallbacks, IntStream.of(route.ring().in(other.id()).fallbacks(route.partition())));
+            }
+            return IntStream.concat(owners, fallbacks).distinct().toArray();
+        }
+
         private void ask(int at, int node, int budgetMillis) {
             if (node == route.preferences().self()) {
                 answer(at, node, account(route.partition(), key), "not ready");
+                return;
+            }
+            if (!route.ring().isLocal(node)
+                    && route.view().peer(node).liveness().isGone()) {
+                // A link that is cut drops packets, so the request would only time out.
+                answer(at, node, null, "unreachable");
                 return;
             }
             shard.ask(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
@@ -249,11 +269,18 @@ public final class Explainer {
             }
         }
 
+        private Region regionOf(int node) {
+            Member member = Invariants.present(route.ring().member(node), "a replica is a member");
+            return Invariants.present(route.ring().regions().byId(member.region()), "a member has a region");
+        }
+
         private void answer(int at, int node, @Nullable KeyReplicaState account, String failure) {
-            Role role = route.preferences().current().contains(node)
+            Region region = regionOf(node);
+            Role role = region.current(route.partition()).contains(node)
                     ? Role.OWNER
-                    : route.preferences().target().contains(node) ? Role.TARGET : Role.FALLBACK;
-            answers.set(at, new Replica(node, role, account, account == null ? failure : ""));
+                    : region.target(route.partition()).contains(node) ? Role.TARGET : Role.FALLBACK;
+            String regionName = route.ring().regions().isSeveral() ? region.name() : "";
+            answers.set(at, new Replica(node, regionName, role, account, account == null ? failure : ""));
             if (--left == 0) {
                 List<Replica> all = new ArrayList<>();
                 answers.forEach(all::add);
