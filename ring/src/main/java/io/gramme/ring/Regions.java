@@ -27,12 +27,18 @@ public final class Regions {
     private final Region home;
     private final Region local;
     private final int nextId;
+    private final HomeChange homeChange;
 
     /**
      * Throws {@link IllegalArgumentException} if there are too many regions, if an id or name occurs twice, or if the
      * home region is not serving.
      */
     public Regions(List<Region> all, int homeId, int localId, int nextId) {
+        this(all, homeId, localId, nextId, HomeChange.NONE);
+    }
+
+    private Regions(List<Region> all, int homeId, int localId, int nextId, HomeChange homeChange) {
+        this.homeChange = homeChange;
         this.all = all.stream().sorted(Comparator.comparingInt(Region::id)).toList();
         this.others = this.all.stream().filter(region -> region.id() != localId).toList();
         this.nextId = nextId;
@@ -96,6 +102,15 @@ public final class Regions {
         return home;
     }
 
+    /** The latest change of the home region that concerned strong keys. */
+    public HomeChange homeChange() {
+        return homeChange;
+    }
+
+    public Regions withHomeChange(HomeChange change) {
+        return new Regions(all, home.id(), local.id(), nextId, change);
+    }
+
     /** The id for the next region that is added. */
     public int nextId() {
         return nextId;
@@ -135,11 +150,11 @@ public final class Regions {
 
     /** The same regions, seen from another one. */
     public Regions seenFrom(int id) {
-        return new Regions(all, home.id(), id, nextId);
+        return new Regions(all, home.id(), id, nextId, homeChange);
     }
 
     public Regions withHome(int id) {
-        return new Regions(all, id, local.id(), nextId);
+        return new Regions(all, id, local.id(), nextId, homeChange);
     }
 
     /** A copy with a region added or replaced (by id). */
@@ -147,18 +162,18 @@ public final class Regions {
         List<Region> regions = new ArrayList<>(all);
         regions.removeIf(region -> region.id() == changed.id());
         regions.add(changed);
-        return new Regions(regions, home.id(), local.id(), Math.max(nextId, changed.id() + 1));
+        return new Regions(regions, home.id(), local.id(), Math.max(nextId, changed.id() + 1), homeChange);
     }
 
     /** A copy in which each region is replaced by the function's result. */
     public Regions map(UnaryOperator<Region> change) {
-        return new Regions(all.stream().map(change).toList(), home.id(), local.id(), nextId);
+        return new Regions(all.stream().map(change).toList(), home.id(), local.id(), nextId, homeChange);
     }
 
     /** A copy without a region other than the home region. If that was the local one, it is seen from home. */
     public Regions without(int id) {
         List<Region> staying = all.stream().filter(region -> region.id() != id).toList();
-        return new Regions(staying, home.id(), local.id() == id ? home.id() : local.id(), nextId);
+        return new Regions(staying, home.id(), local.id() == id ? home.id() : local.id(), nextId, homeChange);
     }
 
     /** The home region once a region is gone: the present one if it stays, or else the oldest serving region. */
@@ -188,6 +203,7 @@ public final class Regions {
                 && nextId == regions.nextId
                 && home.id() == regions.home.id()
                 && local.id() == regions.local.id()
+                && homeChange.equals(regions.homeChange)
                 && all.equals(regions.all);
     }
 

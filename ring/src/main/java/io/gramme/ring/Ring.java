@@ -169,6 +169,16 @@ public record Ring(
         return level.strongSince() > 0;
     }
 
+    /** Whether the local region is the home region. */
+    public boolean isHome() {
+        return region().id() == regions.home().id();
+    }
+
+    /** Whether the local region's owners vote on strong keys. Those of other regions hold only copies. */
+    public boolean hasAcceptors() {
+        return hasStrongKeys() && isHome();
+    }
+
     /** The partition of a key, 0..Q-1. Allocates nothing. */
     public int partition(Key key) {
         return shape.partitions().of(key.hash());

@@ -18,6 +18,7 @@ import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.repair.NodeRepair;
 import io.gramme.node.replication.restore.NodeTrust;
 import io.gramme.node.replication.restore.UnjoinedDataDetector;
+import io.gramme.node.replication.strong.HomeLists;
 import io.gramme.node.replication.strong.RejoinMonitor;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Partitions;
@@ -55,6 +56,7 @@ final class NodeShards {
         for (int shard = 0; shard < all.size(); shard++) {
             coordinators.add(new Coordinators(shard, node.board().views(shard), ports.loops(), own));
         }
+        HomeLists.listen(own.get(0).shard(), coordinators.get(0));
         new ClockSkewMonitor(
                         ports.agreed(),
                         all.get(0).clocks(),

@@ -6,6 +6,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
 import io.gramme.node.cluster.membership.LocalIdentity;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.topology.RingProposer;
 import io.gramme.node.cluster.topology.RingService;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.replication.rebalance.Pacing;
@@ -13,8 +14,12 @@ import io.gramme.node.replication.rebalance.RebalancePorts;
 import io.gramme.node.replication.rebalance.Rebalancer;
 import io.gramme.node.replication.rebalance.Rebalancer.Saved;
 import io.gramme.node.replication.rebalance.ShardRebalancePorts;
+import io.gramme.node.replication.strong.HandoverMonitor;
+import io.gramme.ring.Ring;
+import io.gramme.ring.change.HomeChanges;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /** Assembles a node's rebalancer. */
 final class RebalancerWiring {
@@ -68,7 +73,28 @@ final class RebalancerWiring {
                     config.repair().cleanupAfter().toMillis());
             shard.assemble(rebalancer.addShard(i, one));
         }
+        monitorHandovers(ports, with, shards);
         return rebalancer;
+    }
+
+    private static void monitorHandovers(NodePorts ports, With with, List<NodeShard> shards) {
+        RingProposer rings =
+                new RingProposer(with.rings().keeper(), with.rings().register(), with.membership(), with.board());
+        BiConsumer<Ring, Runnable> end = (polled, onDone) -> {
+            if (polled.equals(rings.ring())) {
+                rings.propose(ring -> HomeChanges.end(ring, rings.unreliable(ring)), proposed -> onDone.run());
+            } else {
+                onDone.run();
+            }
+        };
+        new HandoverMonitor(
+                new HandoverMonitor.Ports(
+                        ports.loops(),
+                        ports.control().timers(),
+                        with.board().controlViews(),
+                        with.transport().shard(0),
+                        end),
+                shard -> shards.get(shard).strong());
     }
 
     private static long freeBytes(NodePorts ports) {

@@ -52,6 +52,11 @@ final class ShardAdapters {
             public void catchUp(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
                 moves.catchUp(partition, owner, onEnd::onEnd);
             }
+
+            @Override
+            public void fetchStrongKeys(int partition, int owner, ShardStrong.OnCaughtUp onEnd) {
+                moves.fetchStrongKeys(partition, owner, onEnd::onEnd);
+            }
         };
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -146,7 +147,11 @@ public final class Recovery {
         }
         Members members = withLost(ring, lost);
         Change refusal = checkSurvivors(ring, members);
-        return refusal != null ? refusal : acceptingLoss(ring, RingChanges.next(ring, members, Map.of(), dead));
+        // Other regions may hold copies under ballots that the home region has forgotten. Later ballots must be higher.
+        boolean hasCopies = ring.hasStrongKeys() && ring.regions().isSeveral();
+        Function<Epoch, Regions> regions =
+                at -> hasCopies ? HomeChanges.allChangedAt(ring.regions(), at) : ring.regions();
+        return refusal != null ? refusal : acceptingLoss(ring, RingChanges.next(ring, members, regions, dead));
     }
 
     /** Whether one of these members owns a partition that has no majority without them and those lost earlier. */
@@ -235,8 +240,9 @@ public final class Recovery {
     }
 
     private static Change nextTerm(Ring ring, Members members, Regions regions, Set<Integer> dead) {
+        Epoch epoch = ring.epoch().nextTerm();
         VoterGroup group = VoterGroup.choose(members, regions, ring.group().nodes(), dead);
-        Ring next = ring.with(ring.epoch().nextTerm(), members, regions, group);
+        Ring next = ring.with(epoch, members, HomeChanges.track(ring, regions, epoch), group);
         return acceptingLoss(ring, new Change.Changed(next));
     }
 

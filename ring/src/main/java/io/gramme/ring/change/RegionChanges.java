@@ -7,6 +7,7 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
+import io.gramme.ring.plan.HomeRules;
 import io.gramme.ring.plan.Plan;
 import java.util.Set;
 
@@ -29,6 +30,9 @@ public final class RegionChanges {
         Region region = ring.regions().byId(regionId);
         if (region == null || region.state() != RegionState.LEAVING) {
             return RingChanges.refused(Reason.NOTHING_TO_DO, "region " + regionId + " is not leaving");
+        }
+        if (ring.regions().homeChange().from() == regionId) {
+            return new Change.Refused(HomeRules.stillTakingOver(ring));
         }
         return RingChanges.next(
                 ring,

@@ -15,6 +15,7 @@ import io.gramme.ring.Regions;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.VoterGroup;
+import io.gramme.ring.plan.HomeRules;
 import io.gramme.ring.plan.Plan;
 import java.util.Arrays;
 import java.util.Collection;
@@ -42,6 +43,10 @@ public final class RingChanges {
                     Reason.SUPERSEDED,
                     "the plan was made for ring " + plan.base().epoch() + ", but the ring is now " + ring.epoch()
                             + " and has changed by more than switches; stage the plan again");
+        }
+        Refusal unsafe = HomeRules.check(ring, plan.regions());
+        if (unsafe != null) {
+            return new Change.Refused(unsafe);
         }
         List<Member> changed = plan.changedMembers().stream()
                 .filter(member -> plan.base().members().at(member.index()) == null
@@ -224,7 +229,7 @@ public final class RingChanges {
             return refused(Reason.EPOCHS_EXHAUSTED, "no epoch after " + ring.epoch());
         }
         Epoch epoch = ring.epoch().next();
-        Regions regions = regionsAt.apply(epoch);
+        Regions regions = HomeChanges.track(ring, regionsAt.apply(epoch), epoch);
         if (regions.byId(ring.region().id()) != null) {
             regions = regions.seenFrom(ring.region().id());
         }

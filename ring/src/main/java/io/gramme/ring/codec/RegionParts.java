@@ -3,6 +3,7 @@ package io.gramme.ring.codec;
 import io.gramme.common.bytes.ByteReader;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.HomeChange;
 import io.gramme.ring.Member;
 import io.gramme.ring.Members;
 import io.gramme.ring.OwnerTable;
@@ -56,6 +57,8 @@ final class RegionParts {
                 putOwnership(out, region.ownership(), ring.epoch());
             }
         }
+        HomeChange change = regions.homeChange();
+        out.varint(change.since()).varint(change.from() + 1L).varint(change.fromSince());
         ring.members().all().forEach(member -> out.varint(member.region()));
     }
 
@@ -78,7 +81,8 @@ final class RegionParts {
             all.add(identity.region(
                     replicas, zones, ownership(in, shape.partitions().count(), epoch)));
         }
-        return new Regions(all, home.id(), home.id(), nextId);
+        HomeChange change = new HomeChange(in.varint(epoch.packed()), in.upTo(Region.MAX_IDS) - 1, in.varint());
+        return new Regions(all, home.id(), home.id(), nextId).withHomeChange(change);
     }
 
     /** Reads the region of each member. */

@@ -54,7 +54,6 @@ final class RegionPlanner {
             } else if (edit instanceof Edit.RenameRegion rename) {
                 regions = regions.with(regions.local().withName(rename.name()));
             } else if (edit instanceof Edit.Home) {
-                checkHomeMayMove(ring, regions.local());
                 regions = regions.withHome(regions.local().id());
             } else if (edit instanceof Edit.RemoveRegion remove) {
                 if (edits.size() > 1) {
@@ -62,6 +61,10 @@ final class RegionPlanner {
                 }
                 regions = remove(ring, regions, remove.lost());
             }
+        }
+        Refusal unsafe = HomeRules.check(ring, regions);
+        if (unsafe != null) {
+            throw new Refused(unsafe.reason(), unsafe.text());
         }
         return regions;
     }
@@ -95,7 +98,6 @@ final class RegionPlanner {
         if (region.isServing()) {
             checkSettled(regions, "removed");
         }
-        checkHomeMayMove(ring, home);
         return regions.withHome(home.id()).with(region.withState(RegionState.LEAVING, ring.epoch()));
     }
 
@@ -110,15 +112,6 @@ final class RegionPlanner {
                         "a region cannot be " + action + " while region " + region.name() + " is " + busy
                                 + "; wait until that has finished");
             }
-        }
-    }
-
-    private static void checkHomeMayMove(Ring ring, Region to) {
-        Region from = ring.regions().home();
-        if (ring.hasStrongKeys() && from.id() != to.id()) {
-            throw new Refused(
-                    Reason.STILL_NEEDED,
-                    "region " + from.name() + " holds the acceptors of strong keys, which cannot move to " + to.name());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.transport;
 
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,27 @@ public sealed interface StrongMessage extends Message {
         public Propose {
             WireLimits.partition(partition);
             WireLimits.body(body);
+        }
+    }
+
+    /** Forwards one page of a list of strong keys to the home region. The reply is {@link ForwardMessage.Forwarded}. */
+    record ListAtHome(byte[] body) implements StrongMessage, Request {
+        public ListAtHome {
+            WireLimits.body(body);
+        }
+    }
+
+    /**
+     * Asks a member of a new home region which partitions it has taken over. The reply is {@link TakenOver}.
+     *
+     * @param since the ring version that made the region the home region
+     */
+    record TakeoverRequest(Epoch since) implements StrongMessage, Request {}
+
+    /** @param partitions a bit for each partition, in the format of {@link java.util.BitSet#toByteArray} */
+    record TakenOver(byte[] partitions) implements StrongMessage, Reply {
+        public TakenOver {
+            WireLimits.body(partitions);
         }
     }
 }

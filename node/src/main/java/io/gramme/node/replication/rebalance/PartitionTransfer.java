@@ -175,7 +175,7 @@ final class PartitionTransfer {
      */
     private boolean restoresTrust(RemoteOwner source) {
         return streams
-                && parts.members().owners().ring().hasStrongKeys()
+                && parts.members().owners().ring().hasAcceptors()
                 && parts.store().trust().needsRound(partition, source.node());
     }
 
@@ -183,7 +183,7 @@ final class PartitionTransfer {
     private boolean hasAllChosen() {
         Ring ring = parts.members().owners().ring();
         long own = !streams && parts.store().votes().test(partition) ? 1 : 0;
-        return !ring.hasStrongKeys()
+        return !ring.hasAcceptors()
                 || own + proofs.keySet().stream().filter(voting::contains).count()
                         >= ring.survivingWitnesses(partition);
     }
@@ -194,7 +194,7 @@ final class PartitionTransfer {
      */
     private boolean isRingKnownToWitnesses() {
         Ring ring = parts.members().owners().ring();
-        return !ring.hasStrongKeys()
+        return !ring.hasAcceptors()
                 || parts.members().ownersPastBarrier(partition) >= ring.survivingWitnesses(partition);
     }
 
@@ -365,7 +365,7 @@ final class PartitionTransfer {
     @Nullable
     Checked report() {
         boolean ready = state == State.CHECKED
-                && (!parts.members().owners().ring().hasStrongKeys()
+                && (!parts.members().owners().ring().hasAcceptors()
                         || parts.store().votes().test(partition));
         return ready ? new Checked(partition, attempt, new ArrayList<>(proofs.values())) : null;
     }

@@ -10,6 +10,8 @@ import io.gramme.node.replication.rebalance.Transfers.Progress;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,16 +113,30 @@ public final class ShardRebalancer {
      *     for strong keys then
      */
     public void catchUp(int partition, int owner, BiConsumer<Boolean, Boolean> onEnd) {
-        TransferStore open = store();
         RemoteOwner source = members.ownersOf(partition).stream()
                 .filter(each -> each.node() == owner)
                 .findFirst()
                 .orElse(null);
+        fetch(source, key -> true, onEnd);
+    }
+
+    /** Like {@link #catchUp}, for the strong keys alone and an owner in any region. */
+    public void fetchStrongKeys(int partition, int owner, BiConsumer<Boolean, Boolean> onEnd) {
+        Ring known = members.owners().ring();
+        Member member = known.member(owner);
+        fetch(
+                member == null ? null : new RemoteOwner(ports, partition, known.epoch(), owner, member.id()),
+                Key::isStrong,
+                onEnd);
+    }
+
+    private void fetch(@Nullable RemoteOwner source, Predicate<Key> wanted, BiConsumer<Boolean, Boolean> onEnd) {
+        TransferStore open = store();
         if (open == null || source == null) {
             onEnd.accept(false, false);
             return;
         }
-        TransferVerification.start(source, ports, open, result -> {
+        TransferVerification.start(source, ports, open, wanted, result -> {
             if (result instanceof TransferVerification.Repaired repaired) {
                 onEnd.accept(repaired.complete(), repaired.votes());
             } else if (result instanceof TransferVerification.Clean clean) {

@@ -81,7 +81,7 @@ final class SwitchRules {
     /** Whether the chosen records of strong keys will be on a majority of a shrinking replica set, or on all that survive. */
     private static boolean keepsMajority(Ring ring, int partition, List<Integer> checkers) {
         ReplicaSet target = ring.target(partition);
-        return !ring.hasStrongKeys()
+        return !ring.hasAcceptors()
                 || !stayersCheck(ring, partition)
                 || checkers.size() > target.size() / 2
                 || Arrays.stream(target.toArray()).allMatch(node -> checkers.contains(node) || ring.isLost(node));

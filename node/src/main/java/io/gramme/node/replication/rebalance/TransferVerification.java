@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class TransferVerification {
     private final RemoteOwner peer;
     private final ShardRebalancePorts ports;
     private final TransferStore store;
+    private final Predicate<Key> wanted;
     private final Consumer<Result> onEnd;
     private final Deque<Integer> branches = new ArrayDeque<>();
     private final Deque<Integer> leaves = new ArrayDeque<>();
@@ -77,17 +79,32 @@ final class TransferVerification {
     record Broken(String why) implements Result {}
 
     private TransferVerification(
-            RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
+            RemoteOwner peer,
+            ShardRebalancePorts ports,
+            TransferStore store,
+            Predicate<Key> wanted,
+            Consumer<Result> onEnd) {
         this.peer = peer;
         this.ports = ports;
         this.store = store;
+        this.wanted = wanted;
         this.onEnd = onEnd;
     }
 
     /** Starts a verification. {@code onEnd} runs once on this event loop, unless {@link #abandon} is called first. */
     static TransferVerification start(
             RemoteOwner peer, ShardRebalancePorts ports, TransferStore store, Consumer<Result> onEnd) {
-        TransferVerification check = new TransferVerification(peer, ports, store, onEnd);
+        return start(peer, ports, store, key -> true, onEnd);
+    }
+
+    /** Starts a verification whose result concerns only the wanted keys. */
+    static TransferVerification start(
+            RemoteOwner peer,
+            ShardRebalancePorts ports,
+            TransferStore store,
+            Predicate<Key> wanted,
+            Consumer<Result> onEnd) {
+        TransferVerification check = new TransferVerification(peer, ports, store, wanted, onEnd);
         check.askHorizon();
         return check;
     }
@@ -204,7 +221,7 @@ final class TransferVerification {
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
         peer.ask(ask, Page.class, this.<Page>still(page -> {
             for (Item item : page.items()) {
-                if (!isHeld(item)) {
+                if (wanted.test(item.key()) && !isHeld(item)) {
                     keep(item);
                 }
             }

@@ -251,7 +251,13 @@ final class KeyProposer {
                 fail(failure);
             }
         });
-        round.accept(record, () -> batched.forEach(entry -> entry.open |= entry.hasReceipt()));
+        round.accept(record, () -> {
+            batched.forEach(entry -> entry.open |= entry.hasReceipt());
+            // Not only once it is chosen: a round that fails may still have succeeded, and a copy is never a vote.
+            if (route.ring().regions().isSeveral()) {
+                parts.relays().send(route, key, accept.record());
+            }
+        });
     }
 
     private void finish() {

@@ -11,9 +11,11 @@ import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.ring.Key;
 import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a shard's requests to other owners, and remembers which of them should not be chosen as proposers. An owner is
@@ -28,8 +30,12 @@ final class Owners {
     private final Shard shard;
     private final Map<Integer, Peer> peers = new HashMap<>();
 
+    private @Nullable Ring seenHere;
+    private @Nullable Ring atHome;
+
     private static final class Peer {
         long responses;
+        long respondedNanos;
         boolean silent;
         /** The partitions in which the node has refused its last request. */
         final BitSet refusing = new BitSet();
@@ -40,6 +46,29 @@ final class Owners {
 
     Owners(Shard shard) {
         this.shard = shard;
+    }
+
+    /** Returns the key's route in the home region, or {@code null} if no ring is known yet. */
+    @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
+    @Nullable
+    Route route(Key key) {
+        Route local = shard.route(key);
+        if (local == null || local.ring().isHome()) {
+            return local;
+        }
+        Ring home = atHome;
+        if (home == null || seenHere != local.ring()) {
+            seenHere = local.ring();
+            home = local.ring().atHome();
+            atHome = home;
+        }
+        return new Route(local.view(), home, local.partition(), local.preferences());
+    }
+
+    /** Whether a route leads to the owners in another region. */
+    static boolean isRemote(Route route) {
+        return route.ring().regions().isSeveral()
+                && !route.ring().isLocal(route.view().selfIndex());
     }
 
     private Peer peer(int node) {
@@ -58,6 +87,7 @@ final class Owners {
             @Override
             public void onReply(Reply reply) {
                 peer.responses++;
+                peer.respondedNanos = shard.nowNanos();
                 peer.silent = false;
                 peer.refusing.clear(route.partition());
                 onAnswer.onReply(reply);
@@ -66,9 +96,11 @@ final class Owners {
             @Override
             public void onFailure(PeerFailure failure) {
                 if (failure.isSilence()) {
-                    peer.silent |= budgetMillis >= SILENCE_MILLIS || failure.kind() != PeerFailure.Kind.AMBIGUOUS;
+                    int fairMillis = isRemote(route) ? shard.settings.replicaMillis() : SILENCE_MILLIS;
+                    peer.silent |= budgetMillis >= fairMillis || failure.kind() != PeerFailure.Kind.AMBIGUOUS;
                 } else {
                     peer.responses++;
+                    peer.respondedNanos = shard.nowNanos();
                     peer.silent = false;
                     peer.refusing.set(route.partition(), failure.kind() != PeerFailure.Kind.STALE_RING);
                 }
@@ -80,6 +112,15 @@ final class Owners {
     /** A number that changes with each response of the node. */
     long responses(int node) {
         return peer(node).responses;
+    }
+
+    boolean hasRespondedSince(int node, long nanos) {
+        Peer peer = peer(node);
+        return peer.responses > 0 && peer.respondedNanos - nanos >= 0;
+    }
+
+    boolean isSilent(int node) {
+        return peer(node).silent;
     }
 
     void onSilence(int node) {
@@ -146,7 +187,7 @@ final class Owners {
         long now = shard.nowNanos();
         if (peer.probing
                 || now - peer.nextProbeNanos < 0
-                || route.view().peer(node).liveness().isGone()) {
+                || (route.view().peer(node).liveness().isGone() && !isRemote(route))) {
             return;
         }
         peer.probing = true;

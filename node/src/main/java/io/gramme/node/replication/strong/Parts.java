@@ -1,6 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.node.base.metrics.StrongMetrics;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.HybridClock;
 
@@ -9,7 +10,8 @@ import io.gramme.node.store.causality.HybridClock;
  *
  * @param versions issues the versions of strong keys. Clients can move it ahead, so plain keys do not use it
  */
-record Parts(Shard shard, Promises promises, StrongAcceptor acceptor, Owners owners, HybridClock versions) {
+record Parts(
+        Shard shard, Promises promises, StrongAcceptor acceptor, Owners owners, HybridClock versions, Relays relays) {
     StrongMetrics metrics() {
         return shard.ports.metrics().strong();
     }

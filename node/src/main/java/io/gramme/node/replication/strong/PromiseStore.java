@@ -20,10 +20,12 @@ import java.util.Optional;
  *
  * <pre>
  * cell = 1 | for each partition: ballot, generation + 1
+ *      | 2 | for each partition: ballot, generation + 1, home + 1
  * </pre>
  */
 public final class PromiseStore {
     private static final int VERSION = 1;
+    private static final int HOME_VERSION = 2;
 
     private final Entry[] entries;
     private final CellWriter cell;
@@ -36,9 +38,12 @@ public final class PromiseStore {
      *
      * @param generation the generation of the disk in which this node has all its promises and votes, or {@link #NEVER}.
      *     A restore or damage raises the disk's generation, and so ends the right to vote without any write here
+     * @param home the {@link io.gramme.ring.HomeChange#since} under which this node last gained the right to vote, or
+     *     {@link #UNKNOWN} if the cell was damaged
      */
-    public record Entry(StrongBallot ballot, int generation) {
+    public record Entry(StrongBallot ballot, int generation, long home) {
         static final int NEVER = -1;
+        static final long UNKNOWN = -1;
     }
 
     /** @param saved the result of {@link #read} */
@@ -56,21 +61,24 @@ public final class PromiseStore {
      */
     public static List<Entry> read(DurableCell cell, int partitions, int before, int now) throws IOException {
         Entry[] entries = new Entry[partitions];
-        Arrays.fill(entries, new Entry(StrongBallot.NONE, 0));
+        Arrays.fill(entries, new Entry(StrongBallot.NONE, 0, 0));
         try {
             Optional<byte[]> saved = cell.read();
             if (saved.isPresent()) {
                 decode(saved.get(), entries);
             }
         } catch (DurableCell.DamagedCell damaged) {
-            Arrays.fill(entries, new Entry(StrongBallot.NONE, Entry.NEVER));
+            Arrays.fill(entries, new Entry(StrongBallot.NONE, Entry.NEVER, Entry.UNKNOWN));
         } catch (MalformedRecordException foreign) {
             throw new IOException(
                     "the promises for strong keys cannot be read; start the release that wrote them", foreign);
         }
         if (before != now) {
             Arrays.setAll(
-                    entries, p -> entries[p].generation == before ? new Entry(entries[p].ballot, now) : entries[p]);
+                    entries,
+                    p -> entries[p].generation == before
+                            ? new Entry(entries[p].ballot, now, entries[p].home)
+                            : entries[p]);
             cell.write(encode(entries));
         }
         return List.of(entries);
@@ -78,20 +86,27 @@ public final class PromiseStore {
 
     private static void decode(byte[] bytes, Entry[] into) throws MalformedRecordException {
         ByteSource source = new ByteSource(bytes, 0);
-        if (source.raw() != VERSION) {
-            throw new MalformedRecordException("promises of version " + bytes[0] + ", known: " + VERSION);
+        int version = source.raw();
+        if (version != VERSION && version != HOME_VERSION) {
+            throw new MalformedRecordException("promises of version " + version + ", known: up to " + HOME_VERSION);
         }
         for (int p = 0; p < into.length; p++) {
-            into[p] = new Entry(StrongBallot.read(source), source.upTo(Actor.GENERATION_LIMIT) - 1);
+            StrongBallot ballot = StrongBallot.read(source);
+            int generation = source.upTo(Actor.GENERATION_LIMIT) - 1;
+            into[p] = new Entry(ballot, generation, version == VERSION ? 0 : source.varint() - 1);
         }
         source.end();
     }
 
     private static byte[] encode(Entry[] entries) {
-        ByteSink sink = new ByteSink(16 * entries.length).raw(VERSION);
+        boolean withHome = Arrays.stream(entries).anyMatch(entry -> entry.home != 0);
+        ByteSink sink = new ByteSink(16 * entries.length).raw(withHome ? HOME_VERSION : VERSION);
         for (Entry entry : entries) {
             entry.ballot.write(sink);
             sink.varint(entry.generation + 1L);
+            if (withHome) {
+                sink.varint(entry.home + 1);
+            }
         }
         return sink.toByteArray();
     }

@@ -3,7 +3,6 @@ package io.gramme.node.replication.strong;
 import io.gramme.node.replication.strong.PromiseStore.Entry;
 import io.gramme.node.store.causality.StrongBallot;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,7 @@ public final class Promises {
     static final int MAX_WAITING = 4_096;
 
     private final Entry[] entries;
-    private final StrongBallot[] durable;
+    private final Entry[] durable;
     private final Writer writer;
     private final Map<Integer, List<Runnable>> waiting = new HashMap<>();
     private int waitingCount;
@@ -27,7 +26,7 @@ public final class Promises {
 
     Promises(Entry[] saved, Writer writer) {
         this.entries = saved;
-        this.durable = Arrays.stream(saved).map(Entry::ballot).toArray(StrongBallot[]::new);
+        this.durable = saved.clone();
         this.writer = writer;
     }
 
@@ -38,12 +37,12 @@ public final class Promises {
     /** Adopts a ballot if it is higher than the promise. It binds at once, and becomes durable later. */
     void raise(int partition, StrongBallot ballot) {
         if (ballot.isAbove(of(partition))) {
-            write(partition, new Entry(ballot, entries[partition].generation()));
+            write(partition, new Entry(ballot, entries[partition].generation(), entries[partition].home()));
         }
     }
 
     boolean isDurable(int partition) {
-        return durable[partition].equals(of(partition));
+        return durable[partition].ballot().equals(of(partition));
     }
 
     /** Runs a task after the partition's next write. Returns {@code false} if too many tasks are waiting. */
@@ -58,7 +57,7 @@ public final class Promises {
     private void write(int partition, Entry entry) {
         entries[partition] = entry;
         writer.write(partition, entry, () -> {
-            durable[partition] = entry.ballot();
+            durable[partition] = entry;
             List<Runnable> tasks = waiting.remove(partition);
             if (tasks != null) {
                 waitingCount -= tasks.size();
@@ -67,9 +66,23 @@ public final class Promises {
         });
     }
 
-    /** Whether this node has all the promises and votes that it ever made in the partition, or has rejoined since. */
-    boolean isComplete(int partition) {
-        return entries[partition].generation() == generation;
+    /**
+     * Whether this node has all the promises and votes that it ever made in the partition, or has rejoined since.
+     *
+     * @param home identifies the time for which a region is the home region; see {@link Entry#home}
+     */
+    boolean isComplete(int partition, long home) {
+        return entries[partition].generation() == generation && entries[partition].home() == home;
+    }
+
+    /** Whether the disk records that this node has gained the right to vote under this home region. */
+    boolean hasJoined(int partition, long home) {
+        return durable[partition].home() == home;
+    }
+
+    /** Whether the disk shows that this node has never had the right to vote under this home region. */
+    boolean isNewTo(int partition, long home) {
+        return entries[partition].home() != home && entries[partition].home() != Entry.UNKNOWN;
     }
 
     void onGeneration(int now) {
@@ -80,11 +93,11 @@ public final class Promises {
     /** Records that a vote of the partition is lost. */
     void onLoss(int partition) {
         losses++;
-        write(partition, new Entry(of(partition), Entry.NEVER));
+        write(partition, new Entry(of(partition), Entry.NEVER, entries[partition].home()));
     }
 
-    void onRejoined(int partition) {
-        write(partition, new Entry(of(partition), generation));
+    void onRejoined(int partition, long home) {
+        write(partition, new Entry(of(partition), generation, home));
     }
 
     /** Changes whenever data may have been lost, which voids a rejoin in progress. */

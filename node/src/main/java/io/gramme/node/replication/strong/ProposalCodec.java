@@ -124,7 +124,7 @@ final class ProposalCodec {
         return verdict;
     }
 
-    private static void writeValue(@Nullable Sibling value, ByteSink sink) {
+    static void writeValue(@Nullable Sibling value, ByteSink sink) {
         sink.raw(value == null ? 0 : 1);
         if (value != null) {
             sink.fixed64(value.dot().actor()).varint(value.hlc());
@@ -132,7 +132,7 @@ final class ProposalCodec {
         }
     }
 
-    private static @Nullable Sibling readValue(ByteSource source) throws MalformedRecordException {
+    static @Nullable Sibling readValue(ByteSource source) throws MalformedRecordException {
         if (source.upTo(1) == 0) {
             return null;
         }
@@ -149,7 +149,7 @@ final class ProposalCodec {
         return new Dot(actor, version);
     }
 
-    private static <E> E constant(E[] all, ToIntFunction<E> codeOf, ByteSource source) throws MalformedRecordException {
+    static <E> E constant(E[] all, ToIntFunction<E> codeOf, ByteSource source) throws MalformedRecordException {
         int code = source.raw();
         for (E each : all) {
             if (codeOf.applyAsInt(each) == code) {

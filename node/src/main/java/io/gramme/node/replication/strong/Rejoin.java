@@ -70,7 +70,7 @@ final class Rejoin {
         CUT,
         /** Too few owners vote, and the loss has not been accepted. */
         NEEDS_RECOVERY,
-        /** Another ballot came between; another try may follow at once. */
+        /** Another ballot came between, or a {@link Takeover} must compare again; another try may follow at once. */
         OUTBID,
         INTERRUPTED
     }
@@ -161,7 +161,7 @@ final class Rejoin {
             onEnd.accept(Result.INTERRUPTED);
             return;
         }
-        parts.promises().onRejoined(partition);
+        parts.promises().onRejoined(partition, StrongAcceptor.home(now));
         onEnd.accept(voting.size() < plan.needed ? Result.CUT : Result.REJOINED);
     }
 }

@@ -47,9 +47,13 @@ public final class RejoinMonitor {
         return current || !started;
     }
 
-    /** The number of partitions that this node owns but has not rejoined. */
+    /**
+     * The number of partitions that this node owns but has not rejoined. It is 0 during a handover, which concerns all
+     * nodes of the region at once and must not make them unready for plain keys.
+     */
     public long ownedPartitions() {
-        return ownedPartitions;
+        Ring ring = ports.views().current().ring();
+        return ring != null && ring.regions().homeChange().isPending() ? 0 : ownedPartitions;
     }
 
     private void onView(ClusterView before, ClusterView after) {

@@ -14,14 +14,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
-/** Runs the {@link Rejoin}s of a shard, a few at a time, and reports what they wait for. Confined to its event loop. */
+/**
+ * Runs the {@link Rejoin}s and {@link Takeover}s of a shard, a few at a time, and reports what they wait for. It is idle
+ * outside the home region. Confined to the shard's event loop.
+ */
 final class Rejoins {
     private static final long TURN_MILLIS = 500;
     /** Each try ends the ballots of the other owners, so one that needs an operator is repeated rarely. */
     private static final long BLOCKED_MILLIS = 5_000;
 
     private static final int AT_ONCE = 8;
+    /** A takeover mostly waits for another region, and no strong key is served meanwhile. */
+    private static final int AT_ONCE_IN_HANDOVER = 32;
+
     private static final int MOST_OUTBID = 3;
 
     private final Parts parts;
@@ -31,8 +38,11 @@ final class Rejoins {
     private final Set<Integer> running = new TreeSet<>();
     private final Map<Integer, Blocked> blocked = new TreeMap<>();
     private final Set<Integer> cut = new TreeSet<>();
+    private Set<Integer> withNewRing = new TreeSet<>();
+    private long home;
     private int losses;
     private Loss loss = new Loss();
+    private boolean homeWasLost;
     private boolean scheduled;
     private boolean stopped;
 
@@ -54,6 +64,11 @@ final class Rejoins {
         Ring ring = view.ring();
         if (ring != null) {
             loss.onRing(ring, view.isDiskConfirmed());
+            if (home != StrongAcceptor.home(ring)) {
+                home = StrongAcceptor.home(ring);
+                withNewRing = new TreeSet<>();
+                blocked.clear();
+            }
         }
         if (!scheduled && !stopped && !incomplete().isEmpty()) {
             scheduled = true;
@@ -69,12 +84,12 @@ final class Rejoins {
     private List<Integer> incomplete() {
         ClusterView view = parts.shard().ports.views().current();
         Ring ring = view.ring();
-        if (ring == null || !ring.hasStrongKeys() || parts.shard().store() == null) {
+        if (ring == null || !ring.hasAcceptors() || parts.shard().store() == null) {
             return List.of();
         }
         return Arrays.stream(own)
-                .filter(partition ->
-                        !parts.promises().isComplete(partition) && ring.isOwnerOrTarget(partition, view.selfIndex()))
+                .filter(partition -> !parts.promises().isComplete(partition, StrongAcceptor.home(ring))
+                        && ring.isOwnerOrTarget(partition, view.selfIndex()))
                 .boxed()
                 .toList();
     }
@@ -89,7 +104,9 @@ final class Rejoins {
     }
 
     private void startSome() {
-        while (!stopped && running.size() < AT_ONCE && !due.isEmpty()) {
+        Ring ring = parts.shard().ports.views().current().ring();
+        boolean handover = ring != null && ring.regions().homeChange().isPending();
+        while (!stopped && running.size() < (handover ? AT_ONCE_IN_HANDOVER : AT_ONCE) && !due.isEmpty()) {
             int partition = due.remove();
             if (!running.contains(partition)) {
                 start(partition, 0);
@@ -98,9 +115,11 @@ final class Rejoins {
         if (running.isEmpty() && !cut.isEmpty()) {
             ports.alarm()
                     .accept("the strong keys of partitions " + cut
-                            + " are served again with what their owners still have; a"
-                            + " majority of those owners had lost data, so recent writes and leases may be missing");
+                            + " are served again with what their owners still have; "
+                            + (homeWasLost ? "the former home region" : "a majority of those owners")
+                            + " had lost data, so recent writes and leases may be missing");
             cut.clear();
+            homeWasLost = false;
         }
     }
 
@@ -109,25 +128,31 @@ final class Rejoins {
         if (route == null || !mayStart(route)) {
             return;
         }
+        boolean takesOver = takesOver(route);
+        Consumer<Rejoin.Result> onResult =
+                result -> parts.shard().ports.timers().schedule(0, () -> {
+                    running.remove(partition);
+                    onEnd(route, result, takesOver);
+                    if (result == Rejoin.Result.OUTBID && outbid < MOST_OUTBID && !stopped) {
+                        start(partition, outbid + 1);
+                    }
+                    startSome();
+                });
         Rejoin.Plan plan = plan(route);
-        if (!absent(route, plan).isEmpty()) {
-            return;
+        if (takesOver) {
+            running.add(partition);
+            new Takeover(parts, ports.moves(), route, withNewRing).start(onResult);
+        } else if (absent(route, plan).isEmpty()) {
+            running.add(partition);
+            new Rejoin(parts, ports.moves(), route, plan, onResult).start();
         }
-        running.add(partition);
-        new Rejoin(
-                        parts,
-                        ports.moves(),
-                        route,
-                        plan,
-                        result -> parts.shard().ports.timers().schedule(0, () -> {
-                            running.remove(partition);
-                            onEnd(route, result);
-                            if (result == Rejoin.Result.OUTBID && outbid < MOST_OUTBID && !stopped) {
-                                start(partition, outbid + 1);
-                            }
-                            startSome();
-                        }))
-                .start();
+    }
+
+    /** Whether this node has never voted under the present home region. A disk that was restored since cannot show it. */
+    private boolean takesOver(Route route) {
+        long since = StrongAcceptor.home(route.ring());
+        return parts.promises().isNewTo(route.partition(), since)
+                && ports.restoredAt().getAsLong() < since;
     }
 
     private boolean mayStart(Route route) {
@@ -137,7 +162,7 @@ final class Rejoins {
                 && last.ring.equals(route.epoch())
                 && parts.shard().ports.clock().monotonicMillis() < last.untilMillis;
         return !resting
-                && !parts.promises().isComplete(partition)
+                && !parts.promises().isComplete(partition, StrongAcceptor.home(route.ring()))
                 && parts.acceptor().takesPart(partition)
                 // Until then, records that others have purged may be left on a restored disk.
                 && parts.shard().trust().canVoteNotFound(partition)
@@ -159,7 +184,7 @@ final class Rejoins {
         return plan.others().stream().filter(node -> !liveness.isUp(node)).toList();
     }
 
-    private void onEnd(Route route, Rejoin.Result result) {
+    private void onEnd(Route route, Rejoin.Result result, boolean tookOver) {
         int partition = route.partition();
         if (result == Rejoin.Result.NEEDS_RECOVERY) {
             blocked.put(
@@ -167,7 +192,8 @@ final class Rejoins {
                     new Blocked(route.epoch(), parts.shard().ports.clock().monotonicMillis() + BLOCKED_MILLIS));
         } else if (result == Rejoin.Result.REJOINED || result == Rejoin.Result.CUT) {
             blocked.remove(partition);
-            boolean lost = result == Rejoin.Result.CUT && !loss.precedesStrongKeys(route.ring());
+            boolean lost = result == Rejoin.Result.CUT && (tookOver || !loss.precedesStrongKeys(route.ring()));
+            homeWasLost |= lost && tookOver;
             parts.metrics().rejoined(lost);
             if (lost) {
                 cut.add(partition);
@@ -182,10 +208,11 @@ final class Rejoins {
         for (int partition : incomplete()) {
             Route route = Invariants.present(parts.shard().route(partition), "a ring is known");
             Rejoin.Plan plan = plan(route);
-            if (!absent(route, plan).isEmpty()) {
+            Takeover.Plan takeover = takesOver(route) ? Takeover.Plan.of(route) : null;
+            if (!(takeover == null ? absent(route, plan) : takeover.awaited()).isEmpty()) {
                 waitingForOwner.add(partition);
             } else if (blocked.containsKey(partition)
-                    && !plan.accepted()
+                    && !(takeover == null ? plan.accepted() : takeover.accepted())
                     && route.ring().isOwner(partition, route.view().selfIndex())) {
                 waitingForRecovery.add(partition);
             } else {

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.strong;
 
 import io.gramme.node.replication.coordinator.KeyReplicaState;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
@@ -8,7 +9,9 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -20,6 +23,7 @@ public final class ShardStrong {
     private final Parts parts;
     private final Rejoins rejoins;
     private final Tombstones tombstones;
+    private final int[] own;
 
     /**
      * The dependencies, all confined to the shard's event loop.
@@ -44,6 +48,9 @@ public final class ShardStrong {
 
         /** Fetches and fsyncs what a current owner has and this node lacks. */
         void catchUp(int partition, int owner, OnCaughtUp onEnd);
+
+        /** Like {@link #catchUp}, for the strong keys alone and an owner in any region. */
+        void fetchStrongKeys(int partition, int owner, OnCaughtUp onEnd);
     }
 
     /** Receives whether this node has everything that an owner had at the start, and whether that owner voted then. */
@@ -65,11 +72,14 @@ public final class ShardStrong {
     public ShardStrong(ShardCoordinator coordinator, Ports ports, int[] own) {
         Shard shard = coordinator.shard();
         StrongAcceptor acceptor = new StrongAcceptor(shard, ports.promises(), ports.purgeHorizon());
-        this.parts = new Parts(shard, ports.promises(), acceptor, new Owners(shard), new HybridClock(0));
+        this.parts = new Parts(
+                shard, ports.promises(), acceptor, new Owners(shard), new HybridClock(0), coordinator.relays());
+        this.own = own.clone();
         this.rejoins = new Rejoins(parts, ports, own);
         StrongHandler handler = new StrongHandler(parts, coordinator.replicas());
         this.tombstones = new Tombstones(shard, handler);
         handler.listen();
+        coordinator.forwardStrongLists(new HomeLists(shard)::forward);
         coordinator.explainAcceptor(partition -> new KeyReplicaState.Acceptor(promise(partition), votes(partition)));
         coordinator.register(StrongRequest.class, (request, route, onResult) -> {
             StrongCommand command = request.command();
@@ -80,7 +90,12 @@ public final class ShardStrong {
                             command.isChange(),
                             command.content().value().length(),
                             request.phases().begunNanos());
-            handler.start(request, route, onResult);
+            RequestFailure full = route.ring().isHome() ? null : parts.relays().admit(request.phases(), route);
+            if (full == null) {
+                handler.start(request, route, onResult);
+            } else {
+                onResult.accept(request.failed(full));
+            }
         });
     }
 
@@ -103,6 +118,20 @@ public final class ShardStrong {
     /** Whether this node counts in the partition's quorums. */
     public boolean votes(int partition) {
         return parts.acceptor().votes(partition);
+    }
+
+    /** Whether a comparison with this node finds all that it has voted for, now or before its region's handover. */
+    public boolean isWitness(int partition) {
+        return votes(partition) || parts.acceptor().handsOver(partition);
+    }
+
+    /** The partitions of this shard in which this node votes under the home region of that ring version. */
+    public BitSet takenOver(Epoch since) {
+        BitSet partitions = new BitSet();
+        for (int partition : own) {
+            partitions.set(partition, votes(partition) && parts.promises().hasJoined(partition, since.packed()));
+        }
+        return partitions;
     }
 
     /** The highest ballot that this node has seen in the partition. */

@@ -63,14 +63,19 @@ final class StrongAcceptor {
         return StrongBallot.replicaSets(ring.epoch().term(), ring.changedAt(partition));
     }
 
-    /** Whether this node is a current or target owner that knows the state of its disk, and so can make promises. */
+    /** Identifies the time for which the ring's home region has been the home region. */
+    static long home(Ring ring) {
+        return ring.regions().homeChange().since();
+    }
+
+    /** Whether this node is a current or target owner in the home region that knows the state of its disk, and so can make promises. */
     boolean takesPart(int partition) {
         ClusterView view = shard.ports.views().current();
         Ring ring = view.ring();
         ShardStore store = shard.store();
         return ring != null
                 && store != null
-                && ring.hasStrongKeys()
+                && ring.hasAcceptors()
                 && view.isDiskConfirmed()
                 && ring.isOwnerOrTarget(partition, view.selfIndex())
                 && !ring.isLost(view.selfIndex())
@@ -79,8 +84,23 @@ final class StrongAcceptor {
 
     /** Whether this node counts in the partition's quorums. */
     boolean votes(int partition) {
-        return takesPart(partition)
-                && promises.isComplete(partition)
+        Ring ring = shard.ports.views().current().ring();
+        return ring != null && takesPart(partition) && hasKeptVotes(partition, home(ring));
+    }
+
+    /** Whether this node has stopped voting because its region is handing over, and has all that it voted for. */
+    boolean handsOver(int partition) {
+        ClusterView view = shard.ports.views().current();
+        Ring ring = view.ring();
+        return ring != null
+                && ring.regions().homeChange().from() == ring.region().id()
+                && view.isDiskConfirmed()
+                && hasKeptVotes(partition, ring.regions().homeChange().fromSince());
+    }
+
+    private boolean hasKeptVotes(int partition, long home) {
+        return promises.isComplete(partition, home)
+                && promises.hasJoined(partition, home)
                 && shard.trust().canVoteNotFound(partition);
     }
 

@@ -35,7 +35,9 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.ring.Key;
+import io.gramme.ring.Regions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -193,7 +195,7 @@ final class StrongHandler {
     }
 
     private RequestFailure failure(StrongRequest request, Undecided verdict) {
-        Route route = Invariants.present(shard.route(request.key()), "a ring is known");
+        Route route = Invariants.present(parts.owners().route(request.key()), "a ring is known");
         Reason reason = switch (verdict.obstacle()) {
             case OUTBID, NO_MAJORITY, NOT_READY -> Reason.NO_MAJORITY;
             case DISK_FULL -> Reason.DISK_FULL;
@@ -205,9 +207,9 @@ final class StrongHandler {
                 "too few of the key's owners have disk space for a majority; reads and deletes may still work";
             case OVERLOADED -> "too many requests are queued at the key's proposer";
             case QUORUM_TIMEOUT ->
-                "a majority of the key's owners did not agree within " + request.budgetMillis() + " ms";
-            default ->
-                "a strong key needs a majority of its owners, but too few of them respond and vote; see gramme cluster health";
+                "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
+                        + request.budgetMillis() + " ms";
+            default -> noMajority(route);
         };
         List<FailedNode> failed = new ArrayList<>();
         for (int node : route.ring().current(route.partition()).toArray()) {
@@ -220,5 +222,25 @@ final class StrongHandler {
         Outcome outcome = verdict.open() ? Outcome.UNKNOWN : Outcome.NONE;
         int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         return new RequestFailure(reason, 0, 0, failed, outcome, detail, null, null, retryMillis, route.epoch());
+    }
+
+    private static String inHomeRegion(Route route) {
+        Regions regions = route.ring().regions();
+        return regions.isSeveral() ? " in the home region " + regions.home().name() : "";
+    }
+
+    private String noMajority(Route route) {
+        int[] owners = route.ring().current(route.partition()).toArray();
+        boolean cutOff = Owners.isRemote(route)
+                && Arrays.stream(owners)
+                        .allMatch(node -> parts.owners().isSilent(node)
+                                || route.view().peer(node).liveness().isGone());
+        if (cutOff) {
+            return HomeLists.cutOff(route.ring());
+        }
+        return route.ring().regions().homeChange().isPending()
+                ? HomeLists.handingOver(route.ring())
+                : "a strong key needs a majority of its owners" + inHomeRegion(route)
+                        + ", but too few of them respond and vote; see gramme cluster health";
     }
 }

@@ -21,6 +21,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +33,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the node that received the request from the client backs off and starts over. A node that it forwards to may
  * relay it once, which avoids a broken link.
+ *
+ * <p>A node outside the home region always forwards. It cannot tell a silent owner from a slow link by time alone, so it
+ * gives up on an owner only after another one has responded, or a probe has timed out. While the link is cut it sends
+ * only probes, so that changes fail quickly and with a known outcome.
  */
 final class StrongOperation implements RequestTimer.Timed {
     /** Silence is counted in ticks, so that a pause of this node does not count. */
     private static final int SILENT_TICKS = Owners.SILENCE_MILLIS / RequestTimer.TICK_MILLIS;
 
     private static final int PROBE_TICKS = 10;
+    /** Longer than a round trip between regions. */
+    private static final int REMOTE_PROBE_TICKS = 30;
     /** How long to try again while no proposer finds a majority. The SDK must get the failure within its 1 s. */
     private static final long PERSIST_NANOS = 500_000_000;
 
@@ -109,7 +116,7 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private void next() {
-        Route route = parts.shard().route(job.key);
+        Route route = parts.owners().route(job.key);
         if (over || route == null) {
             return;
         }
@@ -155,6 +162,7 @@ final class StrongOperation implements RequestTimer.Timed {
                 lastResort = lastResort == NO_NODE
                                 && !tried.get(node)
                                 && !route.ring().isLost(node)
+                                && (!Owners.isRemote(route) || parts.owners().hasRespondedSince(node, beganNanos))
                         ? node
                         : lastResort;
             } else if (!tried.get(node)) {
@@ -172,6 +180,9 @@ final class StrongOperation implements RequestTimer.Timed {
         private final Phases.PendingReplicaRequest timing;
         private long responses;
         private int silentTicks;
+        private long probedNanos;
+        /** How long an owner in another region has stayed silent after another one there responded. */
+        private int overtakenTicks;
 
         Attempt(Route route, int node) {
             this.route = route;
@@ -225,12 +236,32 @@ final class StrongOperation implements RequestTimer.Timed {
             long now = local ? responses + 1 : parts.owners().responses(node);
             silentTicks = now == responses ? silentTicks + 1 : 0;
             responses = now;
-            if (silentTicks == PROBE_TICKS) {
+            if (Owners.isRemote(route)) {
+                onRemoteTick();
+            } else if (silentTicks == PROBE_TICKS) {
                 parts.owners().probe(route, node, job.key);
             } else if (silentTicks == SILENT_TICKS) {
-                parts.owners().onSilence(node);
-                onVerdict(new Undecided(Obstacle.NO_MAJORITY, true));
+                onSilence();
             }
+        }
+
+        private void onRemoteTick() {
+            int[] owners = route.ring().current(route.partition()).toArray();
+            if (silentTicks < REMOTE_PROBE_TICKS) {
+                overtakenTicks = 0;
+            } else if (silentTicks == REMOTE_PROBE_TICKS) {
+                probedNanos = parts.shard().nowNanos();
+                Arrays.stream(owners).forEach(owner -> parts.owners().probe(route, owner, job.key));
+            } else if (parts.owners().isSilent(node)
+                    || (Arrays.stream(owners).anyMatch(owner -> parts.owners().hasRespondedSince(owner, probedNanos))
+                            && ++overtakenTicks >= SILENT_TICKS)) {
+                onSilence();
+            }
+        }
+
+        private void onSilence() {
+            parts.owners().onSilence(node);
+            onVerdict(new Undecided(Obstacle.NO_MAJORITY, true));
         }
 
         private void onVerdict(Verdict verdict) {

@@ -45,6 +45,10 @@ final class Tombstones {
             return false;
         }
         boolean deleted = stored.record().holdsOnlyTombstones();
+        if (!route.ring().hasAcceptors()) {
+            // This node has only a copy. The purge also needs the owners in the home region, which prove the rest.
+            return deleted;
+        }
         long replicaSets = StrongAcceptor.replicaSets(route.ring(), route.partition());
         if (deleted
                 && stored.isVote()

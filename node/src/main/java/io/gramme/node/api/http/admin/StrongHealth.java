@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /**
  * Describes what keeps strong keys from having a majority, and their owners from rejoining or moving. A member gossips
  * only that it does not vote in some of its partitions, so it counts as not voting in any, and the numbers of
- * partitions are upper bounds while it rejoins.
+ * partitions are upper bounds while it rejoins. With several regions, all of this concerns the owners in the home region.
  */
 final class StrongHealth {
     private final ClusterView view;
@@ -25,8 +25,8 @@ final class StrongHealth {
 
     StrongHealth(ClusterView view, Ring ring) {
         this.view = view;
-        this.ring = ring;
-        this.owners = new OwnerLiveness(view, ring);
+        this.ring = ring.hasStrongKeys() ? ring.atHome() : ring;
+        this.owners = new OwnerLiveness(view, this.ring);
     }
 
     /** Returns the problems; none unless strong keys are enabled. */
@@ -35,11 +35,18 @@ final class StrongHealth {
         if (!ring.hasStrongKeys()) {
             return reasons;
         }
+        if (ring.regions().isSeveral()
+                && ring.localMembers().stream().noneMatch(member -> owners.isUp(member.index()))) {
+            return List.of(cutOff());
+        }
+        if (ring.regions().homeChange().isPending()) {
+            return List.of(handover());
+        }
         int[] stopped = partitions(p -> !hasMajority(ring.current(p)) || !hasMajority(ring.target(p)));
         if (stopped.length > 0) {
             reasons.add(lacking("strong-no-majority", "the strong keys of %s partitions have no majority", stopped));
         }
-        for (Member member : ring.members().all()) {
+        for (Member member : ring.localMembers()) {
             if (reports(member.index(), Condition.STRONG_REJOINING)) {
                 reasons.add(rejoining(member));
             }
@@ -52,6 +59,36 @@ final class StrongHealth {
                     blocked));
         }
         return reasons;
+    }
+
+    private HealthReason cutOff() {
+        String home = ring.region().name();
+        return new HealthReason(
+                view.selfName(),
+                "strong-no-majority",
+                view.selfName() + " cannot serve strong keys and locks, because it cannot reach the home region "
+                        + home,
+                "repair the link to " + home
+                        + "; only if that region will never return: gramme cluster recover --lost-region " + home);
+    }
+
+    /** The new owners need each other, and the former ones unless their region is lost. */
+    private HealthReason handover() {
+        int from = ring.regions().homeChange().from();
+        List<Member> down = members(node -> isAwaited(node)
+                && (ring.isLocal(node) || ring.seenBy(node).region().id() == from));
+        boolean needsRecovery =
+                !members(node -> reports(node, Condition.STRONG_NEEDS_RECOVERY)).isEmpty();
+        String remedy = down.isEmpty() ? "wait, and stop no node" : startOrDeclareLost(down);
+        return new HealthReason(
+                view.selfName(),
+                "strong-handover",
+                view.selfName() + " reports that the new home region "
+                        + ring.region().name()
+                        + " is taking over the strong keys and locks, and does not serve all of them yet",
+                needsRecovery
+                        ? "gramme cluster recover, which accepts that they may lack acknowledged changes"
+                        : remedy);
     }
 
     private boolean reports(int node, Condition condition) {

@@ -65,12 +65,15 @@ import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
+import io.gramme.node.cluster.transport.StrongMessage.ListAtHome;
 import io.gramme.node.cluster.transport.StrongMessage.Outbid;
 import io.gramme.node.cluster.transport.StrongMessage.Peek;
 import io.gramme.node.cluster.transport.StrongMessage.Peeked;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
+import io.gramme.node.cluster.transport.StrongMessage.TakenOver;
+import io.gramme.node.cluster.transport.StrongMessage.TakeoverRequest;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.TransferMessage.MovesRequest;
 import io.gramme.node.cluster.transport.TransferMessage.MovesState;
@@ -198,6 +201,9 @@ public final class MessageRegistry {
             new Entry<>(310, RoundMessage.LagRequest.class, RoundWire::writeRequest, RoundWire::readRequest)
                     .fromLevel(4),
             new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport).fromLevel(4),
+            new Entry<>(320, ListAtHome.class, StrongWire::writeList, StrongWire::readList).fromLevel(4),
+            new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover).fromLevel(4),
+            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver).fromLevel(4),
             new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(4),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(4),
             new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(4),

@@ -5,12 +5,15 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
+import io.gramme.node.cluster.transport.StrongMessage.ListAtHome;
 import io.gramme.node.cluster.transport.StrongMessage.Outbid;
 import io.gramme.node.cluster.transport.StrongMessage.Peek;
 import io.gramme.node.cluster.transport.StrongMessage.Peeked;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.cluster.transport.StrongMessage.Propose;
+import io.gramme.node.cluster.transport.StrongMessage.TakenOver;
+import io.gramme.node.cluster.transport.StrongMessage.TakeoverRequest;
 import io.gramme.node.cluster.transport.StrongMessage.ToOwner;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -121,6 +124,30 @@ final class StrongWire {
         byte[] body = BoundedInput.body(input);
         boolean relayed = BoundedInput.flag(input);
         return new Propose(partition, BoundedInput.rowsAtEnd(input, ring), key, body, relayed);
+    }
+
+    static void writeList(Output output, ListAtHome list) {
+        BoundedInput.writeBytes(output, list.body());
+    }
+
+    static ListAtHome readList(Input input) {
+        return new ListAtHome(BoundedInput.body(input));
+    }
+
+    static void writeTakeover(Output output, TakeoverRequest request) {
+        BoundedInput.writeEpoch(output, request.since());
+    }
+
+    static TakeoverRequest readTakeover(Input input) {
+        return new TakeoverRequest(BoundedInput.epoch(input));
+    }
+
+    static void writeTakenOver(Output output, TakenOver reply) {
+        BoundedInput.writeBytes(output, reply.partitions());
+    }
+
+    static TakenOver readTakenOver(Input input) {
+        return new TakenOver(BoundedInput.body(input));
     }
 
     private static void writeBallot(Output output, StrongBallot ballot) {

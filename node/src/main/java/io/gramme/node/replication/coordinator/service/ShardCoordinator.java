@@ -45,6 +45,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
@@ -68,6 +69,7 @@ public final class ShardCoordinator {
     private final RangeOperation.Parts ranges;
     private final Gateway gateway;
     private final Relays relays;
+    private @Nullable BiConsumer<ListRequest, Consumer<ListResult>> strongLists;
     private int listings;
 
     /** Registers with the transport. Peers receive "not ready" until {@link #open} is called. */
@@ -146,6 +148,8 @@ public final class ShardCoordinator {
                     "r=" + request.r() + ", allowed 1.." + ring.shape().replicas()));
         } else if (request.selection() instanceof Selection.OfCollection collection) {
             neighbours.coordinator().execute(new RangeRequest(collection, request), onResult);
+        } else if (strongLists != null && needsHomeRegion(ring, request)) {
+            strongLists.accept(request, onResult);
         } else if (listings >= MAX_LISTINGS || shard.ports.gate().isDraining()) {
             onResult.accept(admission.rejected());
         } else {
@@ -155,6 +159,18 @@ public final class ShardCoordinator {
                 onResult.accept(result);
             });
         }
+    }
+
+    private static boolean needsHomeRegion(Ring ring, ListRequest request) {
+        return request.selection() instanceof Selection.OfBucket bucket
+                && bucket.strong()
+                && ring.hasStrongKeys()
+                && (!ring.isHome() || ring.regions().homeChange().isPending());
+    }
+
+    /** Sets the handler for lists of strong keys that this region's owners cannot serve. Call before serving. */
+    public void forwardStrongLists(BiConsumer<ListRequest, Consumer<ListResult>> handler) {
+        strongLists = handler;
     }
 
     /** Sets the policy for which partitions count in reads. Call before serving. */

@@ -195,6 +195,9 @@ final class MessageSamples {
                     new Epoch(1, 2), -5, true, List.of(new RoundMessage.Lag(1, 200, true, BitSet.valueOf(new byte[] {
                         5, 1
                     })))),
+            new StrongMessage.ListAtHome(bytes("list")),
+            new StrongMessage.TakeoverRequest(new Epoch(2, 9)),
+            new StrongMessage.TakenOver(new byte[] {5}),
             new FeedMessage.NoticeRequest(bytes("b"), bytes("k"), 4, 8, new FeedMessage.Place(1, 300, 200), 2_500),
             new FeedMessage.Notices(
                     List.of(

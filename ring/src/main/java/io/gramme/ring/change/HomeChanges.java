@@ -1,0 +1,47 @@
+package io.gramme.ring.change;
+
+import io.gramme.ring.Epoch;
+import io.gramme.ring.HomeChange;
+import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Regions;
+import io.gramme.ring.Ring;
+import java.util.Set;
+
+/**
+ * The rules for changing the home region of a ring with strong keys.
+ *
+ * <p>The change makes every partition count as changed, so the former acceptors refuse the ballots of older rings, and
+ * all later ballots are higher. The new acceptors then copy from the former ones. Until {@link #end}, the former home
+ * region therefore keeps its members and replica sets, unless it is lost.
+ */
+public final class HomeChanges {
+    private HomeChanges() {}
+
+    /** Returns the regions of the ring version {@code at}, with a pending change if they have another home region. */
+    static Regions track(Ring ring, Regions next, Epoch at) {
+        HomeChange last = ring.regions().homeChange();
+        int home = ring.regions().home().id();
+        return ring.hasStrongKeys() && next.home().id() != home
+                ? allChangedAt(next, at).withHomeChange(new HomeChange(at.packed(), home, last.since()))
+                : next.withHomeChange(last);
+    }
+
+    static Regions allChangedAt(Regions regions, Epoch at) {
+        return regions.map(region -> region.withOwnership(region.ownership().allChangedAt(at)));
+    }
+
+    /** Ends a pending change. The caller must check that a majority of each partition's new owners has taken over. */
+    public static Change end(Ring ring, Set<Integer> dead) {
+        HomeChange change = ring.regions().homeChange();
+        if (!change.isPending()) {
+            return RingChanges.refused(Reason.NOTHING_TO_DO, "no change of the home region is pending");
+        }
+        Change next = RingChanges.next(ring, ring.members(), at -> ring.regions(), dead);
+        if (!(next instanceof Change.Changed changed)) {
+            return next;
+        }
+        Ring ended = changed.next();
+        Regions regions = ended.regions().withHomeChange(HomeChange.ended(change.since()));
+        return new Change.Changed(ended.with(ended.epoch(), ended.members(), regions, ended.group()));
+    }
+}

@@ -1,0 +1,110 @@
+package io.gramme.ring.change;
+
+import static io.gramme.ring.RegionFixture.node;
+import static io.gramme.ring.RegionFixture.ring;
+import static io.gramme.ring.RingFixture.changed;
+import static io.gramme.ring.RingFixture.commit;
+import static io.gramme.ring.RingFixture.plan;
+import static io.gramme.ring.RingFixture.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.ring.HomeChange;
+import io.gramme.ring.Refusal.Reason;
+import io.gramme.ring.Ring;
+import io.gramme.ring.codec.Decoded;
+import io.gramme.ring.codec.RingCodec;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.Plan;
+import io.gramme.ring.plan.PlanRequest;
+import io.gramme.ring.plan.Planner;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class HomeChangesTest {
+    private static final int EU = 0;
+    private static final int US = 1;
+    private static final Set<Integer> NONE = Set.of();
+
+    private final Ring strong = changed(RingChanges.enableStrongKeys(ring(3, 3), NONE));
+
+    private static void assertAllChanged(Ring ring) {
+        assertThat(ring.regions().all())
+                .allMatch(region ->
+                        region.ownership().changedAt(0) == ring.epoch().packed());
+    }
+
+    @Test
+    void aChangeIsPendingUntilItEndsAndOutdatesAllBallots() {
+        Ring pending = commit(strong, new Edit.Home(US));
+        long since = pending.epoch().packed();
+        assertThat(pending.regions().homeChange()).isEqualTo(new HomeChange(since, EU, 0));
+        assertThat(pending.level()).isEqualTo(strong.level());
+        assertAllChanged(pending);
+
+        Ring ended = changed(HomeChanges.end(pending, NONE));
+        assertThat(ended.regions().homeChange()).isEqualTo(HomeChange.ended(since));
+        assertThat(refused(HomeChanges.end(ended, NONE)).reason()).isEqualTo(Reason.NOTHING_TO_DO);
+
+        Ring back = commit(ended, new Edit.Home(EU));
+        assertThat(back.regions().homeChange())
+                .isEqualTo(new HomeChange(back.epoch().packed(), US, since));
+        for (Ring ring : List.of(pending, ended, back)) {
+            assertThat(RingCodec.decode(RingCodec.encode(ring))).isEqualTo(new Decoded.Valid<>(ring.atHome()));
+        }
+    }
+
+    @Test
+    void withoutStrongKeysThereIsNothingToHandOver() {
+        assertThat(commit(ring(3, 3), new Edit.Home(US)).regions().homeChange()).isEqualTo(HomeChange.NONE);
+    }
+
+    @Test
+    void theFormerHomeRegionKeepsItsOwnersWhileTheChangeIsPending() {
+        Ring pending = commit(strong, new Edit.Home(US));
+
+        for (Edit edit : List.of(new Edit.Join(node(3, "eu")), new Edit.Home(EU), new Edit.RemoveRegion(EU, false))) {
+            assertThat(refused(Planner.plan(pending, PlanRequest.of(edit))).text())
+                    .contains("still taking over");
+        }
+        assertThat(commit(pending, new Edit.Join(node(103, "us"))).regions().homeChange())
+                .isEqualTo(pending.regions().homeChange());
+        assertThat(commit(pending, new Edit.RemoveRegion(EU, true)).regions().size())
+                .isOne();
+    }
+
+    @Test
+    void aLeavingHomeRegionIsDroppedOnlyAfterTheHandover() {
+        Ring leaving = commit(strong, new Edit.RemoveRegion(EU, false));
+
+        assertThat(refused(RegionChanges.drop(leaving, EU, NONE)).reason()).isEqualTo(Reason.STILL_NEEDED);
+        Ring dropped = changed(RegionChanges.drop(changed(HomeChanges.end(leaving, NONE)), EU, NONE));
+        assertThat(dropped.regions().homeChange().since())
+                .isEqualTo(leaving.epoch().packed());
+    }
+
+    @Test
+    void aHomeRegionWithMovingPartitionsCannotHandOver() {
+        Ring moving = commit(ring(3, 3), new Edit.Join(node(3, "eu")));
+        Plan staged = plan(moving, new Edit.Home(US));
+        Ring enabled = changed(RingChanges.enableStrongKeys(moving, NONE));
+
+        assertThat(refused(Planner.plan(enabled, PlanRequest.of(new Edit.Home(US))))
+                        .text())
+                .contains("moving");
+        assertThat(refused(RingChanges.commit(enabled, staged, NONE)).text()).contains("moving");
+    }
+
+    @Test
+    void theLossOfTheHomeRegionIsAPendingChangeToo() {
+        Ring after = changed(Recovery.loseRegion(strong, EU, NONE));
+
+        assertThat(after.regions().homeChange())
+                .isEqualTo(new HomeChange(after.epoch().packed(), EU, 0));
+    }
+
+    @Test
+    void anAcceptedLossOutdatesTheBallotsOfCopiesInOtherRegions() {
+        assertAllChanged(changed(Recovery.abandon(strong, NONE, NONE)));
+    }
+}
