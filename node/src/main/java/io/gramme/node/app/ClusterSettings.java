@@ -19,6 +19,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class ClusterSettings {
         if (ring.members().byId(self).isEmpty()) {
             // The ring may have come from a node that is not a seed, while the only seed is this node's own address.
             ring.members().activeInRing().stream()
+                    .sorted(Comparator.comparing(member -> !ring.isLocal(member.index())))
                     .limit(MEMBERS_AS_SEEDS)
                     .forEach(member ->
                             seeds.add(PeerAddress.parse(member.addresses().peer())));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -113,6 +114,7 @@ final class MemberFile {
                 .append('\n');
         ring.members().activeInRing().stream()
                 .filter(member -> !member.id().equals(self))
+                .sorted(Comparator.comparing(member -> !ring.isLocal(member.index())))
                 .limit(MOST_PEERS)
                 .forEach(member ->
                         text.append("peer ").append(member.addresses().peer()).append('\n'));

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Membership, moves and metadata in two regions. Nodes 0 to 2 are in eu, which has the majority of the voters. */
+/** Membership, moves and metadata in two regions. The first nodes are in eu, which has the majority of the voters. */
 class RegionMembersSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(200);
     private static final int KEYS = 40;
@@ -27,15 +27,18 @@ class RegionMembersSimTest {
     }
 
     private Liveness liveness(int at, int node) {
-        return view(at).peer(scene.ringIndex(node)).liveness();
+        return scene.node(at).membership().liveness(view(node).self());
     }
 
     private void cutUntilDetected() {
         scene.cut("us");
         scene.runUntil(
                 "each region considers the other dead",
-                () -> IntStream.range(0, 3)
-                        .allMatch(i -> liveness(0, 3 + i) == Liveness.DEAD && liveness(3, i) == Liveness.DEAD));
+                () -> isDead("us", scene.in("eu")[0]) && isDead("eu", scene.in("us")[0]));
+    }
+
+    private boolean isDead(String region, int at) {
+        return IntStream.of(scene.in(region)).allMatch(node -> liveness(at, node) == Liveness.DEAD);
     }
 
     private void put(int node, String key) {
@@ -71,7 +74,7 @@ class RegionMembersSimTest {
 
     @Test
     void aRegionThatIsCutOffKeepsItsVotersWhenANodeChangesItsAddress() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.found("eu:5,us:2", ROUND_TRIP);
         List<Integer> voters = scene.ring(0).group().nodes();
         cutUntilDetected();
         scene.nodes.stop(2);
@@ -109,6 +112,7 @@ class RegionMembersSimTest {
         int added = scene.start("us");
         scene.nodes.kill(added);
         scene.commit(3, new Edit.Join(scene.joining(added)));
+        scene.run(Duration.ofSeconds(3));
         cutUntilDetected();
         scene.http.startNodes(added);
         scene.run(Duration.ofSeconds(40));

@@ -66,7 +66,7 @@ final class MajorityMonitor {
                 .filter(name -> isUnheard(others.get(name), silent, starting))
                 .toList();
         int all = others.size() + (local ? 1 : 0);
-        if (2 * (all - missed.size()) > all) {
+        if (missed.isEmpty() || 2 * (all - missed.size()) > all) {
             without = false;
             unheard = List.of();
             lost = "";
