@@ -36,6 +36,7 @@ public final class ClusterCommand {
     public CommandLine commandLine() {
         return new CommandLine(this)
                 .addSubcommand(new WaitCommand(tool))
+                .addSubcommand(new RegionsCommand(tool))
                 .addSubcommand(new EventsCommand(tool))
                 .addSubcommand(new RestartCommand(tool))
                 .addSubcommand(new UpgradeCommand(tool))

@@ -28,15 +28,16 @@ final class WaitCommand implements Runnable {
     enum Goal {
         ready,
         balanced,
-        noTransfers;
+        noTransfers,
+        caughtUp;
 
         @Override
         public String toString() {
-            return this == noTransfers ? "no-transfers" : name();
+            return this == noTransfers ? "no-transfers" : this == caughtUp ? "caught-up" : name();
         }
 
         String state() {
-            return this == noTransfers ? "without transfers" : name();
+            return this == noTransfers ? "without transfers" : this == caughtUp ? "caught up" : name();
         }
     }
 
@@ -47,15 +48,16 @@ final class WaitCommand implements Runnable {
 
     private final CliContext tool;
     private final MoveProgress progress = new MoveProgress();
+    private long begunNanos;
     private long shownNanos;
 
     @Option(
             names = "--for",
             paramLabel = "GOAL",
             converter = GoalName.class,
-            description =
-                    "ready (the default): all members serve requests. no-transfers: no partition is moving."
-                            + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself.")
+            description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
+                    + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself."
+                    + " caught-up: every region has the writes that were acknowledged before this command started.")
     Goal goal = Goal.ready;
 
     WaitCommand(CliContext tool) {
@@ -65,7 +67,8 @@ final class WaitCommand implements Runnable {
     @Override
     public void run() {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
-        shownNanos = System.nanoTime();
+        begunNanos = System.nanoTime();
+        shownNanos = begunNanos;
         try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
             Await.until(
                     "the cluster is not " + goal.state(),
@@ -73,7 +76,9 @@ final class WaitCommand implements Runnable {
                     tool.timeoutOr(PATIENCE),
                     () -> showing(missing(http), http, bar));
         } catch (CommandFailure timeout) {
-            if (goal != Goal.ready && timeout.exitCode() == ExitCodes.UNHEALTHY) {
+            if (goal == Goal.caughtUp && timeout.exitCode() == ExitCodes.UNHEALTHY) {
+                tool.console().next("gramme cluster regions, and gramme cluster status");
+            } else if (goal != Goal.ready && timeout.exitCode() == ExitCodes.UNHEALTHY) {
                 explain(http);
             }
             throw timeout;
@@ -85,7 +90,7 @@ final class WaitCommand implements Runnable {
     private String showing(String missing, NodeHttp http, ProgressBar bar) {
         Duration interval = bar.isVisible() ? REDRAW_INTERVAL : LOG_INTERVAL;
         if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - shownNanos > interval.toNanos()) {
-            String copied = progress(http);
+            String copied = goal == Goal.caughtUp ? "" : progress(http);
             String line = copied.isEmpty() ? missing : missing + ": " + copied;
             if (bar.isVisible()) {
                 bar.show(line);
@@ -121,6 +126,10 @@ final class WaitCommand implements Runnable {
 
     private String missing(NodeHttp http) {
         try {
+            if (goal == Goal.caughtUp) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
+                return CatchUp.missing(RegionsCommand.fetch(AdminClient.of(tool, http, null)), waited);
+            }
             JsonNode ring = AdminClient.ring(tool, http);
             if (goal == Goal.ready) {
                 return notReady(http, members(ring));
@@ -228,7 +237,7 @@ final class WaitCommand implements Runnable {
                 }
             }
             throw new CommandLine.TypeConversionException(
-                    "'" + text + "' is not one of ready, balanced and no-transfers");
+                    "'" + text + "' is not one of ready, balanced, no-transfers and caught-up");
         }
     }
 }
