@@ -286,3 +286,26 @@ tests:
         eval_time: 35m
         exp_samples: [{labels: '{alertname="GrammeReceiptsEvicted"}', value: 1}]
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1h, exp_samples: []}
+
+  - name: a region is cut off for 20 minutes and needs 10 more to catch up, while another is filling
+    interval: 1m
+    input_series:
+      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="us", reason="region-unreachable"}', values: "_x10 1x19 stale"}
+      - {series: 'gramme_member_trouble{job="shop", instance="n2", member="us", reason="region-unreachable"}', values: "_x10 1x19 stale"}
+      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="us", reason="region-lag"}', values: "_x11 1x28 stale"}
+      - {series: 'gramme_member_trouble{job="shop", instance="n1", member="ap", reason="region-filling"}', values: "1x60"}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 11m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{labels: '{alertname="GrammeRegionUnreachable"}', value: 1}]
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 33m, exp_samples: []}
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 41m, exp_samples: []}
+    alert_rule_test:
+      - alertname: GrammeRegionLags
+        eval_time: 36m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: shop, member: us}
+            exp_annotations:
+              summary: the replication lag towards the region us exceeds regions.maxLag, so it lacks recent writes
+              runbook: docs/how-to/runbook.md#grammeregionlags

@@ -97,12 +97,31 @@ groups:
           summary: "{{ $labels.instance }} cannot be scraped: the node is down or its admin port is unreachable"
           runbook: docs/how-to/runbook.md#grammenodenotscraped
       - alert: GrammeNodeUnwell
-        expr: max by (job, namespace, member, reason) (gramme_member_trouble{reason!~"dead|disk-full|certificate-ends|strong-no-majority|strong-needs-recovery"}) > 0
+        expr: max by (job, namespace, member, reason) (gramme_member_trouble{reason!~"dead|disk-full|certificate-ends|strong-no-majority|strong-needs-recovery|region-.*"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} is unhealthy: {{ $labels.reason }}"
           runbook: docs/how-to/runbook.md#grammenodeunwell
+
+      # For these reasons, the member label names a region. Its nodes are not reported dead one by one.
+      - alert: GrammeRegionUnreachable
+        expr: max by (job, namespace, member) (gramme_member_trouble{reason="region-unreachable"}) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "the region {{ $labels.member }} is down, or cut off from another region"
+          runbook: docs/how-to/runbook.md#grammeregionunreachable
+      # The threshold is the nodes' setting regions.maxLag.
+      - alert: GrammeRegionLags
+        expr: |
+          max by (job, namespace, member) (gramme_member_trouble{reason="region-lag"}) > 0
+            unless max by (job, namespace, member) (gramme_member_trouble{reason="region-unreachable"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the replication lag towards the region {{ $labels.member }} exceeds regions.maxLag, so it lacks recent writes"
+          runbook: docs/how-to/runbook.md#grammeregionlags
 
       - alert: GrammeDiskFull
         expr: gramme_storage_full == 1

@@ -79,7 +79,7 @@ export function cause({member, reason, since, text, next}) {
   return h(
     "li",
     {key: `${member} ${reason}`},
-    h("a", {href: `#/nodes/${encodeURIComponent(member)}`}, member),
+    reason.startsWith("region-") ? member : h("a", {href: `#/nodes/${encodeURIComponent(member)}`}, member),
     open(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
     " (since ",
     moment(since),

@@ -65,7 +65,7 @@ public final class Node {
     /** The time allowed for the leave announcement to spread before shutdown continues. */
     private static final long LEAVE_MILLIS = 500;
 
-    private final GrammeConfig config;
+    final GrammeConfig config;
     final NodePorts ports;
     private final NodeDisk disk;
     private final EngineHooks hooks;

@@ -12,6 +12,7 @@ import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.admin.PlanRoutes;
 import io.gramme.node.api.http.admin.RegionRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
+import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
 import io.gramme.node.api.http.admin.ThrottleRoutes;
@@ -131,6 +132,11 @@ final class NodeHttpSource implements HttpAssembly.Source {
     @Override
     public List<String> unjoinedWithKeys() {
         return node.membership().unjoinedWithKeys();
+    }
+
+    @Override
+    public ReplicationLag lag() {
+        return new ReplicationLag(node.regions(), node.config.regions().maxLag());
     }
 
     @Override

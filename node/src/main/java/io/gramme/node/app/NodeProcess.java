@@ -355,8 +355,8 @@ final class NodeProcess {
         OperatorRoutes.Settings settingsInForce =
                 new OperatorRoutes.Settings(loaded.shown(), Logging::level, Logging::newest);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, settingsInForce);
-        metrics.standing(
-                () -> ClusterHealthGauges.of(source.views().current(), source.unjoinedWithKeys(), source.hints()));
+        metrics.standing(() -> ClusterHealthGauges.of(
+                source.views().current(), source.unjoinedWithKeys(), source.hints(), source.lag()));
         return source;
     }
 

@@ -5,6 +5,7 @@ import static io.gramme.node.app.ReadinessSimTest.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.admin.ClusterHealthGauges;
+import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.cluster.membership.JoinCandidates;
@@ -71,7 +72,9 @@ class SecondClusterSimTest {
     }
 
     private static List<String> troubles(Process process) {
-        return ClusterHealthGauges.of(process.node.views(0).current(), List.of(), List.of()).troubles().stream()
+        return ClusterHealthGauges.of(process.node.views(0).current(), List.of(), List.of(), ReplicationLag.NONE)
+                .troubles()
+                .stream()
                 .map(trouble -> trouble.member() + " " + trouble.reason())
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.admin.AdminRoutes;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ConsoleRoutes;
 import io.gramme.node.api.http.admin.ExplainRoutes;
+import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.admin.TaskRoutes;
 import io.gramme.node.api.http.admin.UnmetCondition;
 import io.gramme.node.api.http.admin.WhoamiRoutes;
@@ -98,6 +99,9 @@ public final class HttpAssembly {
 
         /** Returns the names of live nodes that hold keys but are not ring members. Control loop only. */
         List<String> unjoinedWithKeys();
+
+        /** Returns the replication lag between the regions. Thread-safe. */
+        ReplicationLag lag();
 
         /** Returns the tasks that operators have started. Control loop only. */
         Tasks tasks();
@@ -209,6 +213,7 @@ public final class HttpAssembly {
                 metrics,
                 new Access(parts.tokens(), offers.clock()),
                 trail());
+        api.reportsLag(region -> source.lag().status().ownLag(region));
         api.servesChanges(new ChangeRoutes(services, parts.feeds()));
         return api;
     }
@@ -244,6 +249,7 @@ public final class HttpAssembly {
                 source::hints,
                 source::unjoinedNodes,
                 source::unjoinedWithKeys,
+                source::lag,
                 offers.quorum(),
                 offers.settings(),
                 offers.clock(),

@@ -2531,7 +2531,7 @@ components:
             type: object
             required: [member, reason, since, text, next]
             properties:
-              member: {type: string, description: A node's name.}
+              member: {type: string, description: "A node's name, or a region's if the reason starts with `region-`."}
               reason: {type: string, description: "A code, such as `dead` or `disk-full`."}
               since: {type: string, format: date-time, description: The time when this node first observed the problem.}
               text: {type: string}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.admin.AdminForwarder;
 import io.gramme.node.api.http.admin.AdminServices;
 import io.gramme.node.api.http.admin.ForwardedCall;
+import io.gramme.node.api.http.admin.ReplicationLag;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.api.http.exchange.Json;
@@ -54,6 +55,7 @@ class SilentPeerTest {
                 List::of,
                 List::of,
                 List::of,
+                () -> ReplicationLag.NONE,
                 new AdminServices.Quorum(OptionalInt.empty(), OptionalInt.empty()),
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 cluster.clock(0),

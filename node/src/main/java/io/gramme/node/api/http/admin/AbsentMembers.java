@@ -77,6 +77,10 @@ final class AbsentMembers {
 
     private String next(Member member, Liveness liveness) {
         String name = member.name();
+        if (!canDecide() && hasUnreachableRegion()) {
+            // That region's nodes may well be running, and its own reason names the remedy if they are not.
+            return START + "; it cannot be replaced or removed until a majority of the voters is reachable";
+        }
         if (!canDecide()) {
             return START + "; only if these nodes will never return: " + recover(other -> true);
         }
@@ -107,6 +111,10 @@ final class AbsentMembers {
         List<Member> active = ring.members().activeInRing();
         long up = active.stream().filter(member -> owners.isUp(member.index())).count();
         return voters.outlives(unable) || (!voters.outlives(view.voteless()) && up > active.size() / 2);
+    }
+
+    private boolean hasUnreachableRegion() {
+        return !RegionHealth.unreachable(view, ring).isEmpty();
     }
 
     private String recover(Predicate<Member> included) {

@@ -49,7 +49,7 @@ public final class AdminApi {
             AdminServices services, AdminForwarder others, HttpMetrics metrics, Access access, AuditTrail trail) {
         this.services = services;
         this.others = others;
-        this.watch = new HealthWatch(services.views(), services.unjoinedWithKeys(), services.clock());
+        this.watch = new HealthWatch(services.views(), services.unjoinedWithKeys(), services.lag(), services.clock());
         this.metrics = metrics;
         this.requestIds = new RequestIds(services.randomness());
         this.access = access;
@@ -346,7 +346,10 @@ public final class AdminApi {
                         exchange,
                         Headers.JSON,
                         () -> Json.bytes(RingRoutes.document(
-                                view, ring, services.settings().scheme()))));
+                                view,
+                                ring,
+                                services.lag().get().status()::ownLag,
+                                services.settings().scheme()))));
     }
 
     private void hints(HttpExchange exchange) {

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  * @param hints the pending hints by target node
  * @param unjoinedNodes the live nodes that have not joined the ring
  * @param unjoinedWithKeys the names of those that hold keys
+ * @param lag the replication lag between the regions
  * @param quorum the default R and W, for display
  */
 public record AdminServices(
@@ -33,6 +34,7 @@ public record AdminServices(
         Supplier<List<HintTarget>> hints,
         Supplier<List<JoiningNode>> unjoinedNodes,
         Supplier<List<String>> unjoinedWithKeys,
+        Supplier<ReplicationLag> lag,
         Quorum quorum,
         HttpSettings settings,
         Clock clock,

@@ -7,7 +7,7 @@ import io.gramme.ring.Ring;
 import java.util.List;
 
 /**
- * The availability of the partitions according to the failure detector, and the cluster's problems.
+ * The availability of the partitions in this node's region according to the failure detector, and the cluster's problems.
  *
  * @param whole the number of partitions with all owners up
  * @param degraded the number of partitions that lack an owner but still have a majority
@@ -16,7 +16,7 @@ import java.util.List;
  */
 record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReason> reasons) {
     /** @param seatless the names of live nodes that hold keys but are not ring members */
-    static ClusterHealth of(ClusterView view, Ring ring, List<String> seatless) {
+    static ClusterHealth of(ClusterView view, Ring ring, List<String> seatless, ReplicationLag lag) {
         int whole = 0;
         int degraded = 0;
         int without = 0;
@@ -34,7 +34,7 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
                 without++;
             }
         }
-        return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, seatless));
+        return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, seatless, lag));
     }
 
     private static boolean isPresent(ClusterView view, int node) {

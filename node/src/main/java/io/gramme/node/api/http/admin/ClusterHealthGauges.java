@@ -17,13 +17,14 @@ public final class ClusterHealthGauges {
      * @param seatless the names of live nodes that hold keys but are not ring members
      * @param hints the pending hints by target node
      */
-    public static ClusterHealthSample of(ClusterView view, List<String> seatless, List<HintTarget> hints) {
+    public static ClusterHealthSample of(
+            ClusterView view, List<String> seatless, List<HintTarget> hints, ReplicationLag lag) {
         long oldest = hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);
         Ring ring = view.ring();
         if (ring == null) {
             return new ClusterHealthSample(0, 0, 0, List.of(), oldest);
         }
-        ClusterHealth health = ClusterHealth.of(view, ring, seatless);
+        ClusterHealth health = ClusterHealth.of(view, ring, seatless, lag);
         List<Trouble> troubles = health.reasons().stream()
                 .map(reason -> new Trouble(reason.member(), reason.reason()))
                 .toList();

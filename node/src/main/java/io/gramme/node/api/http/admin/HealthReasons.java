@@ -9,9 +9,11 @@ import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Lists the problems of an unhealthy cluster by member, each with a remedy for the operator. */
+/** Lists the problems of an unhealthy cluster by member and region, each with a remedy for the operator. */
 final class HealthReasons {
     private static final String REJOIN = "export the keys that it has accepted, stop it, empty its data directory and"
             + " start it with bootstrap.contacts set to a member's peer address";
@@ -19,7 +21,7 @@ final class HealthReasons {
     private HealthReasons() {}
 
     /** @param seatless the names of live nodes that hold keys but are not ring members */
-    static List<HealthReason> of(ClusterView view, Ring ring, List<String> seatless) {
+    static List<HealthReason> of(ClusterView view, Ring ring, List<String> seatless, ReplicationLag lag) {
         List<HealthReason> reasons = new ArrayList<>();
         String self = view.selfName();
         if (!view.lostMajority().isEmpty()) {
@@ -31,10 +33,16 @@ final class HealthReasons {
                             "run gramme cluster status against one of them to find the cause; start them, reduce the load, or fix the network"));
         }
         addOtherClusters(reasons, view, ring);
-        AbsentMembers absent = new AbsentMembers(view, ring);
+        RegionHealth regions = new RegionHealth(view, ring, lag);
+        reasons.addAll(regions.reasons());
+        Map<Integer, AbsentMembers> absent = new HashMap<>();
         for (Member member : ring.members().all()) {
+            if (regions.covers(member)) {
+                continue;
+            }
             PeerView peer = view.peer(member.index());
-            HealthReason absence = absent.reason(member);
+            HealthReason absence = absent.computeIfAbsent(member.region(), id -> new AbsentMembers(view, ring.in(id)))
+                    .reason(member);
             if (absence != null) {
                 reasons.add(absence);
             }

@@ -12,13 +12,15 @@ import java.util.function.Supplier;
 /** Tracks when this node first observed each health problem. Confined to the control loop. */
 final class HealthWatch {
     private final Supplier<List<String>> seatless;
+    private final Supplier<ReplicationLag> lag;
     private final Clock clock;
     private Map<Cause, Long> since = new HashMap<>();
 
     private record Cause(String member, String reason) {}
 
     /** @param seatless the names of live nodes that hold keys but are not ring members */
-    HealthWatch(ClusterViews views, Supplier<List<String>> seatless, Clock clock) {
+    HealthWatch(ClusterViews views, Supplier<List<String>> seatless, Supplier<ReplicationLag> lag, Clock clock) {
+        this.lag = lag;
         this.seatless = seatless;
         this.clock = clock;
         views.onChange((before, after) -> {
@@ -30,7 +32,7 @@ final class HealthWatch {
 
     /** Computes the current health and updates the start times. */
     ClusterHealth look(ClusterView view, Ring ring) {
-        ClusterHealth health = ClusterHealth.of(view, ring, seatless.get());
+        ClusterHealth health = ClusterHealth.of(view, ring, seatless.get(), lag.get());
         Map<Cause, Long> now = new HashMap<>();
         for (HealthReason reason : health.reasons()) {
             Cause cause = new Cause(reason.member(), reason.reason());

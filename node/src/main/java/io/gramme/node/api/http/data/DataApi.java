@@ -49,6 +49,7 @@ public final class DataApi {
     private final BatchRoutes batches;
     private final Access access;
     private final AuditTrail trail;
+    private RingRoutes.Lags lags = region -> null;
     private Consumer<HttpExchange> streams = DataApi::nothingHere;
     private Consumer<HttpExchange> changes = DataApi::nothingHere;
 
@@ -63,7 +64,7 @@ public final class DataApi {
         this.strong = new StrongRoutes(services, cursors, watches);
         this.locks = new LockRoutes(services, cursors, watches);
         this.sweeps = new SweepRoutes(services, cursors);
-        this.ring = new RingRoutes(services);
+        this.ring = new RingRoutes(services, region -> lags.towards(region));
         this.buckets = buckets;
         this.batches = new BatchRoutes(services);
         this.access = access;
@@ -73,6 +74,11 @@ public final class DataApi {
     /** Sets the handler that upgrades connections to client streams. */
     public void opensStreams(Consumer<HttpExchange> opener) {
         streams = opener;
+    }
+
+    /** Sets the source of the replication lag that the ring route reports. */
+    public void reportsLag(RingRoutes.Lags source) {
+        lags = source;
     }
 
     /** Sets the handler of change feeds. */

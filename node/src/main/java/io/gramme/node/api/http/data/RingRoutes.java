@@ -15,6 +15,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.PeerProblem;
+import io.gramme.node.replication.region.RegionLag;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
@@ -22,7 +23,9 @@ import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.util.OptionalLong;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/ring} and {@code /v1/locate}: report the ring and the placement of keys. */
 public final class RingRoutes {
@@ -32,8 +35,17 @@ public final class RingRoutes {
     private static final Set<String> LOCATE_PARAMETERS = Set.of("sort", "strong");
 
     private final DataServices services;
+    private final Lags lags;
 
-    RingRoutes(DataServices services) {
+    /** Reports this node's replication lag. Thread-safe. */
+    public interface Lags {
+        /** Returns {@code null} if the lag towards the region with this id is not known. */
+        @Nullable
+        RegionLag towards(int region);
+    }
+
+    RingRoutes(DataServices services, Lags lags) {
+        this.lags = lags;
         this.services = services;
     }
 
@@ -53,29 +65,38 @@ public final class RingRoutes {
         if (view.selfIndex() != ClusterView.NOT_JOINED) {
             exchange.put(Headers.ANSWERED_BY, view.name(view.selfIndex()));
         }
-        String tag = '"' + HttpExchange.text(ring.epoch()) + '-' + livenessHash(view, ring) + '"';
+        String tag = '"' + HttpExchange.text(ring.epoch()) + '-' + stateHash(view, ring, lags) + '"';
         exchange.put(HttpHeaders.ETAG, tag);
         String known = exchange.header(HttpHeaders.IF_NONE_MATCH);
         if (known != null && Etags.isKnown(known, tag)) {
             exchange.empty(304);
             return;
         }
-        exchange.json(200, document(view, ring, services.settings().scheme()));
+        exchange.json(200, document(view, ring, lags, services.settings().scheme()));
     }
 
-    private static String livenessHash(ClusterView view, Ring ring) {
+    /** Hashes what can change within an epoch. */
+    private static String stateHash(ClusterView view, Ring ring, Lags lags) {
         int hash = 1 + ring.region().id();
         for (Member member : ring.members().all()) {
             hash = 31 * hash + state(view, member).hashCode();
         }
+        for (Region other : ring.regions().others()) {
+            hash = 31 * hash + lagSeconds(lags, other).hashCode();
+        }
         return Integer.toHexString(hash);
+    }
+
+    private static OptionalLong lagSeconds(Lags lags, Region to) {
+        RegionLag lag = lags.towards(to.id());
+        return lag == null ? OptionalLong.empty() : OptionalLong.of(lag.millis() / 1000);
     }
 
     /**
      * Describes the ring. {@code members} and {@code rows} are those of this node's region, so that clients which know
      * nothing of regions stay in it.
      */
-    public static ObjectNode document(ClusterView view, Ring ring, String scheme) {
+    public static ObjectNode document(ClusterView view, Ring ring, Lags lags, String scheme) {
         ObjectNode json = Json.object();
         json.put("cluster", ring.shape().cluster().toString());
         json.put("epoch", HttpExchange.text(ring.epoch()));
@@ -101,7 +122,9 @@ public final class RingRoutes {
         json.put("region", ring.region().name());
         ArrayNode regions = json.putArray("regions");
         for (Region region : ring.regions().all()) {
-            regions.add(region(ring, region, scheme));
+            ObjectNode entry = region(ring, region, scheme);
+            lagSeconds(lags, region).ifPresent(seconds -> entry.put("lagSeconds", seconds));
+            regions.add(entry);
         }
         for (Region other : ring.regions().others()) {
             for (Member member : ring.members().in(other.id())) {

@@ -225,7 +225,7 @@ final class Families {
             "state");
     static final Family TROUBLES = Family.gauge(
             "gramme_member_trouble",
-            "1 for each current problem that this node sees on a member; absent if the cluster is healthy.",
+            "1 for each current problem that this node sees on a member or region; absent if the cluster is healthy.",
             "member",
             "reason");
     static final Family PROBES_FAILED = Family.counter(

@@ -78,7 +78,7 @@ class HealthWatchTest {
 
     @Test
     void tellsSinceWhenHoweverLateSomebodyAsks() {
-        HealthWatch watch = new HealthWatch(views, List::of, clock);
+        HealthWatch watch = new HealthWatch(views, List::of, () -> ReplicationLag.NONE, clock);
         listeners.get(0).onView(view(ALIVE, ALIVE), view(DEAD, ALIVE));
         now = 5_000;
         ClusterView later = view(DEAD, DEAD);
@@ -98,13 +98,14 @@ class HealthWatchTest {
     @Test
     void everyDegradedStateNamesItsCauseAndWhatHelps() {
         for (Liveness liveness : List.of(Liveness.DEAD, Liveness.LEFT, Liveness.UNKNOWN)) {
-            ClusterHealth health = ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, List.of());
+            ClusterHealth health =
+                    ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, List.of(), ReplicationLag.NONE);
             assertThat(health.degraded()).isPositive();
             assertThat(health.reasons()).as("%s", liveness).hasSize(1);
         }
         PeerView all = new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
-        List<HealthReason> reasons =
-                ClusterHealth.of(view(all, DEAD), ring, List.of("n9")).reasons();
+        List<HealthReason> reasons = ClusterHealth.of(view(all, DEAD), ring, List.of("n9"), ReplicationLag.NONE)
+                .reasons();
         // Two conditions are deliberate, one is that of a node outside the ring, and two need strong keys.
         assertThat(reasons).hasSize(Condition.values().length - 5 + PeerProblem.values().length + 2);
         assertThat(reasons).allSatisfy(reason -> {

@@ -20,7 +20,7 @@ public final class SimHealth {
 
     private static List<String> reasons(Node node, boolean ofStrongKeys) {
         ClusterView view = node.views(0).current();
-        return HealthReasons.of(view, Objects.requireNonNull(view.ring()), List.of()).stream()
+        return HealthReasons.of(view, Objects.requireNonNull(view.ring()), List.of(), ReplicationLag.NONE).stream()
                 .filter(reason -> ofStrongKeys || !reason.reason().startsWith("strong-"))
                 .map(HealthReason::whole)
                 .toList();
