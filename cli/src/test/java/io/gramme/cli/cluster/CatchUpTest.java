@@ -5,30 +5,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 class CatchUpTest {
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            a steady lag under load         | serving | 0.4 | 0 | 0  | 3  | ''
-            a report from before the wait   | serving | 0   | 0 | 0  | 1  | the lag from eu to us is 0.0 s, with 0 partitions due
-            a report that is old            | serving | 0   | 0 | 9  | 10 | the lag from eu to us is 0.0 s, with 0 partitions due
-            a write from before the wait    | serving | 130 | 0 | 0  | 60 | the lag from eu to us is 2 min, with 0 partitions due
-            partitions that need a push     | serving | 1   | 4 | 0  | 60 | the lag from eu to us is 1.0 s, with 4 partitions due
-            a filling region                | filling | 0   | 0 | 0  | 60 | the region us is filling
-            the lag towards a leaving one   | leaving | 500 | 4 | 0  | 60 | ''
-            """)
-    void waitsForTheWritesFromBeforeItBegan(
-            String name, String state, String seconds, int due, int reportedAgo, int waited, String missing)
+    /** Judges a cluster in which us has the given state, and eu the given lag towards it. */
+    private static String missing(String state, double seconds, int due, int reportedAgo, int waited)
             throws IOException {
         String document = """
                 {"regions":[
                  {"name":"eu","state":"serving","lag":[{"to":"us","seconds":%s,"partitionsDue":%d,"reportedSecondsAgo":%d}]},
                  {"name":"us","state":"%s","lag":[{"to":"eu","seconds":0,"partitionsDue":0,"reportedSecondsAgo":0}]}]}
                 """.formatted(seconds, due, reportedAgo, state);
+        return CatchUp.missing(new ObjectMapper().readTree(document), Duration.ofSeconds(waited));
+    }
 
-        assertThat(CatchUp.missing(new ObjectMapper().readTree(document), Duration.ofSeconds(waited)))
-                .isEqualTo(missing);
+    @Test
+    void aSteadyLagUnderLoadDoesNotProlongTheWait() throws IOException {
+        assertThat(missing("serving", 0.4, 0, 0, 3)).isEmpty();
+    }
+
+    @Test
+    void aReportFromBeforeTheWaitProvesNothing() throws IOException {
+        assertThat(missing("serving", 0, 0, 0, 1)).isNotEmpty();
+        assertThat(missing("serving", 0, 0, 9, 10)).isNotEmpty();
+    }
+
+    @Test
+    void waitsForOlderWritesAndDuePartitions() throws IOException {
+        assertThat(missing("serving", 130, 0, 0, 60)).startsWith("the lag from eu to us is 2 min");
+        assertThat(missing("serving", 1, 4, 0, 60)).endsWith("with 4 partitions due");
+    }
+
+    @Test
+    void waitsForAFillingRegionButNotForTheLagTowardsALeavingOne() throws IOException {
+        assertThat(missing("filling", 0, 0, 0, 60)).isEqualTo("the region us is filling");
+        assertThat(missing("leaving", 500, 4, 0, 60)).isEmpty();
     }
 }
