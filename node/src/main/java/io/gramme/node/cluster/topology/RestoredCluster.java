@@ -7,14 +7,18 @@ import io.gramme.node.cluster.membership.Membership;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
-import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.Recovery;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a cluster that was restored from a backup change its ring again. A restored node has lost its promises about the
@@ -23,6 +27,9 @@ import java.util.TreeSet;
  *
  * <p>A single restored node in a running cluster also proposes this, but gets no majority. Confined to the control
  * loop.
+ *
+ * <p>One restored region can hold a majority of the members. While it is cut off, it would replace the newer ring of the
+ * regions that kept running. A new term therefore also needs contact with every region.
  */
 final class RestoredCluster {
     /** The initial delay, long enough to contact a running cluster and learn its ring. */
@@ -37,6 +44,9 @@ final class RestoredCluster {
     private final RingRegister register;
     private long pauseMillis = PAUSE_MILLIS;
     private Epoch silentAt = Epoch.NONE;
+    /** The regions that were unreachable at the previous attempt; {@code null} before the first. */
+    private @Nullable List<String> unreachableBefore;
+
     private boolean stopped;
 
     /** The dependencies. */
@@ -69,12 +79,39 @@ final class RestoredCluster {
         }
         Ring ring = known.ring();
         silentAt = ring.epoch();
-        if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
+        if (!reachesAllRegions(ring)) {
+            start();
+        } else if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
             register.proposeTerm(changed.next(), proposed -> {
                 pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis * 3 / 2);
                 start();
             });
         }
+    }
+
+    /** The contact must have lasted for one pause, so that a newer ring has had time to arrive. */
+    private boolean reachesAllRegions(Ring ring) {
+        Set<Integer> missing = missing(ring);
+        List<String> unreachable = ring.regions().others().stream()
+                .filter(region -> region.state() != RegionState.FILLING && isUnreachable(ring, region, missing))
+                .map(Region::name)
+                .toList();
+        List<String> before = unreachableBefore;
+        unreachableBefore = unreachable;
+        if (!unreachable.isEmpty() && !unreachable.equals(before)) {
+            ports.events()
+                    .tell("this node was restored, and begins no new term while these regions are unreachable: "
+                            + String.join(", ", unreachable)
+                            + "; if a region is lost for good, run gramme cluster recover --lost-region");
+        }
+        return !ring.regions().isSeveral() || (unreachable.isEmpty() && unreachable.equals(before));
+    }
+
+    private static boolean isUnreachable(Ring ring, Region region, Set<Integer> missing) {
+        List<Member> active = ring.members().in(region.id()).stream()
+                .filter(Member::activeInRing)
+                .toList();
+        return !active.isEmpty() && active.stream().map(Member::index).allMatch(missing::contains);
     }
 
     private Map<Integer, Addresses> addresses(Ring ring) {
@@ -117,8 +154,7 @@ final class RestoredCluster {
         Ring ring = known.ring();
         int shorter = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
-            ReplicaSet row = ring.current(p);
-            shorter += missing.stream().anyMatch(row::contains) ? 1 : 0;
+            shorter += Arrays.stream(ring.ownersEverywhere(p)).anyMatch(missing::contains) ? 1 : 0;
         }
         String names = String.join(
                 ", ",

@@ -181,6 +181,55 @@ public sealed interface PurgeMessage extends Message {
         }
     }
 
+    /**
+     * Asks an owner whether it can vouch for the partition's purges, on behalf of a restored node in a cluster of several
+     * regions. The reply is {@link WitnessReport}.
+     *
+     * @param epoch the epoch of the ring from which the sender took the replica sets
+     * @param push whether the receiver must first mark the partition as due to the sender's region
+     */
+    record WitnessRequest(int partition, Epoch epoch, boolean push) implements PurgeMessage, Request {
+        public WitnessRequest {
+            WireLimits.partition(partition);
+        }
+    }
+
+    /** The state of an owner's copy of a partition. The codes must never change. */
+    enum CopyState {
+        /** The copy is trusted, so its ledger and horizon account for every purge. */
+        TRUSTED(0),
+        /** The copy is current, but may have lost records and ledger entries to damage. */
+        DAMAGED(1),
+        /** The copy is from a backup. It was checked for purged records, but still lacks newer writes and purges. */
+        CHECKED(2),
+        /** The copy is from a backup, and may contain purged records. */
+        UNCHECKED(3);
+
+        private final int code;
+
+        CopyState(int code) {
+            this.code = code;
+        }
+
+        /** Whether the copy is from a backup. */
+        public boolean isRestored() {
+            return this == CHECKED || this == UNCHECKED;
+        }
+
+        /** The wire code, 0..255. */
+        public int code() {
+            return code;
+        }
+    }
+
+    /**
+     * An owner's response to a {@link WitnessRequest}.
+     *
+     * @param horizon its purge horizon of the partition
+     * @param due whether it still has to push the partition to the sender's region
+     */
+    record WitnessReport(CopyState state, long horizon, boolean due) implements PurgeMessage, Reply {}
+
     private static <T> List<T> bounded(List<T> list) {
         if (list.isEmpty() || list.size() > MAX_ITEMS) {
             throw new IllegalArgumentException(list.size() + " items, allowed 1.." + MAX_ITEMS);

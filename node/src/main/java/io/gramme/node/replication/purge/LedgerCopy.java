@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LedgerCopy {
     private static final int PAGE_BYTES = Background.SMALL_STEP_BYTES;
+    /** Each page from another region costs a wide-area round trip. */
+    private static final int REMOTE_PAGE_BYTES = 8 * PAGE_BYTES;
     /** The disk and network cost of one entry. */
     private static final long ENTRY_BYTES = 128;
 
@@ -56,14 +58,24 @@ public final class LedgerCopy {
         request(new Job(partition, owner, onEnd), null);
     }
 
+    /**
+     * Adopts another owner's purge horizon, which stands for the entries that it has dropped from its ledger.
+     *
+     * @param onDurable called once unless the node stops
+     */
+    public void adoptHorizon(int partition, long hlc, Runnable onDurable) {
+        ports.horizon().raise(partition, hlc, () -> unlessStopped(onDurable));
+    }
+
     private void request(Job job, @Nullable Key after) {
         Ring ring = ports.views().current().ring();
         if (ring == null) {
             job.onEnd.accept(false);
             return;
         }
+        int bytes = ring.isLocal(job.owner) ? PAGE_BYTES : REMOTE_PAGE_BYTES;
         TransferPageRequest request = new TransferPageRequest(
-                job.partition, ring.epoch(), PageKind.LEDGER, TransferPageRequest.ALL_LEAVES, after, PAGE_BYTES);
+                job.partition, ring.epoch(), PageKind.LEDGER, TransferPageRequest.ALL_LEAVES, after, bytes);
         peers.ask(
                 ring,
                 job.owner,

@@ -10,6 +10,8 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Reply;
@@ -33,6 +35,14 @@ public final class PurgePeers {
     private final Transport transport;
     private final ClusterViews views;
     private @Nullable PurgeReplica replica;
+    private @Nullable Witness witness;
+
+    /** Reports the state of this node's copy of a partition to a restored node. */
+    @FunctionalInterface
+    public interface Witness {
+        /** @param region the id of the restored node's region */
+        WitnessReport report(WitnessRequest request, int region, long horizon);
+    }
 
     public PurgePeers(Transport transport, ClusterViews views) {
         this.transport = transport;
@@ -42,6 +52,7 @@ public final class PurgePeers {
     /** Starts handling requests. Peers receive "not ready" until {@link #serve} is called. */
     public void listen() {
         listenToRecalls();
+        transport.handle(WitnessRequest.class, this::onWitnessRequest);
         transport.handle(PurgePrepare.class, (message, responder) -> {
             PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
             if (ready != null) {
@@ -80,6 +91,27 @@ public final class PurgePeers {
                 responder.reply(new PurgeCheckReply(ready.recall(message.partition(), message.items())));
             }
         });
+    }
+
+    /** Sets the source of the reports for restored nodes. Call before use. */
+    public void witness(Witness source) {
+        witness = source;
+    }
+
+    private void onWitnessRequest(WitnessRequest request, Responder responder) {
+        PurgeReplica ready = admit(request.partition(), request.epoch(), false, responder);
+        if (ready == null) {
+            return;
+        }
+        ClusterView view = views.current();
+        Ring ring = view.ring();
+        Member sender =
+                ring == null ? null : ring.members().byId(responder.from()).orElse(null);
+        if (witness == null || sender == null || !view.isDiskConfirmed() || !isOwner(request.partition())) {
+            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
+        } else {
+            responder.reply(witness.report(request, sender.region(), ready.horizon(request.partition())));
+        }
     }
 
     /** Starts serving, once this node is a ring member and its store is open. */

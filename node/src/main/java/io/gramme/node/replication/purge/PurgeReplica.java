@@ -275,6 +275,10 @@ final class PurgeReplica {
         return items.stream().map(item -> recall(partition, item)).toList();
     }
 
+    long horizon(int partition) {
+        return past.horizon().newest(partition);
+    }
+
     private PurgeCheckResult recall(int partition, PurgeCheckItem item) {
         Storage.HeaderOutcome outcome = records.storage().header(Space.LIVE, item.key());
         if (outcome instanceof Unreadable) {

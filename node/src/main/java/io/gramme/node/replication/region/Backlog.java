@@ -68,6 +68,11 @@ final class Backlog {
         entry.waitingSince = Math.min(entry.waitingSince, sinceMillis);
     }
 
+    boolean isDue(int partition) {
+        Entry entry = entry(partition);
+        return entry.since() != NONE || entry.awaitsTrust;
+    }
+
     /** Records that the region may also lack writes from before a partition's mark. */
     void neverPushed(int partition) {
         entry(partition).neverPushed = true;

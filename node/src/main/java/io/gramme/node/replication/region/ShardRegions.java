@@ -12,6 +12,7 @@ import io.gramme.node.cluster.transport.RoundMessage.RoundAck;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.relay.RelayLog;
 import io.gramme.node.replication.repair.PartitionContents;
+import io.gramme.node.replication.restore.RegionPushes;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * a member of its region dies or restarts, and when a hint or a former owner brings it a new version. When a region is
  * removed, the others push to each other, because each may have received different writes from it.
  */
-public final class ShardRegions implements RelayLog {
+public final class ShardRegions implements RelayLog, RegionPushes {
     private static final long TICK_MILLIS = 500;
     /** The number of concurrent rounds from one node to one region; at least two per shard. */
     private static final int ROUNDS = 16;
@@ -89,6 +90,7 @@ public final class ShardRegions implements RelayLog {
         this.ledgers = new LedgerFill(ports, parts, partitions);
         ports.transport().handle(MarkDue.class, this::onMarkDue);
         parts.coordinator().relayLog(this);
+        parts.trust().across(this);
     }
 
     /** Returns the ring if this node is a member of a cluster with several regions; otherwise {@code null}. */
@@ -134,11 +136,27 @@ public final class ShardRegions implements RelayLog {
      * Asks the owners in all other regions to push a partition of this shard to this region, because it may have lost
      * records. The request is repeated until each of them has acknowledged it, but does not survive a restart.
      */
+    @Override
     public void requestPush(int partition) {
         Ring ring = ringOfSeveral(ports.views().current());
         if (ring != null) {
             requests.add(ring, partition);
         }
+    }
+
+    @Override
+    public void markDue(int partition, int region) {
+        follow();
+        RegionLink link = links.get(region);
+        if (link != null) {
+            link.backlog.mark(partition, ports.nowMillis());
+        }
+    }
+
+    @Override
+    public boolean isDue(int partition, int region) {
+        RegionLink link = links.get(region);
+        return link != null && link.backlog.isDue(partition);
     }
 
     public void onView(ClusterView before, ClusterView after) {

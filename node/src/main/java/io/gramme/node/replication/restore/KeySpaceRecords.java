@@ -8,12 +8,22 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A shard's records in one key space, as the subject of a check for purged records. Confined to the shard's event loop.
  */
 record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecordCheck.Subject {
+    /** Whether a partition certainly has no records in any of the spaces that are checked. */
+    static boolean holdsNone(RecordStore records, int partition) {
+        return Stream.of(Space.LIVE, Space.RETIRED, Space.HINT).noneMatch(space -> {
+            try (Storage.Cursor cursor = records.storage().scan(space, partition, null)) {
+                return cursor.next() || cursor.interruption() != null;
+            }
+        });
+    }
+
     @Override
     public Storage storage() {
         return records.storage();

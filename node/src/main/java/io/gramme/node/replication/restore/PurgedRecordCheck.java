@@ -29,7 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * disk, and for the retired data of a former owner that becomes an owner again. A record that no other owner knows and
  * that one may have purged is quarantined, so that no read or exchange can see it.
  *
- * <p>All other owners must respond. A record stays if one of them knows all its dots, or if none of them can have
+ * <p>All other owners must respond, or with several regions all {@link Witnesses}. A record stays if one of them knows all its dots, or if none of them can have
  * purged it. Records are compared by version hash first, and by dots only if an owner has a different version. Confined
  * to the shard's event loop.
  */
@@ -54,7 +54,7 @@ public final class PurgedRecordCheck {
     /**
      * The dependencies. All are confined to the shard's event loop.
      *
-     * @param awaited whether an owner's response is required
+     * @param witnesses returns the other owners to query under a ring; all of them must respond
      * @param stopped whether the node is stopping; a check in progress then never completes
      */
     public record Ports(
@@ -63,7 +63,7 @@ public final class PurgedRecordCheck {
             Background background,
             Quarantine quarantine,
             PurgeMetrics metrics,
-            IntPredicate awaited,
+            Function<Ring, List<Integer>> witnesses,
             BooleanSupplier stopped) {}
 
     /** The records to check. */
@@ -133,11 +133,12 @@ public final class PurgedRecordCheck {
             onEnd.accept(false);
             return;
         }
-        int self = ports.views().current().selfIndex();
-        List<Integer> others = Arrays.stream(ring.current(partition).toArray())
-                .filter(owner -> owner != self && ports.awaited().test(owner))
-                .boxed()
-                .toList();
+        List<Integer> others = ports.witnesses().apply(ring);
+        if (!others.stream().allMatch(owner -> ring.isOwnerAnywhere(partition, owner))) {
+            // A former owner no longer has the records, and would report them all as purged.
+            onEnd.accept(false);
+            return;
+        }
         PurgeCheckRequest question = new PurgeCheckRequest(partition, ring.epoch(), items);
         Gather.<Integer, List<PurgeCheckResult>>each(
                 others,

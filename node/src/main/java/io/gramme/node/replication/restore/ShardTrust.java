@@ -9,6 +9,8 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
 import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.purge.LedgerCopy;
@@ -24,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,14 +37,20 @@ import org.jspecify.annotations.Nullable;
 public final class ShardTrust implements ReadTrust {
     private static final long RETRY_MILLIS = 2_000;
 
+    /** The number of partitions that are processed at a time if the other owners may be in other regions. */
+    private static final int WIDE_AREA_LANES = 16;
+
     private final Ports ports;
     private final int[] partitions;
     private final PartitionTrust trust = new PartitionTrust();
     private final RestoredCheck restored;
+    private final RegionRestore regions;
+    private final PartitionSteps catchUp;
     /** The ledger copies in progress. A copy counts only if its token is still here when it ends. */
     private final Map<Source, Object> copying = new HashMap<>();
 
     private @Nullable LedgerCopy ledgerCopy;
+    private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
     private int toldUntrusted;
     private boolean returned;
@@ -68,7 +78,46 @@ public final class ShardTrust implements ReadTrust {
     public ShardTrust(Ports ports, int[] own) {
         this.ports = ports;
         this.partitions = own.clone();
-        this.restored = new RestoredCheck(trust, ports.timers(), this::onChecked);
+        this.restored = new RestoredCheck(trust, ports.timers(), this::lanes, this::onChecked);
+        this.regions = new RegionRestore(ports, this::awaits, () -> stopped);
+        this.catchUp = new PartitionSteps(ports.timers(), this::behind, this::lanes, this::onChecked);
+    }
+
+    /** Connects the push rounds, and starts responding to restored nodes in a cluster of several regions. Call before use. */
+    public void across(RegionPushes rounds) {
+        pushes = rounds;
+        ports.peers().witness((request, region, horizon) -> {
+            int partition = request.partition();
+            if (request.push()) {
+                rounds.markDue(partition, region);
+            }
+            return new WitnessReport(stateOf(partition), horizon, rounds.isDue(partition, region));
+        });
+    }
+
+    private CopyState stateOf(int partition) {
+        return switch (trust.level(partition)) {
+            case FULL -> CopyState.TRUSTED;
+            case NO_ABSENCE -> CopyState.DAMAGED;
+            case NOTHING -> holdsBack(partition) ? CopyState.UNCHECKED : CopyState.CHECKED;
+        };
+    }
+
+    private int lanes() {
+        Ring ring = ports.views().current().ring();
+        return ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
+    }
+
+    /** Returns the checked partitions that wait for a push from another region. */
+    private List<Integer> behind() {
+        return trust.doubtful().stream()
+                .filter(partition -> regions.isBehind(partition) && !holdsBack(partition))
+                .toList();
+    }
+
+    /** Whether exchanges within the region can make an untrusted partition complete. */
+    private boolean mayRegainTrust(int partition) {
+        return !holdsBack(partition) && !regions.isBehind(partition);
     }
 
     /** Sets the listener for partitions that must be compared with their other owners soon. Call before use. */
@@ -80,22 +129,28 @@ public final class ShardTrust implements ReadTrust {
     public void open(RecordStore records, Hints hints, LedgerCopy copy) {
         ledgerCopy = copy;
         onView(ports.views().current());
+        catchUp.with(regions.catchingUp(copy));
         restored.with(Check.inOrder(List.of(
                 new Rehash(records, ports.background(), () -> stopped),
-                recall(new KeySpaceRecords(records, Space.LIVE)),
-                recall(new KeySpaceRecords(records, Space.RETIRED)),
-                recall(new KeySpaceRecords.Hinted(records, hints)))));
+                regions.choosing(copy, partition -> KeySpaceRecords.holdsNone(records, partition)),
+                recall(new KeySpaceRecords(records, Space.LIVE), regions::witnesses),
+                recall(new KeySpaceRecords(records, Space.RETIRED), regions::witnesses),
+                recall(new KeySpaceRecords.Hinted(records, hints), regions::witnesses))));
     }
 
-    private Check recall(PurgedRecordCheck.Subject subject) {
+    /** @param witnesses returns {@code null} for a partition that is checked against the awaited local owners */
+    private Check recall(PurgedRecordCheck.Subject subject, IntFunction<@Nullable Witnesses> witnesses) {
         return (partition, onEnd) -> {
+            Witnesses chosen = witnesses.apply(partition);
             PurgedRecordCheck.Ports checking = new PurgedRecordCheck.Ports(
                     ports.peers(),
                     ports.views(),
                     ports.background(),
                     ports.quarantine(),
                     ports.purged(),
-                    owner -> awaits(partition, owner),
+                    ring -> chosen != null
+                            ? chosen.nodes()
+                            : awaitedOwners(ring, partition).boxed().toList(),
                     () -> stopped);
             PurgedRecordCheck.start(checking, subject, partition, onEnd);
         };
@@ -108,7 +163,7 @@ public final class ShardTrust implements ReadTrust {
      *     restarted
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
-        recall(new KeySpaceRecords(records, Space.RETIRED)).start(partition, onEnd);
+        recall(new KeySpaceRecords(records, Space.RETIRED), same -> null).start(partition, onEnd);
     }
 
     /**
@@ -165,6 +220,10 @@ public final class ShardTrust implements ReadTrust {
     void doubt(Level level) {
         copying.clear();
         trust.doubt(partitions, level);
+        if (level == Level.NO_ABSENCE && pushes != null) {
+            // With N = 1, or if all local owners lost a record, only the other regions still have it.
+            Arrays.stream(partitions).forEach(pushes::requestPush);
+        }
         begin();
     }
 
@@ -220,6 +279,9 @@ public final class ShardTrust implements ReadTrust {
     }
 
     private void onChecked(int partition) {
+        if (regions.isBehind(partition)) {
+            catchUp.work();
+        }
         onDue.accept(partition);
         onView(ports.views().current());
     }
@@ -227,7 +289,7 @@ public final class ShardTrust implements ReadTrust {
     /** Whether an untrusted partition is ready for an exchange with this owner, and still needs it. */
     public boolean needsRound(int partition, int peer) {
         return trust.lacksRound(partition, peer)
-                && !holdsBack(partition)
+                && mayRegainTrust(partition)
                 && !copying.containsKey(new Source(partition, peer));
     }
 
@@ -239,7 +301,9 @@ public final class ShardTrust implements ReadTrust {
     public void onRound(int partition, int peer) {
         Source source = new Source(partition, peer);
         Object token = new Object();
-        if (!trust.lacksRound(partition, peer) || copying.putIfAbsent(source, token) != null) {
+        if (!trust.lacksRound(partition, peer)
+                || regions.isBehind(partition)
+                || copying.putIfAbsent(source, token) != null) {
             return;
         }
         copyLedger(partition, peer, copied -> {
@@ -272,7 +336,7 @@ public final class ShardTrust implements ReadTrust {
         }
         for (int partition : trust.doubtful()) {
             int[] others = others(partition);
-            if (others != null && !restored.holdsBack(partition)) {
+            if (others != null && mayRegainTrust(partition)) {
                 trust.onOwners(partition, others);
                 onDue.accept(partition);
             }
@@ -301,8 +365,12 @@ public final class ShardTrust implements ReadTrust {
         if (!ring.isOwnerOrTarget(partition, self)) {
             return new int[0];
         }
+        return awaitedOwners(ring, partition).toArray();
+    }
+
+    private IntStream awaitedOwners(Ring ring, int partition) {
+        int self = ports.views().current().selfIndex();
         return Arrays.stream(ring.current(partition).toArray())
-                .filter(owner -> owner != self && awaits(partition, owner))
-                .toArray();
+                .filter(owner -> owner != self && awaits(partition, owner));
     }
 }

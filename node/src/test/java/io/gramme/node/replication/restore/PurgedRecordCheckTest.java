@@ -143,7 +143,7 @@ class PurgedRecordCheckTest {
                 background(),
                 (of, records, onDurable) -> onDurable.run(),
                 PurgeMetrics.NONE,
-                owner -> true,
+                ring -> List.of(1, 2),
                 () -> stopped);
     }
 

@@ -46,6 +46,8 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeCheckRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeHoldings;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
@@ -146,6 +148,10 @@ public final class MessageRegistry {
             new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
             new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
             new Entry<>(167, PurgeNotice.class, PurgeWire::writeNotice, PurgeWire::readNotice).fromLevel(4),
+            new Entry<>(312, WitnessRequest.class, PurgeWire::writeWitnessRequest, PurgeWire::readWitnessRequest)
+                    .fromLevel(4),
+            new Entry<>(313, WitnessReport.class, PurgeWire::writeWitnessReport, PurgeWire::readWitnessReport)
+                    .fromLevel(4),
             new Entry<>(144, MovesRequest.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
             new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
             new Entry<>(146, SealRequest.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),

@@ -3,6 +3,7 @@ package io.gramme.node.cluster.transport.kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.PurgeMessage;
+import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.Holding;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
@@ -16,6 +17,8 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
@@ -28,6 +31,7 @@ final class PurgeWire {
     /** Two lengths, a hash and a flag. */
     private static final int LEAST_ITEM_BYTES = 11;
 
+    private static final CopyState[] COPY_STATES = CopyState.values();
     private static final PurgeCheckResult[] RECALLS = PurgeCheckResult.values();
     /** Two lengths, a hash, a timestamp and a length. */
     private static final int LEAST_RECALL_BYTES = 19;
@@ -168,6 +172,30 @@ final class PurgeWire {
             keys.add(new PurgedKey(key, versionHash, BoundedInput.bytes(input, WireLimits.MAX_BODY_BYTES)));
         }
         return new PurgeNotice(partition, epoch, keys);
+    }
+
+    static void writeWitnessRequest(Output output, WitnessRequest message) {
+        output.writeVarInt(message.partition(), true);
+        BoundedInput.writeEpoch(output, message.epoch());
+        output.writeBoolean(message.push());
+    }
+
+    static WitnessRequest readWitnessRequest(Input input) {
+        int partition = input.readVarInt(true);
+        Epoch epoch = BoundedInput.epoch(input);
+        return new WitnessRequest(partition, epoch, BoundedInput.flag(input));
+    }
+
+    static void writeWitnessReport(Output output, WitnessReport message) {
+        output.writeByte(message.state().code());
+        output.writeLong(message.horizon());
+        output.writeBoolean(message.due());
+    }
+
+    static WitnessReport readWitnessReport(Input input) {
+        CopyState state = BoundedInput.constant(input, COPY_STATES);
+        long horizon = input.readLong();
+        return new WitnessReport(state, horizon, BoundedInput.flag(input));
     }
 
     static void writeReport(Output output, HoldingsReport message) {

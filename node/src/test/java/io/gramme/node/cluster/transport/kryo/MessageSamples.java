@@ -29,6 +29,7 @@ import io.gramme.node.cluster.transport.GossipMessage.TcpPong;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.NamedQuorum;
+import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.Holding;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsReport;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
@@ -42,6 +43,8 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeNotice;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgePrepare;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgedKey;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.Refusal.StaleRing;
@@ -140,6 +143,8 @@ final class MessageSamples {
                             new PurgeCheckItem(Key.of("b", "k"), -1, 1L << 50, new byte[0]),
                             new PurgeCheckItem(Key.of("b", "l"), 2, 3, bytes("dots")))),
             new PurgeNotice(9, new Epoch(1, 2), List.of(new PurgedKey(Key.of("b", "k"), -1, new byte[] {1, 0, 7}))),
+            new WitnessRequest(9, new Epoch(1, 2), true),
+            new WitnessReport(CopyState.CHECKED, 1_024, true),
             new PurgeCheckReply(List.of(
                     PurgeCheckResult.KNOWN,
                     PurgeCheckResult.OTHER,

@@ -1,0 +1,226 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
+import io.gramme.node.replication.purge.LedgerCopy;
+import io.gramme.node.replication.restore.RestoredCheck.Check;
+import io.gramme.node.replication.restore.Witnesses.Survey;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that a restore adds in a cluster of several regions. Before a partition is checked, it chooses the
+ * {@link Witnesses}. If those are in other regions, the partition afterwards stays untrusted until they have pushed it
+ * here and their purge ledger has been copied, so that a restored region does not serve the state of its backup.
+ *
+ * <p>Nothing is saved, because a restart repeats the check. Confined to the shard's event loop.
+ */
+final class RegionRestore {
+    private final ShardTrust.Ports ports;
+    private final BiPredicate<Integer, Integer> awaits;
+    private final BooleanSupplier stopped;
+    private final Map<Integer, Witnesses> chosen = new HashMap<>();
+    /** By partition, the owners in other regions that have accepted the request to push it. */
+    private final Map<Integer, Set<Integer>> pushing = new HashMap<>();
+
+    /** @param awaits whether the response of a partition's owner is required */
+    RegionRestore(ShardTrust.Ports ports, BiPredicate<Integer, Integer> awaits, BooleanSupplier stopped) {
+        this.ports = ports;
+        this.awaits = awaits;
+        this.stopped = stopped;
+    }
+
+    /** Returns the partition's witnesses, or {@code null} if it is checked as in a cluster of one region. */
+    @Nullable
+    Witnesses witnesses(int partition) {
+        return chosen.get(partition);
+    }
+
+    /** Whether the partition must still be pushed here by another region. */
+    boolean isBehind(int partition) {
+        return pushing.containsKey(partition);
+    }
+
+    /**
+     * Returns the step that chooses a partition's witnesses and adopts their purge horizon.
+     *
+     * @param isEmpty whether this node has no records of a partition in any key space
+     */
+    Check choosing(LedgerCopy ledgers, IntPredicate isEmpty) {
+        return (partition, onEnd) -> {
+            chosen.remove(partition);
+            pushing.remove(partition);
+            ClusterView view = ports.views().current();
+            Ring ring = view.ring();
+            if (ring == null || !ring.regions().isSeveral()) {
+                onEnd.accept(true);
+            } else if (!ring.isOwnerOrTarget(partition, view.selfIndex()) && isEmpty.test(partition)) {
+                onEnd.accept(true);
+            } else {
+                new Choice(ring, partition, ledgers, onEnd).askLocally();
+            }
+        };
+    }
+
+    private final class Choice {
+        private final Ring ring;
+        private final int partition;
+        private final LedgerCopy ledgers;
+        private final Consumer<Boolean> onEnd;
+        private final int self = ports.views().current().selfIndex();
+        private final Survey survey;
+        private long horizon;
+
+        Choice(Ring ring, int partition, LedgerCopy ledgers, Consumer<Boolean> onEnd) {
+            this.ring = ring;
+            this.partition = partition;
+            this.ledgers = ledgers;
+            this.onEnd = onEnd;
+            this.survey = new Survey(
+                    ring, partition, new TreeMap<>(), owner -> owner != self && awaits.test(partition, owner));
+        }
+
+        void askLocally() {
+            query(Arrays.stream(ring.current(partition).toArray()).filter(survey.awaited()), () -> {
+                Witnesses local = Witnesses.local(survey);
+                if (!survey.isComplete(ring.region())) {
+                    onEnd.accept(false);
+                } else if (local != null) {
+                    decide(local);
+                } else {
+                    query(liveRemoteOwners(ring, partition), () -> decide(Witnesses.elsewhere(survey)));
+                }
+            });
+        }
+
+        private void query(IntStream owners, Runnable then) {
+            ask(ring, partition, owners, owner -> false, reports -> {
+                reports.forEach((owner, report) -> survey.states().put(owner, report.state()));
+                horizon = Math.max(horizon, horizonOf(reports));
+                then.run();
+            });
+        }
+
+        private void decide(@Nullable Witnesses witnesses) {
+            if (witnesses == null) {
+                onEnd.accept(false);
+                return;
+            }
+            chosen.put(partition, witnesses);
+            if (witnesses.remote() && ring.isOwner(partition, self)) {
+                pushing.put(partition, new HashSet<>());
+            }
+            ledgers.adoptHorizon(partition, horizon, () -> onEnd.accept(true));
+        }
+    }
+
+    /** Returns the step that completes once the other regions have pushed a partition that {@link #isBehind}. */
+    Check catchingUp(LedgerCopy ledgers) {
+        return (partition, onEnd) -> {
+            Set<Integer> accepted = pushing.get(partition);
+            Ring ring = ports.views().current().ring();
+            if (accepted == null || ring == null) {
+                onEnd.accept(false);
+                return;
+            }
+            Consumer<Boolean> end = done -> onEnd.accept(done && release(partition, accepted));
+            if (!ring.isOwner(partition, ports.views().current().selfIndex())
+                    || remoteOwners(ring, partition).allMatch(ring::isLost)) {
+                end.accept(true);
+                return;
+            }
+            ask(ring, partition, liveRemoteOwners(ring, partition), owner -> !accepted.contains(owner), reports -> {
+                accepted.addAll(reports.keySet());
+                reports.values().removeIf(report -> report.state() != CopyState.TRUSTED);
+                if (reports.isEmpty() || reports.values().stream().anyMatch(WitnessReport::due)) {
+                    end.accept(false);
+                } else {
+                    copyPurges(ledgers, ring, reports.keySet().iterator().next())
+                            .start(partition, end);
+                }
+            });
+        };
+    }
+
+    /** Returns {@code false} if the partition was restored again meanwhile, and is waiting for newer pushes. */
+    @SuppressWarnings("ReferenceEquality") // each choice has its own set
+    private boolean release(int partition, Set<Integer> accepted) {
+        return pushing.get(partition) == accepted && pushing.remove(partition) != null;
+    }
+
+    /** The horizon comes last, so that it covers the entries that the owner drops during the copy. */
+    private Check copyPurges(LedgerCopy ledgers, Ring ring, int owner) {
+        Check ledger = (partition, onEnd) -> ledgers.start(partition, owner, onEnd);
+        Check horizon = (partition, onEnd) -> ask(ring, partition, IntStream.of(owner), same -> false, reports -> {
+            if (reports.isEmpty()) {
+                onEnd.accept(false);
+            } else {
+                ledgers.adoptHorizon(partition, horizonOf(reports), () -> onEnd.accept(true));
+            }
+        });
+        return Check.inOrder(List.of(ledger, horizon));
+    }
+
+    private static long horizonOf(Map<Integer, WitnessReport> reports) {
+        return reports.values().stream().mapToLong(WitnessReport::horizon).max().orElse(0);
+    }
+
+    private static IntStream remoteOwners(Ring ring, int partition) {
+        return ring.regions().others().stream()
+                .filter(region -> region.state() != RegionState.FILLING)
+                .flatMapToInt((Region region) ->
+                        Arrays.stream(region.current(partition).toArray()));
+    }
+
+    private IntStream liveRemoteOwners(Ring ring, int partition) {
+        return remoteOwners(ring, partition)
+                .filter(new OwnerLiveness(ports.views().current(), ring)::isUp);
+    }
+
+    /**
+     * Requests the owners' reports.
+     *
+     * @param push whether an owner must mark the partition as due to this region
+     * @param onReports receives the reports of the owners that responded, unless the node stops
+     */
+    private void ask(
+            Ring ring,
+            int partition,
+            IntStream owners,
+            IntPredicate push,
+            Consumer<Map<Integer, WitnessReport>> onReports) {
+        Map<Integer, WitnessReport> reports = new TreeMap<>();
+        Gather.<Integer, Boolean>each(
+                owners.boxed().toList(),
+                (owner, answer) -> ports.peers()
+                        .ask(ring, owner, new WitnessRequest(partition, ring.epoch(), push.test(owner)), reply -> {
+                            if (reply instanceof WitnessReport report) {
+                                reports.put(owner, report);
+                            }
+                            answer.accept(true);
+                        }),
+                all -> {
+                    if (!stopped.getAsBoolean()) {
+                        onReports.accept(reports);
+                    }
+                });
+    }
+}
