@@ -14,9 +14,13 @@ import io.gramme.cli.local.LocalNode;
 import io.gramme.cli.output.TextTable;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -26,6 +30,7 @@ import picocli.CommandLine.Command;
         description = "Shows the status, members and ring of a cluster; runs cluster-wide operations.")
 public final class ClusterCommand {
     private static final List<String> ABSENT = List.of("dead", "stopped", "unknown");
+    private static final int REGION_COLUMN = 4;
 
     private final CliContext tool;
 
@@ -75,7 +80,23 @@ public final class ClusterCommand {
                 + partitions.path("ok").asText() + " healthy, "
                 + partitions.path("degraded").asText() + " degraded, "
                 + partitions.path("withoutQuorum").asText() + " without quorum"
-                + (node.isEmpty() ? "" : "; reported by " + node) + "\n" + strongKeys(cluster);
+                + (node.isEmpty() ? "" : "; reported by " + node) + "\n" + strongKeys(cluster) + regions(cluster);
+    }
+
+    /** The quorums and partitions of the summary are those of the reporting node's region. */
+    private static String regions(JsonNode cluster) {
+        StringBuilder lines = new StringBuilder();
+        for (JsonNode region : cluster.path("regions")) {
+            int moving = region.path("moving").asInt();
+            boolean several = cluster.path("regions").size() > 1;
+            lines.append("region " + region.path("name").asText() + ": ")
+                    .append(region.path("state").asText() + ", N="
+                            + region.path("n").asText())
+                    .append(several && region.path("home").asBoolean() ? ", home" : "")
+                    .append(moving > 0 ? ", " + moving + " partitions moving" : "")
+                    .append('\n');
+        }
+        return lines.toString();
     }
 
     /** Nodes of older releases do not report strong keys. */
@@ -182,7 +203,17 @@ public final class ClusterCommand {
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
     private void adviseUnjoinedNodes(JsonNode cluster) {
+        List<String> known =
+                cluster.has("regions") ? cluster.path("regions").findValuesAsText("name") : List.of("default");
+        Set<String> newRegions = new HashSet<>();
         for (JsonNode waiting : cluster.path("withoutSeat")) {
+            String region = waiting.path("region").asText();
+            if (!region.isEmpty() && !known.contains(region)) {
+                if (newRegions.add(region)) {
+                    tool.console().next("gramme plan region add " + region + ", once all its nodes are listed");
+                }
+                continue;
+            }
             String name = waiting.path("name").asText();
             int mark = name.indexOf('~');
             tool.console()
@@ -197,31 +228,42 @@ public final class ClusterCommand {
     /** @param cluster a document that lists the ring members and the nodes that have not joined */
     static String membersTable(JsonNode cluster) {
         JsonNode members = cluster.path("members");
-        TextTable table = new TextTable("NODE", "STATE", "DATA", "ADMIN", "ZONE", "WEIGHT", "PARTITIONS", "HINTS");
-        for (JsonNode member : byName(members)) {
+        boolean regions = cluster.path("regions").size() > 1
+                || cluster.path("withoutSeat").findValue("region") != null;
+        List<String> titles =
+                new ArrayList<>(List.of("NODE", "STATE", "DATA", "ADMIN", "ZONE", "WEIGHT", "PARTITIONS", "HINTS"));
+        if (regions) {
+            titles.add(REGION_COLUMN, "REGION");
+        }
+        TextTable table = new TextTable(titles.toArray(String[]::new));
+        List<JsonNode> sorted = byName(members);
+        sorted.sort(Comparator.comparing(member -> member.path("region").asText()));
+        for (JsonNode member : sorted) {
             long hints = member.path("hints").asLong(-1);
-            table.row(
-                    member.path("name").asText(),
-                    state(member),
-                    member.path("data").asText(),
-                    member.path("admin").asText(),
-                    member.path("zone").asText(),
-                    member.path("weight").asText(),
-                    member.path("partitions").asText(),
-                    hints < 0 ? "-" : Long.toString(hints));
+            List<String> row = memberRow(
+                    member, state(member), regions ? member.path("region").asText("default") : null);
+            row.add(member.path("partitions").asText());
+            row.add(hints < 0 ? "-" : Long.toString(hints));
+            table.row(row.toArray());
         }
         for (JsonNode waiting : byName(cluster.path("withoutSeat"))) {
-            table.row(
-                    waiting.path("name").asText(),
-                    "not joined",
-                    waiting.path("data").asText(),
-                    waiting.path("admin").asText(),
-                    waiting.path("zone").asText(),
-                    waiting.path("weight").asText(),
-                    "0",
-                    "-");
+            List<String> row = memberRow(
+                    waiting, "not joined", regions ? waiting.path("region").asText("-") : null);
+            row.addAll(List.of("0", "-"));
+            table.row(row.toArray());
         }
         return table.text();
+    }
+
+    /** @param region {@code null} if the table has no such column */
+    private static List<String> memberRow(JsonNode node, String state, @Nullable String region) {
+        List<String> row = new ArrayList<>(List.of(node.path("name").asText(), state));
+        Stream.of("data", "admin", "zone", "weight")
+                .forEach(field -> row.add(node.path(field).asText()));
+        if (region != null) {
+            row.add(REGION_COLUMN, region);
+        }
+        return row;
     }
 
     private static boolean says(JsonNode member, String condition) {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Combines the transfer reports of the nodes that are receiving partitions into one line of text. */
 final class MoveProgress {
@@ -16,20 +17,57 @@ final class MoveProgress {
     /** The last report of each receiver, by node index. A node that has finished still counts towards the total. */
     private final Map<Integer, JsonNode> reports = new HashMap<>();
 
-    /** Queries the receivers in a ring document. Returns an empty string if there is nothing to report. */
+    /** Describes the moves, or else a region that is filling or leaving. Empty if there is nothing to report. */
     String fetch(AdminClient admin, JsonNode ring) {
+        if (ring.has("targets")) {
+            return ofReceivers(admin, ring);
+        }
+        for (JsonNode region : ring.path("regions")) {
+            if (region.path("moving").asInt() > 0) {
+                return ofOtherRegion(admin, ring, region.path("name"));
+            }
+        }
+        return ring.path("regions").size() > 1 ? ofRegionChange(admin) : "";
+    }
+
+    /** A ring document has only the replica sets of its own region. */
+    private String ofOtherRegion(AdminClient admin, JsonNode ring, JsonNode region) {
+        for (JsonNode member : ring.path("remoteMembers")) {
+            if (member.path("region").equals(region)
+                    && member.path("state").asText().equals("alive")) {
+                return ofReceivers(admin, get(admin.to(member), "/v1/admin/ring"));
+            }
+        }
+        return "";
+    }
+
+    private static String ofRegionChange(AdminClient admin) {
+        for (JsonNode region : get(admin, "/v1/admin/regions").path("regions")) {
+            long total = region.path("progress").path("total").asLong();
+            if (total > 0) {
+                long done = region.path("progress").path("done").asLong();
+                String blockers = region.path("progress")
+                        .path("waitingFor")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .collect(Collectors.joining(", "));
+                return 100 * done / total + "% done" + (blockers.isEmpty() ? "" : ", waiting for " + blockers);
+            }
+        }
+        return "";
+    }
+
+    private static JsonNode get(AdminClient node, String path) {
+        return node.http().send(node.admin(), CliRequest.get(path)).orFail().json();
+    }
+
+    private String ofReceivers(AdminClient admin, JsonNode ring) {
         Set<Integer> receivers = receivers(ring);
         Map<Integer, JsonNode> current = new HashMap<>();
         for (JsonNode member : ring.path("members")) {
             int index = member.path("index").asInt();
             if (receivers.contains(index) && member.path("state").asText().equals("alive")) {
-                AdminClient to = admin.to(member);
-                current.put(
-                        index,
-                        to.http()
-                                .send(to.admin(), CliRequest.get("/v1/admin/transfers"))
-                                .orFail()
-                                .json());
+                current.put(index, get(admin.to(member), "/v1/admin/transfers"));
             }
         }
         return current.size() < receivers.size() ? "" : describe(current);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Stages, reviews and commits ring changes. The plan is stored only on the node that responds. */
 @Command(
         name = "plan",
-        description = "Stages ring changes (joins, leaves, replacements, weights, zones), shows their cost"
+        description = "Stages ring changes (joins, leaves, replacements, weights, zones, regions), shows their cost"
                 + " and commits them.")
 public final class PlanCommand {
     private static final String PLAN = "/v1/admin/plan";
@@ -34,7 +35,7 @@ public final class PlanCommand {
     }
 
     public CommandLine commandLine() {
-        return new CommandLine(this);
+        return new CommandLine(this).addSubcommand(new PlanRegionCommand(tool, this));
     }
 
     @Command(name = "join", description = "Plans to add a node to the ring.")
@@ -81,11 +82,45 @@ public final class PlanCommand {
         return stage("zone", Json.object().put("node", node).put("zone", zone));
     }
 
-    private int stage(String kind, ObjectNode body) {
+    private static CliResponse send(AdminClient peek, String kind, ObjectNode body) {
+        return RegionLossPrompt.orFail(
+                peek.http().send(peek.admin(), CliRequest.json("POST", PLAN + "/" + kind, body)));
+    }
+
+    /**
+     * Stages a change, commits the plan and waits until the ring has settled.
+     *
+     * @param edits the number of edits in the body; a plan with more also has earlier ones, which need confirmation
+     */
+    int carryOut(String kind, ObjectNode body, int edits) {
         AdminClient peek = peek();
-        CliResponse answer = peek.http()
-                .send(peek.admin(), CliRequest.json("POST", PLAN + "/" + kind, body))
-                .orFail();
+        CliResponse staged = send(peek, kind, body);
+        ObjectNode plan = (ObjectNode) staged.json();
+        if (tool.console().isTable()) {
+            tool.console().document(plan, () -> text(plan));
+        }
+        warn(plan);
+        if (plan.path("edits").size() > edits) {
+            ConfirmationPrompt.get(
+                    tool,
+                    "the plan also has changes that were staged earlier; gramme plan clear discards all of them",
+                    "commit the whole plan?",
+                    "to commit the whole plan");
+        }
+        if (plan.path("needsAllowFewer").asBoolean()) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "the plan is staged but not committed, because the region would have fewer than N nodes",
+                    "add nodes with gramme plan join, or run gramme plan commit --allow-fewer, or gramme plan clear");
+        }
+        String epoch = commit(peek, staged, false).path("epoch").asText();
+        tool.console().document(plan.put("epoch", epoch), () -> "committed: epoch " + epoch + "\n");
+        new WaitCommand(tool).untilSettled(epoch);
+        return ExitCodes.OK;
+    }
+
+    int stage(String kind, ObjectNode body) {
+        CliResponse answer = send(peek(), kind, body);
         JsonNode plan = answer.json();
         show(plan);
         boolean fewer = plan.path("needsAllowFewer").asBoolean();
@@ -120,14 +155,23 @@ public final class PlanCommand {
 
     private void show(JsonNode plan) {
         tool.console().document(plan, () -> text(plan));
+        warn(plan);
+    }
+
+    private void warn(JsonNode plan) {
         plan.path("warnings").forEach(warning -> tool.console().warn(warning.asText()));
     }
 
     private static String text(JsonNode plan) {
         StringBuilder text = new StringBuilder();
         plan.path("edits").forEach(edit -> text.append(edit.asText()).append('\n'));
+        if (plan.path("nodes").isEmpty()) {
+            return text.toString();
+        }
         text.append(plan.path("moves").asText())
-                .append(" partition replicas move, about ")
+                .append(" partition replicas move")
+                .append(plan.has("region") ? " in region " + plan.path("region").asText() : "")
+                .append(", about ")
                 .append(plan.path("bytes").asText())
                 .append(" bytes, ")
                 .append(plan.path("seconds").asText())
@@ -149,15 +193,19 @@ public final class PlanCommand {
                     boolean allowFewer) {
         AdminClient peek = peek();
         CliResponse staged = staged(peek);
-        String etag = staged.header("ETag");
-        String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
-        CliRequest ask = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
-        JsonNode answer = peek.http().send(peek.admin(), ask).orFail().json();
+        JsonNode answer = commit(peek, staged, allowFewer);
         tool.console()
                 .document(
                         answer, () -> "committed: epoch " + answer.path("epoch").asText() + "\n");
-        tool.console().next("gramme cluster wait --for no-transfers");
+        tool.console().next("gramme cluster wait --for " + (staged.json().has("region") ? "balanced" : "no-transfers"));
         return ExitCodes.OK;
+    }
+
+    private static JsonNode commit(AdminClient peek, CliResponse staged, boolean allowFewer) {
+        String etag = staged.header("ETag");
+        String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
+        CliRequest ask = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
+        return peek.http().send(peek.admin(), ask).orFail().json();
     }
 
     @Command(name = "clear", description = "Discards the staged plan; with --cancel, cancels the moves in progress.")

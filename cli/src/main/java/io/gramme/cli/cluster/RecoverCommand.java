@@ -12,12 +12,13 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Declares nodes permanently lost, and forms a new voter group if they include a majority of the voters. Also lets
- * strong keys continue after too many of their owners were lost or restored.
+ * Declares nodes permanently lost, and forms a new voter group if they include a majority of the voters. Also drops
+ * a lost region that held such a majority, and lets strong keys continue after too many of their owners were lost or restored.
  */
 @Command(
         name = "recover",
@@ -49,12 +50,23 @@ final class RecoverCommand implements Callable<Integer> {
                     "The permanently lost nodes. Omit it only if cluster status reports that strong keys wait for a recovery although their owners are up.")
     List<String> lost = List.of();
 
+    @Option(
+            names = "--lost-region",
+            paramLabel = "REGION",
+            description = "Drops a permanently lost region without which the voters have no majority, usually the home"
+                    + " region. For any other region, use plan region remove --lost.")
+    @Nullable
+    String lostRegion;
+
     RecoverCommand(CliContext tool) {
         this.tool = tool;
     }
 
     @Override
     public Integer call() {
+        if (lostRegion != null) {
+            return withoutRegion(lostRegion);
+        }
         if (lost.isEmpty()
                 && !AdminClient.of(tool).cluster().path(StrongSupport.ENABLED).asBoolean()) {
             throw new CommandFailure(
@@ -69,6 +81,29 @@ final class RecoverCommand implements Callable<Integer> {
         ObjectNode body = Json.object();
         ArrayNode names = body.putArray("lost");
         lost.forEach(names::add);
+        recover(body);
+        tool.console()
+                .next(
+                        lost.isEmpty()
+                                ? "gramme cluster status"
+                                : "gramme plan replace " + lost.get(0) + " NEW, or gramme plan leave " + lost.get(0));
+        return ExitCodes.OK;
+    }
+
+    private int withoutRegion(String region) {
+        if (!lost.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCodes.USAGE,
+                    "--lost and --lost-region cannot be combined",
+                    "drop the region first, then recover from the loss of other nodes");
+        }
+        RegionLossPrompt.confirm(tool, region);
+        recover(Json.object().put("lostRegion", region));
+        tool.console().next("gramme cluster status");
+        return ExitCodes.OK;
+    }
+
+    private void recover(ObjectNode body) {
         AdminClient peek = AdminClient.of(tool);
         JsonNode answer = peek.http()
                 .send(peek.admin(), CliRequest.json("POST", "/v1/admin/recover", body))
@@ -83,11 +118,5 @@ final class RecoverCommand implements Callable<Integer> {
                     .warn("the strong keys and locks of " + atRisk + " partitions may lack acknowledged changes; gramme"
                             + " cluster events names the partitions, and gramme locate shows the partition of a key");
         }
-        tool.console()
-                .next(
-                        lost.isEmpty()
-                                ? "gramme cluster status"
-                                : "gramme plan replace " + lost.get(0) + " NEW, or gramme plan leave " + lost.get(0));
-        return ExitCodes.OK;
     }
 }

@@ -42,6 +42,7 @@ final class WaitCommand implements Runnable {
     }
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration UNLIMITED = Duration.ofDays(365);
     private static final Duration REDRAW_INTERVAL = Duration.ofSeconds(2);
     /** The interval between progress lines if stderr is not a terminal. */
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -66,15 +67,29 @@ final class WaitCommand implements Runnable {
 
     @Override
     public void run() {
+        await(PATIENCE, "");
+        tool.console().done("the cluster is " + goal.state());
+    }
+
+    /** Waits until the ring that a commit created has settled, for as long as {@code --timeout} allows. */
+    void untilSettled(String epoch) {
+        goal = Goal.balanced;
+        await(UNLIMITED, epoch);
+        tool.console().note("the cluster is " + goal.state());
+    }
+
+    /** @param epoch the oldest ring that counts; empty for any */
+    private void await(Duration patience, String epoch) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
         begunNanos = System.nanoTime();
         shownNanos = begunNanos;
+        RingWatch rings = new RingWatch(tool, http);
         try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
             Await.until(
                     "the cluster is not " + goal.state(),
                     ExitCodes.UNHEALTHY,
-                    tool.timeoutOr(PATIENCE),
-                    () -> showing(missing(http), http, bar));
+                    tool.timeoutOr(patience),
+                    () -> showing(missing(http, rings, epoch), http, bar));
         } catch (CommandFailure timeout) {
             if (goal == Goal.caughtUp && timeout.exitCode() == ExitCodes.UNHEALTHY) {
                 tool.console().next("gramme cluster regions, and gramme cluster status");
@@ -83,7 +98,6 @@ final class WaitCommand implements Runnable {
             }
             throw timeout;
         }
-        tool.console().done("the cluster is " + goal.state());
     }
 
     /** Shows the progress of moves if it is due, and returns {@code missing}. */
@@ -124,13 +138,16 @@ final class WaitCommand implements Runnable {
         }
     }
 
-    private String missing(NodeHttp http) {
+    private String missing(NodeHttp http, RingWatch rings, String epoch) {
         try {
             if (goal == Goal.caughtUp) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
                 return CatchUp.missing(RegionsCommand.fetch(AdminClient.of(tool, http, null)), waited);
             }
-            JsonNode ring = AdminClient.ring(tool, http);
+            JsonNode ring = rings.fetch();
+            if (!epoch.isEmpty() && RingWatch.isBefore(ring.path("epoch").asText(), epoch)) {
+                return "the node has not received ring " + epoch + " yet";
+            }
             if (goal == Goal.ready) {
                 return notReady(http, members(ring));
             }

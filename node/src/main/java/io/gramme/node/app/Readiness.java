@@ -100,7 +100,7 @@ final class Readiness {
     }
 
     private static Optional<UnmetCondition> ofMembership(Ring ring, ClusterView view, NodeProfile own) {
-        if (ring.members().hasDeparted(view.self())) {
+        if (ring.members().hasDeparted(view.self()) || view.otherClusters().removedBy(ring) != null) {
             return unmet(
                     "removed",
                     "an empty data directory: this node was removed from the ring; stop it, and empty its data"

@@ -1,10 +1,12 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.node.cluster.membership.OtherClusters.Caller;
+import io.gramme.node.cluster.membership.OtherClusters.Removal;
 import io.gramme.node.cluster.transport.NodeTransport.OtherClusterListener;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the evidence that two clusters claim the same address, which happens if a node has lost its data and
- * bootstrapped again. Evidence expires when the contacts stop. Confined to the control loop.
+ * bootstrapped again. Evidence expires when the contacts stop. It also records that another region has removed this
+ * node, which does not expire. Confined to the control loop.
  */
 final class OtherClusterMonitor implements OtherClusterListener {
     /** Members try to reach an absent seed at least twice a minute. */
@@ -28,6 +31,7 @@ final class OtherClusterMonitor implements OtherClusterListener {
     private final Map<String, Long> occupiedMillis = new TreeMap<>();
     private @Nullable Caller caller;
     private long calledMillis;
+    private @Nullable Removal removal;
     private OtherClusters published = OtherClusters.NONE;
     private boolean checking;
 
@@ -61,13 +65,24 @@ final class OtherClusterMonitor implements OtherClusterListener {
         }
     }
 
+    /** The nodes of a lost region that return still reach each other, and would accept writes that never leave it. */
+    @Override
+    public void onRemovedBy(NodeId peer) {
+        Ring ring = views.current().ring();
+        Member member = ring == null ? null : ring.members().byId(peer).orElse(null);
+        if (ring != null && member != null && !ring.isLocal(member.index())) {
+            removal = new Removal(member.name(), ring.epoch().term());
+            publish();
+        }
+    }
+
     private void publish() {
-        OtherClusters now = new OtherClusters(caller, new TreeSet<>(occupiedMillis.keySet()));
+        OtherClusters now = new OtherClusters(caller, new TreeSet<>(occupiedMillis.keySet()), removal);
         if (!now.equals(published)) {
             published = now;
             onChange.accept(now);
         }
-        if (!checking && !now.equals(OtherClusters.NONE)) {
+        if (!checking && (caller != null || !occupiedMillis.isEmpty())) {
             checking = true;
             ports.timers().schedule(CHECK_MILLIS, this::expire);
         }

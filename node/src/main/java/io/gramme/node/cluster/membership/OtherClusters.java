@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Ring;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caller the last node of such a cluster that took this node for one of its own, or {@code null}
  * @param occupied the peer addresses of ring members at which a node of another cluster responds
+ * @param removal the last refusal of this node as removed by a member of another region, or {@code null}
  */
-public record OtherClusters(@Nullable Caller caller, Set<String> occupied) {
-    public static final OtherClusters NONE = new OtherClusters(null, Set.of());
+public record OtherClusters(
+        @Nullable Caller caller,
+        Set<String> occupied,
+        @Nullable Removal removal) {
+    public static final OtherClusters NONE = new OtherClusters(null, Set.of(), null);
 
     /**
      * A node that connected to this one.
@@ -21,6 +26,18 @@ public record OtherClusters(@Nullable Caller caller, Set<String> occupied) {
      * @param conflict whether this node already belonged to a cluster of its own
      */
     public record Caller(String address, Epoch epoch, boolean conflict) {}
+
+    /**
+     * A removed node is refused before it can fetch the ring that removed it, so only the refusal shows its removal.
+     *
+     * @param term the term of this node's ring at that time; a recovery or a restore makes the refusal obsolete
+     */
+    public record Removal(String by, long term) {}
+
+    /** Returns the name of the member that has refused this node as removed in the ring's term, or {@code null}. */
+    public @Nullable String removedBy(Ring ring) {
+        return removal != null && removal.term == ring.epoch().term() ? removal.by : null;
+    }
 
     /** Returns the caller if it belongs to another cluster than this node, rather than one that it may have joined. */
     public @Nullable Caller conflicting() {

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The result of planning a list of edits. The methods are pure and slow for large rings, so they run on a worker. */
 sealed interface PlanDraft {
@@ -55,6 +56,14 @@ sealed interface PlanDraft {
                     ? new PlanCost(0, 0, 0, List.of(), List.of())
                     : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
             List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
+            if (plan.addsRegion()) {
+                long oneCopy = IntStream.range(0, plan.wanted().partitions())
+                        .mapToLong(sizes::bytesOf)
+                        .sum();
+                warnings.add("about " + oneCopy + " bytes cross the link to "
+                        + plan.region().name() + "; the estimated"
+                        + " time does not include the limits of that link and of regions.throttle");
+            }
             if (!cost.loads().isEmpty()) {
                 warnings.addAll(warnings(cost, sizes.freeBytes()));
             }

@@ -57,6 +57,9 @@ public interface NodeTransport {
 
         /** The node at an address refused a connection because it belongs to another cluster. */
         void onRefused(PeerAddress address);
+
+        /** An authenticated peer refused a connection because its ring has removed this node. */
+        void onRemovedBy(NodeId peer);
     }
 
     /** Refuses new requests from peers with {@link Refusal.Reason#DRAINING}. Replies are still sent. */

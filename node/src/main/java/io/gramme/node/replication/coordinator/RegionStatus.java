@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
@@ -13,6 +14,16 @@ public final class RegionStatus {
 
     private RegionStatus() {}
 
+    /** Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed. */
+    public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
+        String by = view.otherClusters().removedBy(ring);
+        return by == null
+                ? refusal(ring)
+                : failure(
+                        ring,
+                        "this node was removed from the cluster, as " + by + " reports; use another node or region");
+    }
+
     /** Returns the failure of every data request in the ring's region, or {@code null} if the region is serving. */
     public static @Nullable RequestFailure refusal(Ring ring) {
         Region region = ring.region();
@@ -25,6 +36,10 @@ public final class RegionStatus {
                 .collect(Collectors.joining(", "));
         String detail = "the region " + region.name() + " is " + region.state().text()
                 + " and does not serve clients; use a region that does: " + serving;
+        return failure(ring, detail);
+    }
+
+    private static RequestFailure failure(Ring ring, String detail) {
         return new RequestFailure(
                 RequestFailure.Reason.REGION_NOT_SERVING,
                 0,

@@ -1989,13 +1989,54 @@ paths:
         - {path: /v1/admin/plan/zone, body: '{"node":"n9","zone":"b"}', status: 404, problem: unknown-node}
         - {path: /v1/admin/plan/zone, body: "{}", status: 400, problem: invalid-parameter}
         - {path: /v1/admin/plan/zone, repeat: 70000, status: 413, problem: value-too-large}
+  /v1/admin/plan/region/add:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    post:
+      tags: [operations]
+      operationId: planRegionAdd
+      summary: Adds a new region to the staged plan, with all live nodes that have not joined the ring and have this `node.region`. The region serves once it has received all data.
+      requestBody: {content: {application/json: {schema: {type: object, required: [region], additionalProperties: false, properties: {region: {type: string}, n: {type: integer, minimum: 1, maximum: 7, description: "The region's replication factor; by default, that of the home region."}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      x-elsewhere: {statuses: ["200"], test: RegionPlansSimTest}
+      x-examples:
+        - {path: /v1/admin/plan/region/add, body: '{"region":"us","n":3}', status: 409, problem: no-nodes}
+        - {path: /v1/admin/plan/region/add, body: '{"region":"us","n":8}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/plan/region/add, repeat: 70000, status: 413, problem: value-too-large}
+  /v1/admin/plan/region/set:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    post:
+      tags: [operations]
+      operationId: planRegionSet
+      summary: Adds changes of a region's replication factor or name, or the choice of the home region, to the staged plan.
+      requestBody: {content: {application/json: {schema: {type: object, additionalProperties: false, properties: {region: {type: string, description: May be omitted if there is only one.}, n: {type: integer, minimum: 1, maximum: 7, description: "The new replication factor."}, name: {type: string, description: The new name.}, home: {type: boolean, description: Makes it the home region.}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      x-elsewhere: {statuses: ["200"], test: RegionPlansSimTest}
+      x-examples:
+        - {path: /v1/admin/plan/region/set, body: '{"region":"default","n":3}', status: 409, problem: nothing-to-do}
+        - {path: /v1/admin/plan/region/set, body: '{"region":"us","n":5}', status: 404, problem: unknown-region}
+        - {path: /v1/admin/plan/region/set, body: '{}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/plan/region/set, repeat: 70000, status: 413, problem: value-too-large}
+  /v1/admin/plan/region/remove:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    post:
+      tags: [operations]
+      operationId: planRegionRemove
+      summary: Adds the removal of a region to the staged plan. The region leaves once the others have all its writes. With `lost`, it is dropped at once, and writes that only it has are lost.
+      requestBody: {content: {application/json: {schema: {type: object, required: [region], additionalProperties: false, properties: {region: {type: string}, lost: {type: boolean}}}}}}
+      responses: {"200": {$ref: "#/components/responses/Plan"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}}
+      x-elsewhere: {statuses: ["200"], test: RegionPlansSimTest}
+      x-examples:
+        - {path: /v1/admin/plan/region/remove, body: '{"region":"default"}', status: 409, problem: no-nodes}
+        - {path: /v1/admin/plan/region/remove, body: '{"region":"us","lost":true}', status: 404, problem: unknown-region}
+        - {path: /v1/admin/plan/region/remove, body: '{}', status: 400, problem: invalid-parameter}
+        - {path: /v1/admin/plan/region/remove, repeat: 70000, status: 413, problem: value-too-large}
   /v1/admin/recover:
     parameters: [{$ref: "#/components/parameters/node"}]
     post:
       tags: [operations]
       operationId: recover
-      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. With strong keys enabled, it accepts any nodes that are down, or none if a node reports `strong-needs-recovery`, and lets strong keys go on with the data that survives. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
-      requestBody: {content: {application/json: {schema: {type: object, properties: {lost: {type: array, items: {type: string}}}}}}}
+      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. With strong keys enabled, it accepts any nodes that are down, or none if a node reports `strong-needs-recovery`, and lets strong keys go on with the data that survives. With `lostRegion` instead of `lost`, it drops a region without which the voters have no majority. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
+      requestBody: {content: {application/json: {schema: {type: object, properties: {lost: {type: array, items: {type: string}}, lostRegion: {type: string}}}}}}
       responses: {"200": {description: "The new `epoch`. With strong keys enabled, `strongHistoryAtRisk` lists the partitions whose strong keys may lack acknowledged changes."}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: PlanServiceSimTest}
       x-examples:
@@ -2003,6 +2044,7 @@ paths:
         - {path: /v1/admin/recover, body: '{"lost":[]}', status: 409, problem: nothing-to-do}
         - {path: /v1/admin/recover, body: '{"lost":["n9"]}', status: 404, problem: unknown-node}
         - {path: /v1/admin/recover, body: '{"lost":["n3"]}', status: 409, problem: group-has-majority}
+        - {path: /v1/admin/recover, body: '{"lostRegion":"us"}', status: 404, problem: unknown-region}
         - {path: /v1/admin/recover, repeat: 70000, status: 413, problem: value-too-large}
   /v1/admin/bootstrap:
     parameters: [{$ref: "#/components/parameters/node"}]
@@ -2429,6 +2471,7 @@ components:
       properties:
         etag: {type: string}
         base: {type: string}
+        region: {type: string, description: The region that the plan changes; absent if the cluster has and keeps only one.}
         edits: {type: array, items: {type: string}}
         moves: {type: integer}
         nodes: {type: array, items: {type: object}}

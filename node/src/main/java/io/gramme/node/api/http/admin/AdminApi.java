@@ -19,7 +19,6 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import io.gramme.ring.plan.JoiningNode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -272,55 +271,15 @@ public final class AdminApi {
             ClusterHealth now = watch.look(view, ring);
             json.put("healthy", now.isHealthy());
             putHealth(json, now);
-            json.set("members", members(view, ring));
-            json.set("withoutSeat", unjoinedNodes());
+            MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
             exchange.json(200, json);
         });
-    }
-
-    private static ArrayNode members(ClusterView view, Ring ring) {
-        ArrayNode members = Json.array();
-        int[] loads = loads(ring);
-        for (Member member : ring.members().all()) {
-            members.add(memberDocument(view, member, loads));
-        }
-        return members;
-    }
-
-    private ArrayNode unjoinedNodes() {
-        ArrayNode all = Json.array();
-        for (JoiningNode joiningNode : services.unjoinedNodes().get()) {
-            all.addObject()
-                    .put("name", joiningNode.name())
-                    .put("id", joiningNode.id().toString())
-                    .put("zone", joiningNode.zone())
-                    .put("weight", joiningNode.weight())
-                    .put("data", joiningNode.addresses().data())
-                    .put("admin", joiningNode.addresses().admin())
-                    .put("peer", joiningNode.addresses().peer());
-        }
-        return all;
-    }
-
-    /** Returns the number of partitions that each member owns, by node index. */
-    private static int[] loads(Ring ring) {
-        return ring.ownership().current().loads(ring.members().nextIndex());
-    }
-
-    private static ObjectNode memberDocument(ClusterView view, Member member, int[] loads) {
-        ObjectNode json = RingRoutes.member(view, member);
-        json.put("partitions", loads[member.index()]);
-        boolean reachable =
-                view.peer(member.index()).reachable() && !view.unheard().contains(member.name());
-        json.put("reachable", member.index() == view.selfIndex() || reachable);
-        return json;
     }
 
     private void members(HttpExchange exchange) {
         withRing(exchange, (view, ring) -> {
             ObjectNode json = Json.object();
-            json.set("members", members(view, ring));
-            json.set("withoutSeat", unjoinedNodes());
+            MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
             exchange.json(200, json);
         });
     }
@@ -330,7 +289,7 @@ public final class AdminApi {
         withRing(exchange, (view, ring) -> {
             for (Member member : ring.members().all()) {
                 if (member.name().equals(wanted) || member.id().toString().equals(wanted)) {
-                    exchange.json(200, memberDocument(view, member, loads(ring)));
+                    exchange.json(200, MemberDocuments.of(view, ring, member));
                     return;
                 }
             }

@@ -14,13 +14,16 @@ import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.cluster.topology.PlanView;
+import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.PlanCost;
 import io.vertx.core.http.HttpHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlanRoutes implements AdminRoutes {
     private static final String PLAN = "/v1/admin/plan";
+    private static final Set<String> NOT_FOUND = Set.of("unknown-node", "unknown-region");
     private static final int MAX_DOCUMENT_BYTES = 64 * 1024;
 
     private final PlanService desk;
@@ -65,6 +69,9 @@ public final class PlanRoutes implements AdminRoutes {
             String zone = text(json, "zone");
             return node == null || zone == null ? null : new PlanEdit.Zone(node, zone);
         });
+        stageRegion(routes, "add", RegionEdits::add);
+        stageRegion(routes, "set", RegionEdits::set);
+        stageRegion(routes, "remove", (json, regions) -> RegionEdits.remove(json));
         routes.on("GET", PLAN, exchange -> desk.show(answer -> answer(exchange, answer)));
         routes.on("DELETE", PLAN, this::delete);
         routes.on("POST", PLAN + "/commit", this::commit);
@@ -93,6 +100,32 @@ public final class PlanRoutes implements AdminRoutes {
                     }
                     return null;
                 }));
+    }
+
+    private void stageRegion(RouteTable routes, String kind, BiFunction<JsonNode, Regions, List<PlanEdit>> reader) {
+        routes.on(
+                "POST",
+                PLAN + "/region/" + kind,
+                exchange -> withBody(exchange, json -> {
+                    Ring ring = views.current().ring();
+                    if (ring == null) {
+                        exchange.problem(problem(new PlanResult.Refused("no-ring", "this node has no ring yet")));
+                    } else {
+                        stageAll(exchange, () -> reader.apply(json, ring.regions()));
+                    }
+                    return null;
+                }));
+    }
+
+    private void stageAll(HttpExchange exchange, Supplier<List<PlanEdit>> reader) {
+        List<PlanEdit> edits;
+        try {
+            edits = reader.get();
+        } catch (IllegalArgumentException invalid) {
+            exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
+            return;
+        }
+        desk.stage(edits, answer -> answer(exchange, answer));
     }
 
     private static void withBody(HttpExchange exchange, Function<JsonNode, @Nullable Void> then) {
@@ -137,6 +170,10 @@ public final class PlanRoutes implements AdminRoutes {
 
     private void recover(HttpExchange exchange) {
         withBody(exchange, json -> {
+            if (json.has("lostRegion")) {
+                recoverWithoutRegion(exchange, json);
+                return null;
+            }
             List<String> lost = new ArrayList<>();
             json.path("lost").forEach(name -> lost.add(name.asText()));
             // A misspelt list must not be taken for a recovery without lost members.
@@ -149,6 +186,16 @@ public final class PlanRoutes implements AdminRoutes {
             }
             return null;
         });
+    }
+
+    private void recoverWithoutRegion(HttpExchange exchange, JsonNode json) {
+        String region = text(json, "lostRegion");
+        if (region == null || json.size() > 1) {
+            exchange.problem(
+                    Problem.invalidParameter("to drop a lost region, the body must be {\"lostRegion\": \"NAME\"}"));
+        } else {
+            desk.recoverWithoutRegion(region, answer -> recovered(exchange, answer));
+        }
     }
 
     private boolean hasStrongKeys() {
@@ -213,7 +260,7 @@ public final class PlanRoutes implements AdminRoutes {
             return Problem.of(504, "quorum-timeout", detail).withCode("no-voter-majority");
         }
         PlanResult.Refused refused = (PlanResult.Refused) answer;
-        int status = refused.reason().equals("unknown-node") ? 404 : 409;
+        int status = NOT_FOUND.contains(refused.reason()) ? 404 : 409;
         return Problem.of(status, refused.reason(), refused.text());
     }
 
@@ -221,6 +268,9 @@ public final class PlanRoutes implements AdminRoutes {
         ObjectNode json = Json.object();
         json.put("etag", plan.etag());
         json.put("base", HttpExchange.text(plan.base()));
+        if (!plan.region().isEmpty()) {
+            json.put("region", plan.region());
+        }
         ArrayNode edits = json.putArray("edits");
         plan.edits().forEach(edits::add);
         json.put("moves", plan.cost().moves());

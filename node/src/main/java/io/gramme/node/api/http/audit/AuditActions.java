@@ -27,6 +27,9 @@ final class AuditActions {
         put("POST /v1/admin/plan/replace", asked -> "plan replace " + asked.text("node") + " by " + asked.text("by"));
         put("POST /v1/admin/plan/weight", asked -> "plan weight " + asked.text("node") + " " + asked.text("weight"));
         put("POST /v1/admin/plan/zone", asked -> "plan zone " + asked.text("node") + " " + asked.text("zone"));
+        put("POST /v1/admin/plan/region/add", asked -> "plan region add" + region(asked));
+        put("POST /v1/admin/plan/region/set", asked -> "plan region set" + region(asked));
+        put("POST /v1/admin/plan/region/remove", asked -> "plan region remove" + region(asked));
         put("POST /v1/admin/plan/commit", asked -> "plan commit" + asked.query());
         put("DELETE /v1/admin/plan", asked -> asked.query().isEmpty() ? "plan clear" : "plan" + asked.query());
         put("POST /v1/admin/recover", AuditActions::recover);
@@ -57,7 +60,14 @@ final class AuditActions {
         WORDS.put(route, words);
     }
 
+    private static String region(AuditedRequest asked) {
+        return asked.after("region") + asked.fields(List.of("n", "name", "home", "lost"));
+    }
+
     private static String recover(AuditedRequest asked) {
+        if (asked.body().has("lostRegion")) {
+            return "cluster recover without region " + asked.text("lostRegion");
+        }
         String lost = asked.texts("lost");
         return lost.isEmpty() ? "cluster recover" : "cluster recover without " + lost;
     }

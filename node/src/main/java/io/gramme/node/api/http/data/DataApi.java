@@ -13,6 +13,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.ring.Ring;
@@ -142,10 +143,11 @@ public final class DataApi {
         }
     }
 
-    /** Rejects a request for data if this node's region is filling or leaving. The ring and settings stay available. */
+    /** Rejects a request for data if this node's region is filling, leaving or removed. The ring and settings stay available. */
     private boolean isClosed(HttpExchange exchange, String path) {
-        Ring known = services.views().current().ring();
-        RequestFailure closed = known == null ? null : RegionStatus.refusal(known);
+        ClusterView view = services.views().current();
+        Ring known = view.ring();
+        RequestFailure closed = known == null ? null : RegionStatus.refusal(view, known);
         if (closed == null || DATA_PATHS.stream().noneMatch(path::startsWith)) {
             return false;
         }

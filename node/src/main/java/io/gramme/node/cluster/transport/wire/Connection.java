@@ -4,6 +4,7 @@ import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
 import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.wire.FrameReader.BrokenStream;
 import io.gramme.node.cluster.transport.wire.PeerLog.Trouble;
+import io.gramme.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -332,6 +333,10 @@ final class Connection implements Pipe.Events {
         shard.metrics().helloRefused(verdict.text());
         wrongKind = verdict == Verdict.NOT_ENCRYPTED;
         otherCluster = verdict == Verdict.OTHER_CLUSTER;
+        if (verdict == Verdict.REMOVED && handshake.wasRefusedByProvenPeer()) {
+            NodeId by = handshake.peer().process().node();
+            shard.reportOtherCluster(listener -> listener.onRemovedBy(by));
+        }
         if (!wrongKind || !dialed) {
             String who = failure.tell() ? "refused: " : "the peer refused the connection: ";
             String why = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();

@@ -68,6 +68,7 @@ final class Handshake {
     private byte @Nullable [] key;
     private @Nullable Hello peer;
     private @Nullable Hello outsider;
+    private boolean refusedByProvenPeer;
 
     private Handshake(Side side, boolean dialer, @Nullable NodeId wanted) {
         this.secret = side.secret;
@@ -150,6 +151,7 @@ final class Handshake {
         int from = offset + 1;
         int count = length - 1;
         if (dialer && kind == FrameKind.REFUSED && count == 1) {
+            refusedByProvenPeer = state == State.AWAIT_WELCOME;
             state = State.OVER;
             int code = bytes[from] & 0xff;
             Verdict[] verdicts = Verdict.values();
@@ -260,6 +262,11 @@ final class Handshake {
         }
         state = State.OVER;
         return new Step.Send(FrameKind.WELCOME, new byte[0], true);
+    }
+
+    /** Whether the peer refused this dialer after it had proved the secret, so that its verdict can be trusted. */
+    boolean wasRefusedByProvenPeer() {
+        return refusedByProvenPeer;
     }
 
     private Step.@Nullable Fail problemWith(HelloFrame hello) {

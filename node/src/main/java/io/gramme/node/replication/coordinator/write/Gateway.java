@@ -137,7 +137,9 @@ public final class Gateway {
     private ConsistencyLevel levelOf(Incoming incoming, Route route) {
         BucketSettings bucket = shard.ports.buckets().settings(incoming.key().bucket());
         ConsistencyLevel level = Quorums.relayedWrite(incoming.quorum(), bucket, shard.settings, route);
-        return incoming.key().isStrong() ? new ConsistencyLevel(level.count(), level.owners(), false) : level;
+        return incoming.key().isStrong()
+                ? new ConsistencyLevel(level.count(), level.owners(), false, level.majority())
+                : level;
     }
 
     private record Arrival(

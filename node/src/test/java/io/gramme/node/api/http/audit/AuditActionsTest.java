@@ -26,6 +26,11 @@ class AuditActionsTest {
                 .isEqualTo("plan join n4");
         assertThat(words("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lost\": [\"n1\", \"n2\"]}"))
                 .isEqualTo("cluster recover without n1,n2");
+        assertThat(words("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lostRegion\": \"eu\"}"))
+                .isEqualTo("cluster recover without region eu");
+        String remove = "/v1/admin/plan/region/remove";
+        assertThat(words("POST", remove, remove, "{\"region\": \"us\", \"lost\": true}"))
+                .isEqualTo("plan region remove us lost=true");
         assertThat(words("DELETE", "/v1/admin/tokens/", "/v1/admin/tokens/shop", ""))
                 .isEqualTo("token revoke shop");
         assertThat(words("PATCH", "/v1/buckets/", "/v1/buckets/caf%C3%A9", "{\"r\":1,\"siblings\":\"lww\"}"))

@@ -105,6 +105,21 @@ class HandshakeTest {
     }
 
     @Test
+    void trustsARefusalOnlyFromAPeerThatHasProvedTheSecret() throws BrokenStream {
+        byte[] removed = {FrameKind.REFUSED, (byte) Verdict.REMOVED.code()};
+        Handshake early = dialer(1);
+        early.opening();
+        give(early, removed);
+        assertThat(early.wasRefusedByProvenPeer()).isFalse();
+
+        Handshake late = dialer(1);
+        give(late, frame(give(acceptor(2), frame(late.opening()))));
+        late.onVerdict(Verdict.ACCEPTED);
+        give(late, removed);
+        assertThat(late.wasRefusedByProvenPeer()).isTrue();
+    }
+
+    @Test
     void refusesAProofOfAnotherConnection() throws BrokenStream {
         Handshake first = dialer(1);
         Handshake listener = acceptor(2);

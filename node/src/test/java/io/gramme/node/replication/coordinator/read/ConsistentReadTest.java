@@ -57,6 +57,18 @@ class ConsistentReadTest {
     }
 
     @Test
+    void aReadThatIsReroutedAfterTheSwitchNeedsAMajorityOfTheLargerReplicaSet() {
+        ReadCore core = new ReadCore(
+                new ConsistencyLevel(1, 0, true, true),
+                new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 0, new int[0], node -> true),
+                new ReadCore.Options(false, null, true),
+                record -> record.hlc());
+        core.start(0);
+        assertThat(core.onRecord(0, OWNER, OLD)).noneMatch(Answer.class::isInstance);
+        assertThat(answered(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
+    }
+
+    @Test
     void aNewerRecordThatComesInMeanwhileIsTheAnswer() {
         ReadCore core = core(1);
         assertThat(core.onRecord(3, new int[] {0}, OLD)).isEmpty();

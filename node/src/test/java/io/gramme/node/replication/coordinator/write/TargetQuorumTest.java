@@ -50,4 +50,24 @@ class TargetQuorumTest {
         assertThat(isAnswered(core.onMarked(1, true))).isTrue();
         assertThat(core.achieved(EPOCH).owners()).isEqualTo(2);
     }
+
+    @Test
+    void aMajorityOfOneOwnerNeedsTwoOfATargetOfThree() {
+        WriteCore core = new WriteCore(
+                new ConsistencyLevel(1, 0, true, true),
+                new PreferenceList(ReplicaSet.of(0), ReplicaSet.of(0, 1, 2), 0, new int[0], node -> true));
+        core.start();
+        assertThat(isAnswered(core.onAck(0, true))).isFalse();
+        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+    }
+
+    @Test
+    void aWriteThatIsReroutedAfterTheSwitchNeedsAMajorityOfTheLargerReplicaSet() {
+        WriteCore core = new WriteCore(
+                new ConsistencyLevel(1, 0, true, true),
+                new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 0, new int[0], node -> true));
+        core.start();
+        assertThat(isAnswered(core.onAck(0, true))).isFalse();
+        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+    }
 }
