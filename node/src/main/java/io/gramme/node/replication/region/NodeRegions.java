@@ -17,7 +17,9 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
+import io.gramme.ring.change.RegionChanges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -35,8 +37,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the lag of this node's shards and of all other members, and publishes it as a {@link RegionStatus}. It does
- * nothing in a cluster of one region. Confined to the control loop, except for {@link #status}.
+ * Collects the lag of this node's shards and of all other members, publishes it as a {@link RegionStatus}, and
+ * opens or removes the regions that are ready. It does nothing in a cluster of one region. Confined to the control
+ * loop, except for {@link #status}.
  *
  * <p>When a member of this region dies or restarts, it may have acknowledged writes whose relays never left. All
  * partitions then become due, and this node takes over that member's last reported lag.
@@ -52,7 +55,7 @@ public final class NodeRegions {
     private final List<ShardRegions> shards;
     private final SavedReports saved;
     private final int writeQuorum;
-    private final TransitionProposer proposer;
+    private final TransitionWatch transitions;
     private final long process;
     private final Map<Integer, NodeReport> reports = new TreeMap<>();
     private final Map<Integer, Integer> failedAsks = new TreeMap<>();
@@ -64,6 +67,7 @@ public final class NodeRegions {
     private Set<String> shown = Set.of();
     private int nextPolled;
     private long samples;
+    private boolean proposing;
     private boolean ticking;
     private boolean stopped;
 
@@ -85,7 +89,7 @@ public final class NodeRegions {
         this.shards = shards;
         this.saved = saved;
         this.writeQuorum = writeQuorum;
-        this.proposer = new TransitionProposer(ports.rings(), writeQuorum);
+        this.transitions = new TransitionWatch(writeQuorum);
         this.process = ports.shard().randomness().nextLong();
         Map<Integer, NodeReport> earlier = saved.load(ports.shard().clock());
         reports.putAll(earlier);
@@ -249,11 +253,28 @@ public final class NodeRegions {
             reports.keySet().removeIf(node -> ring.member(node) == null);
             Reports now = snapshot(ring);
             publish(now);
-            proposer.onReports(now);
+            Region ready = transitions.onReports(now);
+            if (ready != null) {
+                complete(ready, ring.epoch());
+            }
             if (++samples % SAVE_EVERY_TICKS == 0) {
                 saved.save(reports);
             }
         });
+    }
+
+    /** Proposes to open or remove a region, unless the ring has changed since the reports. */
+    private void complete(Region region, Epoch judged) {
+        RingProposer rings = ports.rings();
+        Ring newest = rings.ring();
+        if (!proposing && newest != null && newest.epoch().equals(judged)) {
+            proposing = true;
+            rings.propose(
+                    ring -> region.state() == RegionState.FILLING
+                            ? RegionChanges.open(ring, region.id(), rings.unreliable(ring))
+                            : RegionChanges.drop(ring, region.id(), rings.unreliable(ring)),
+                    result -> proposing = false);
+        }
     }
 
     private Reports snapshot(Ring ring) {

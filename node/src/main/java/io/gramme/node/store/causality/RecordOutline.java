@@ -3,68 +3,92 @@ package io.gramme.node.store.causality;
 import io.gramme.common.bytes.ByteSink;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The versions of a record without their values. A replica in another region uses it to find out whether it needs the
  * record, before the values cross the link. Not for strong keys, whose records are ordered by ballots. Immutable.
+ *
+ * @param revisions the revision of each version, by dot
+ * @param requests hashes of the ids of live and retired requests, by which a merge joins or drops the copies of a retry
+ * @param aliased whether a version has aliases, which the outline omits
  */
-public final class RecordOutline {
+public record RecordOutline(
+        CausalContext context,
+        SiblingsMode mode,
+        SortedMap<Dot, Long> revisions,
+        SortedSet<Integer> requests,
+        boolean aliased) {
     private static final int LEAST_VERSION_BYTES = 5;
-
-    private final CausalContext context;
-    private final SiblingsMode mode;
-    /** The revision of each version, under its dot and under each alias. */
-    private final SortedMap<Dot, Long> revisions;
-
-    private RecordOutline(CausalContext context, SiblingsMode mode, SortedMap<Dot, Long> revisions) {
-        this.context = context;
-        this.mode = mode;
-        this.revisions = revisions;
-    }
+    private static final int LWW = 1;
+    private static final int ALIASED = 2;
 
     public static RecordOutline of(KeyRecord record) {
         SortedMap<Dot, Long> revisions = new TreeMap<>();
+        SortedSet<Integer> requests = new TreeSet<>();
+        boolean aliased = false;
         for (Sibling sibling : record.siblings()) {
             revisions.put(sibling.dot(), sibling.revision());
-            sibling.aliases().forEach(alias -> revisions.put(alias, sibling.revision()));
+            if (sibling.request() != null) {
+                requests.add(hash(sibling.request()));
+            }
+            aliased |= !sibling.aliases().isEmpty();
         }
-        return new RecordOutline(record.context(), record.mode(), revisions);
+        record.retired().forEach(retired -> requests.add(hash(retired.request())));
+        return new RecordOutline(record.context(), record.mode(), revisions, requests, aliased);
+    }
+
+    private static int hash(RequestTag request) {
+        return 31 * Long.hashCode(request.id().high())
+                + Long.hashCode(request.id().low());
     }
 
     /**
-     * Whether another record is strictly newer: it has seen all of these versions and more, and holds none that this
-     * record has superseded or revised. Records with equal contexts never count, so that they are always merged.
+     * Whether another record is certainly newer: it has seen all of these versions and more, and a merge would not change
+     * it. Records with equal contexts never count, so that they are always merged.
      */
     public boolean isOlderThan(KeyRecord other) {
-        if (other.strong() != null
-                || !other.context().covers(context)
-                || context.covers(other.context())
-                || other.mode().merge(mode) != other.mode()) {
+        return !aliased
+                && other.strong() == null
+                && other.context().covers(context)
+                && !context.covers(other.context())
+                && other.mode().merge(mode) == other.mode()
+                && other.siblings().stream().allMatch(this::leavesUnchanged);
+    }
+
+    private boolean leavesUnchanged(Sibling held) {
+        if (!held.aliases().isEmpty()) {
             return false;
         }
-        return of(other).revisions.entrySet().stream()
-                .noneMatch(held -> context.covers(held.getKey())
-                        && revisions.getOrDefault(held.getKey(), Long.MAX_VALUE) > held.getValue());
+        Long revision = revisions.get(held.dot());
+        if (revision != null) {
+            return revision <= held.revision();
+        }
+        return !context.covers(held.dot()) && (held.request() == null || !requests.contains(hash(held.request())));
     }
 
     public byte[] encode() {
         ByteSink sink = new ByteSink(64);
         ContextCodec.write(context, sink);
-        sink.raw(mode == SiblingsMode.LWW ? 1 : 0).varint(revisions.size());
+        sink.varint((mode == SiblingsMode.LWW ? LWW : 0) | (aliased ? ALIASED : 0))
+                .varint(revisions.size());
         long before = 0;
         for (Map.Entry<Dot, Long> version : revisions.entrySet()) {
             ContextCodec.writeDot(before, version.getKey(), sink);
             sink.varint(version.getValue());
             before = version.getKey().actor();
         }
+        sink.varint(requests.size());
+        requests.forEach(sink::fixed32);
         return sink.toByteArray();
     }
 
     public static RecordOutline decode(byte[] bytes) throws MalformedRecordException {
         ByteSource source = new ByteSource(bytes, 0);
         CausalContext context = ContextCodec.read(source);
-        SiblingsMode mode = source.upTo(1) == 1 ? SiblingsMode.LWW : SiblingsMode.KEEP;
+        int flags = source.upTo(LWW | ALIASED);
         SortedMap<Dot, Long> revisions = new TreeMap<>();
         long before = 0;
         for (int left = source.count(LEAST_VERSION_BYTES); left > 0; left--) {
@@ -72,7 +96,12 @@ public final class RecordOutline {
             revisions.put(dot, source.varint());
             before = dot.actor();
         }
+        SortedSet<Integer> requests = new TreeSet<>();
+        for (int left = source.count(Integer.BYTES); left > 0; left--) {
+            requests.add(source.fixed32());
+        }
         source.end();
-        return new RecordOutline(context, mode, revisions);
+        SiblingsMode mode = (flags & LWW) != 0 ? SiblingsMode.LWW : SiblingsMode.KEEP;
+        return new RecordOutline(context, mode, revisions, requests, (flags & ALIASED) != 0);
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -38,6 +40,43 @@ class LatticeLawsPropertyTest {
                 assertThat(RecordCodec.encode(decoded)).isEqualTo(bytes);
             }
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(SiblingsMode.class)
+    void anOutlineIsOlderOnlyIfItsRecordChangesNothing(SiblingsMode mode) throws MalformedRecordException {
+        int older = 0;
+        int recognized = 0;
+        for (int seed = 0; seed < 3_000; seed++) {
+            List<KeyRecord> records = history(new Random(seed), mode);
+            KeyRecord offered = records.get(0);
+            RecordOutline outline =
+                    RecordOutline.decode(RecordOutline.of(offered).encode());
+            for (KeyRecord held : List.of(records.get(1), KeyRecord.merge(offered, records.get(2)))) {
+                boolean unchanged = KeyRecord.merge(held, offered).sameVersions(held);
+                assertThat(unchanged || !outline.isOlderThan(held))
+                        .as("seed %d", seed)
+                        .isTrue();
+                older += unchanged && !offered.context().covers(held.context()) ? 1 : 0;
+                recognized += outline.isOlderThan(held) ? 1 : 0;
+            }
+        }
+        assertThat(recognized).isGreaterThan(1_000).isGreaterThan(older * 8 / 10);
+    }
+
+    @Test
+    void anOutlineWithAHigherRevisionIsNotOlder() {
+        Dot share = new Dot(1, 1);
+        CausalContext seen = CausalContext.of(share, 1);
+        List<KeyRecord> byRevision = IntStream.range(0, 2)
+                .mapToObj(revision -> Sibling.of(share, 1, new DocumentEntry.Share(List.of("n"), 1, 5, revision), 1, 0))
+                .map(entry -> new KeyRecord(seen, List.of(entry), SiblingsMode.KEEP, List.of()))
+                .toList();
+        KeyRecord later =
+                new KeyRecord(seen.with(new Dot(2, 1), 2), byRevision.get(0).siblings(), SiblingsMode.KEEP, List.of());
+
+        assertThat(RecordOutline.of(byRevision.get(0)).isOlderThan(later)).isTrue();
+        assertThat(RecordOutline.of(byRevision.get(1)).isOlderThan(later)).isFalse();
     }
 
     private static List<KeyRecord> history(Random random, SiblingsMode mode) {

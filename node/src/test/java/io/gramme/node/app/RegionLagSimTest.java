@@ -1,0 +1,214 @@
+package io.gramme.node.app;
+
+import static io.gramme.node.app.RegionReplicas.ROUND_TRIP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.cluster.transport.RelayMessage.Relay;
+import io.gramme.node.cluster.transport.RoundMessage;
+import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.ring.plan.Edit;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What makes a partition due, and what the lag reports. The last three nodes are in us. */
+class RegionLagSimTest {
+    private RegionScene scene;
+    private RegionReplicas replicas;
+
+    private void found(String layout) {
+        scene = RegionScene.found(layout, ROUND_TRIP);
+        replicas = new RegionReplicas(scene);
+        replicas.untilAllCaughtUp();
+    }
+
+    private long wallMillis(int node) {
+        return scene.process(node).clock.wallMillis();
+    }
+
+    /** The scenario of riak_repl#142 and #238, in which dropped writes went unseen or waited for a full sync. */
+    @Test
+    void fellowOwnersTakeOverTheMissesAndTheLagOfADeadCoordinator() {
+        found("eu:3,us:3");
+        scene.cut("us");
+        replicas.put(0, "k", "v");
+        scene.run(Duration.ofMinutes(1));
+        assertThat(replicas.lag(1, "us").millis()).isZero();
+
+        scene.nodes.kill(0);
+        scene.run(Duration.ofSeconds(40));
+        assertThat(replicas.lag(1, "us").millis()).isBetween(98_000L, 101_000L);
+
+        scene.heal();
+        replicas.untilCaughtUp(1, 2);
+        assertThat(replicas.holders("k", 3, 4, 5)).isEqualTo(3);
+    }
+
+    @Test
+    void fellowOwnersPushAfterARestartThatGossipTookForNoDeath() {
+        found("eu:3,us:3");
+        // The coordinator lost its own copy with its power, after the other two owners had acknowledged.
+        KeyRecord acknowledged = RegionReplicas.foreignRecord();
+        replicas.plant(1, "k", acknowledged);
+        replicas.plant(2, "k", acknowledged);
+
+        scene.nodes.kill(0);
+        scene.http.startNodes(0);
+        replicas.untilAllCaughtUp();
+
+        assertThat(scene.alarms(1)).noneMatch(alarm -> alarm.contains("dead"));
+        assertThat(replicas.holders("k", 3, 4, 5)).isEqualTo(3);
+    }
+
+    @Test
+    void aRestartedNodeKeepsItsLagAndPushesWhatItMissedBefore() {
+        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(scene);
+        scene.cut("us");
+        long before = wallMillis(0);
+        replicas.put(0, "k", "v");
+        scene.run(Duration.ofMinutes(1));
+
+        scene.nodes.kill(0);
+        scene.http.launch(0);
+        scene.run(Duration.ofSeconds(10));
+        assertThat(replicas.lag(0, "us").millis()).isBetween(68_000L, 71_000L);
+        assertThat(replicas.lag(0, "us").completeUntilMillis()).isBetween(before - 100, before + 100);
+
+        scene.heal();
+        replicas.untilAllCaughtUp();
+        assertThat(replicas.holders("k", 1)).isOne();
+    }
+
+    @Test
+    void anOwnerPushesWhatAHintBringsIt() {
+        found("eu:5,us:3");
+        int[] owners = replicas.owners("eu", "k");
+        int[] others = IntStream.range(0, 5)
+                .filter(node -> IntStream.of(owners).noneMatch(owner -> owner == node))
+                .toArray();
+        scene.cut("us");
+        cutWithinEu(owners, others);
+        scene.run(Duration.ofSeconds(30));
+        replicas.put(others[0], "k", "v");
+        scene.nodes.kill(others[0]);
+        scene.heal();
+        cutWithinEu(owners, others);
+        scene.run(Duration.ofSeconds(30));
+        replicas.untilCaughtUp(owners);
+        assertThat(replicas.holders("k", owners)).isZero();
+
+        scene.heal();
+
+        scene.runUntil("us has the key", () -> replicas.holders("k", 5, 6, 7) == 3);
+    }
+
+    private void cutWithinEu(int[] one, int[] other) {
+        scene.cluster.cut(
+                IntStream.of(one).mapToObj(node -> scene.spec(node).at).toList(),
+                IntStream.of(other).mapToObj(node -> scene.spec(node).at).toList());
+    }
+
+    @Test
+    void theMissesOfAFormerOwnerMoveWithThePartitionAndKeepTheirAge() {
+        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(scene);
+        int joining = scene.start("eu");
+        scene.nodes.intercept((node, message) ->
+                message instanceof Relay || message instanceof RoundMessage.RoundRequest ? new LagRequest() : message);
+        List<String> keys = replicas.putAll(0, "k", 40, 10);
+        long written = wallMillis(0);
+        scene.run(Duration.ofSeconds(30));
+
+        scene.commit(0, new Edit.Join(scene.joining(joining)));
+        scene.untilBalanced();
+        scene.run(Duration.ofSeconds(40));
+
+        assertThat(replicas.lag(joining, "us").millis()).isGreaterThan(wallMillis(0) - written - 1_100);
+        assertThat(replicas.lag(0, "us").partitionsDue()).isLessThanOrEqualTo(8);
+        scene.nodes.intercept((node, message) -> message);
+        replicas.untilAllCaughtUp();
+        assertThat(keys).allSatisfy(key -> assertThat(replicas.holders(key, 1)).isOne());
+    }
+
+    @Test
+    void aNewOwnerPushesThePartitionsThatItGains() {
+        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(scene);
+        int joining = scene.start("eu");
+        List<String> keys = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();
+        keys.forEach(key -> replicas.plant(0, key, RegionReplicas.foreignRecord()));
+
+        scene.commit(0, new Edit.Join(scene.joining(joining)));
+        scene.untilBalanced();
+        replicas.untilAllCaughtUp();
+
+        assertThat(keys.stream().filter(key -> replicas.holders(key, joining) == 1))
+                .isNotEmpty()
+                .allSatisfy(key -> assertThat(replicas.holders(key, 1)).isOne());
+    }
+
+    @Test
+    void aSurvivorReportsSinceWhenWritesMayBeMissingAlsoAfterItsRestart() {
+        found("eu:3,us:3");
+        replicas.put(3, "arrived", "v");
+        scene.run(Duration.ofSeconds(5));
+        long cut = wallMillis(0);
+        scene.cut("us");
+        replicas.put(3, "lost", "v");
+        scene.run(Duration.ofMinutes(1));
+        scene.nodes.kill(0);
+        scene.http.startNodes(0);
+
+        assertThat(scene.node(0).regions().missingSinceMillis(replicas.id("us")).orElseThrow())
+                .isBetween(cut - 2_000, cut);
+        JsonNode lag = scene.http.admin(1).get("/v1/admin/regions").json().at("/regions/1/lag/0");
+        assertThat(lag.get("seconds").asDouble()).isBetween(60.0, 75.0);
+        assertThat(lag.get("reportedSecondsAgo").asLong()).isBetween(60L, 75L);
+
+        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), true));
+        scene.run(Duration.ofSeconds(3));
+        assertThat(scene.alarms(0))
+                .anyMatch(alarm -> alarm.contains("region us was removed") && alarm.contains("accepted since"));
+        assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
+                .isNaN();
+    }
+
+    @Test
+    void theSurvivorsOfALostRegionExchangeWhatOnlyOneOfThemReceived() {
+        found("ap:3,eu:3,us:3");
+        scene.cut("eu", "us");
+        replicas.put(6, "k", "v");
+        scene.run(Duration.ofSeconds(5));
+        IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
+        scene.run(Duration.ofSeconds(30));
+        assertThat(replicas.holders("k", 3, 4, 5)).isZero();
+
+        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), true));
+
+        scene.runUntil("eu has the key", () -> replicas.holders("k", 3, 4, 5) == 3);
+    }
+
+    @Test
+    void anyNodeDescribesAllRegions() {
+        found("eu:3,us:3");
+        scene.run(Duration.ofSeconds(2));
+
+        JsonNode all = scene.http.admin(4).get("/v1/admin/regions").json();
+
+        assertThat(all.get("local").asText()).isEqualTo("us");
+        JsonNode eu = all.at("/regions/0");
+        assertThat(eu.toString())
+                .startsWith(
+                        "{\"name\":\"eu\",\"state\":\"serving\",\"n\":3,\"home\":true,\"nodes\":3,\"nodesAlive\":3,\"voters\":3,")
+                .contains("\"lag\":[{\"to\":\"us\",\"seconds\":0.0,\"partitionsDue\":0,")
+                .doesNotContain("progress");
+        assertThat(eu.get("roundTripMillis").asLong()).isBetween(190L, 230L);
+        assertThat(all.at("/regions/1/voters").asInt()).isEqualTo(2);
+        assertThat(all.at("/regions/1/lag/0/to").asText()).isEqualTo("eu");
+    }
+}
