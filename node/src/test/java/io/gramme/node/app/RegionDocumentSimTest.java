@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.Response;
 import io.gramme.node.store.causality.DocumentEntry;
+import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.plan.Edit;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +110,37 @@ class RegionDocumentSimTest {
 
         assertConvergesTo(42, ALL);
         assertThat(receipts(0)).isEqualTo(2);
+    }
+
+    @Test
+    void aDocumentIsFoldedWhileItsReceiptsAgeFasterThanARoundTakes() {
+        found("eu:1,us:1", "replication.n", "1");
+        scene.cut("us");
+        for (int i = 0; i < 40; i++) {
+            increment(0, "retried-" + i);
+            increment(1, "retried-" + i);
+        }
+        incrementSteadily(500, () -> false);
+        scene.heal();
+        incrementSteadily(300, () -> doubledPatches() == 40);
+        assertThat(doubledPatches()).isEqualTo(40);
+
+        incrementSteadily(600, () -> doubledPatches() == 0);
+
+        assertThat(doubledPatches()).isZero();
+        assertConvergesTo(40 + sent, 0, 1);
+    }
+
+    /** Sends five patches a second, until the condition holds or the number is reached. */
+    private void incrementSteadily(int most, BooleanSupplier done) {
+        for (int i = 0; i < most && !done.getAsBoolean(); i++) {
+            incrementTimes(0, 1);
+            scene.run(Duration.ofMillis(200));
+        }
+    }
+
+    private int doubledPatches() {
+        return EntryCounts.of(Objects.requireNonNull(keys.held(0, "doc"))).doubledPatches();
     }
 
     @Test

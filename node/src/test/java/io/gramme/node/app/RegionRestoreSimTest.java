@@ -3,6 +3,8 @@ package io.gramme.node.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.Space;
 import io.gramme.ring.plan.Edit;
 import java.io.IOException;
 import java.time.Duration;
@@ -139,6 +141,32 @@ class RegionRestoreSimTest {
             assertThat(keys.get(node, "purged").text()).isEqualTo("old");
             assertThat(keys.get(node, "newer").status()).isEqualTo(404);
         }
+    }
+
+    @Test
+    void oneRestoredRegionResumesAloneOnceTheOtherIsGivenUp() throws Exception {
+        backUpAndMoveOn("eu:3,us:3");
+        IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
+        restore(scene.in("eu"));
+        scene.run(Duration.ofSeconds(30));
+        assertThat(keys.get(0, "kept").status()).isEqualTo(503);
+
+        RegionKeys.succeeds(new PlanCalls(scene, 0).post("recover", "{'lostRegion':'us'}"));
+
+        keys.until("all are trusted", () -> isTrusted(scene.in("eu")));
+        assertThat(keys.get(0, "kept").text()).isEqualTo("old");
+    }
+
+    @Test
+    void theOnlyOwnerInARegionRegainsFromAnotherWhatDamageHasDestroyed() throws Exception {
+        backUpAndMoveOn("eu:1,us:1", "replication.n", "1", "repair.interval", "1d");
+        Node damaged = scene.node(1);
+        damaged.control().execute(() -> {
+            keys.records(1).remove(Cause.REPAIR, Space.LIVE, RegionKeys.key("kept"), durability -> {});
+            damaged.shards.trust().onLogDamage();
+        });
+
+        assertCurrentEverywhere();
     }
 
     @Test

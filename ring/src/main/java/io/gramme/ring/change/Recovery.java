@@ -77,6 +77,11 @@ public final class Recovery {
      * the remaining region serves what it has.
      */
     public static Change loseRegion(Ring ring, int regionId, Set<Integer> dead) {
+        return loseRegion(ring, regionId, Set.of(), dead);
+    }
+
+    /** @param silent the live voters that cannot vote because their disks were restored */
+    public static Change loseRegion(Ring ring, int regionId, Set<Integer> silent, Set<Integer> dead) {
         if (ring.regions().byId(regionId) == null) {
             return RingChanges.refused(Reason.UNKNOWN_MEMBER, "region " + regionId + " is not part of the cluster");
         }
@@ -84,6 +89,7 @@ public final class Recovery {
             return RingChanges.refused(Reason.NO_NODES, "no region would remain");
         }
         Set<Integer> without = new TreeSet<>(dead);
+        without.addAll(silent);
         ring.members().in(regionId).forEach(member -> without.add(member.index()));
         Change refusal = checkNewTerm(ring, without, "use plan region remove --lost instead");
         if (refusal != null) {

@@ -105,7 +105,7 @@ final class ClusterRecovery {
             return;
         }
         PlanResult.Refused running = RegionLoss.whileRunning(changer, ring, region);
-        Change change = Recovery.loseRegion(ring, region.id(), changer.unreliable(ring));
+        Change change = Recovery.loseRegion(ring, region.id(), changer.silent(ring), changer.unreliable(ring));
         if (running != null) {
             onAnswer.accept(running);
         } else if (change instanceof Change.Changed changed) {
