@@ -8,6 +8,7 @@ import io.gramme.client.GrammeClient;
 import io.gramme.client.RegionQuorum;
 import io.gramme.client.RegionsReached;
 import io.gramme.client.WriteOptions;
+import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class RegionsTour {
                 .endpoint(inAmerica)
                 .region("eu")
                 .failover("us")
+                .requestTimeout(Duration.ofSeconds(10))
                 .listener(new ClientListener() {
                     @Override
                     public void onRegionChanged(String from, String to) {
