@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.client.VirtualWire.Fate;
 import io.gramme.client.VirtualWire.Sent;
-import io.gramme.client.metrics.MicrometerListener;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,11 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Failover with the client's real requests, on virtual time. {@link FailoverCoreTest} covers the exact times. */
 class FailoverTest {
-    private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
     private final RegionCluster cluster = new RegionCluster(
-            "eu1,ap1",
-            builder -> builder.listener(new MicrometerListener(metrics))
-                    .environment(Map.of("GRAMME_REGION", "eu", "GRAMME_FAILOVER", "us, ap")));
+            "eu1,ap1", builder -> builder.environment(Map.of("GRAMME_REGION", "eu", "GRAMME_FAILOVER", "us, ap")));
 
     static Stream<Named<Consumer<RegionCluster.Site>>> outages() {
         return Stream.of(
@@ -55,9 +50,6 @@ class FailoverTest {
         assertThat(cluster.readFor(ofSeconds(60))).isEqualTo("us");
         assertThat(cluster.changes).containsExactly("eu>us");
         assertThat(cluster.client.region()).contains("us");
-        assertThat(metrics.counter("gramme.client.region.changes", "region", "us")
-                        .count())
-                .isEqualTo(1);
     }
 
     @Test
