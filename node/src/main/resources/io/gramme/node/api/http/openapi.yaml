@@ -94,6 +94,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/returnbody"
@@ -176,6 +177,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/patchTtl"
         - $ref: "#/components/parameters/patchReturnbody"
@@ -233,6 +235,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/pr"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/sibling"
         - $ref: "#/components/parameters/consistent"
@@ -263,6 +266,7 @@ paths:
         - {path: /v1/kv/cart/session, headers: {Gramme-Read-After: "${session}"}, status: 200}
         - {path: /v1/kv/cart/session, headers: {If-None-Match: "${sessionTag}", Prefer: wait=1}, status: 304}
         - {path: /v1/kv/cart/alice, status: 300, type: application/vnd.gramme.siblings+json}
+        - {path: "/v1/kv/cart/session?regions=each", status: 200}
         - {path: "/v1/kv/cart/alice?r=9", status: 400, problem: invalid-parameter}
         - {path: /v1/kv/cart/no-such-key, status: 404, problem: key-not-found}
         - {path: /v1/kv/cart/session, headers: {If-Match: "*"}, status: 200}
@@ -290,6 +294,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/context"
@@ -328,6 +333,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/ttl"
         - $ref: "#/components/parameters/returnbody"
@@ -380,6 +386,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/patchTtl"
         - $ref: "#/components/parameters/patchReturnbody"
@@ -422,6 +429,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/pr"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/sibling"
         - $ref: "#/components/parameters/consistent"
@@ -477,6 +485,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/context"
@@ -571,6 +580,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/pw"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
         - {name: Idempotency-Key, in: header, schema: {type: string}}
@@ -1278,8 +1288,8 @@ paths:
         A batch is not atomic: some operations may succeed while others fail. Operations on the same key run in order.
 
         An operation consists of `op` (get, put, patch or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
-        also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `context`, `contentType`,
-        `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
+        also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `regions`, `context`,
+        `contentType`, `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
         (JSON, stored verbatim), `text` and `base64`. With `sort` or `sortBase64`, the operation applies to an item, and its
         result has the same field.
 
@@ -1292,7 +1302,8 @@ paths:
         as JSON integers.
 
         A result has `op`, `bucket`, `key` and `status` and, depending on the outcome, `context`, `etag`, `siblings` or
-        `problem`. With `application/x-ndjson`, each operation and each result is one line.
+        `problem`. In a cluster of several regions, it also has `regions`, in the form of `Gramme-Regions`. With
+        `application/x-ndjson`, each operation and each result is one line.
       parameters:
         - {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "Send it whenever an operation is a repeat, so that a failure of the whole batch has the outcome `unknown`. It is also the default for the `repeat` of operations with an `idempotencyKey`."}
         - $ref: "#/components/parameters/timeout"
@@ -2203,6 +2214,7 @@ components:
     key: {name: key, in: path, required: true, schema: {type: string}, description: 1 to 1024 bytes.}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: The number of replica responses required.}
     w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: The number of acknowledgements required.}
+    regions: {name: regions, in: query, schema: {type: string, enum: [local, majority, each]}, description: "How many regions must reach the quorum, and over which the conditions of a write are evaluated. The default is the bucket's `readRegions` or `writeRegions`, or else `local`. A watch reads only the local region."}
     pw: {name: pw, in: query, schema: {type: integer, minimum: 0}, description: The number of the W acknowledgements that must come from owners.}
     timeout: {name: timeout, in: query, schema: {type: string}, description: "The request's timeout, such as `500ms`; at most one minute."}
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The opaque context from an earlier response, which identifies the versions that the client has seen."}
@@ -2222,7 +2234,7 @@ components:
     sibling: {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
     consistent: {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
     prefer: {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
-    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: A context that the result must cover.}
+    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "A context that the result must cover. If the local region lacks its versions, the other regions are read too."}
     force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
     sort: {name: sort, in: path, required: true, schema: {type: string}, description: The item's sort key. It has at least 1 byte and at most 1024 bytes together with the key.}
     itemSort: {name: sort, in: query, schema: {type: string}, description: "Selects the item with this sort key instead of the plain key. Any bytes, percent-encoded."}
@@ -2249,6 +2261,7 @@ components:
     Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key or item."}
     Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
+    Regions: {schema: {type: string}, description: "The number of regions that had reached their quorum, the number of all regions, and the region that responded, such as `1/2; local=eu`. Absent if the cluster has one region."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
     Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
@@ -2258,7 +2271,7 @@ components:
       content: {application/json: {schema: {type: object, properties: {limitBytesPerSecond: {type: integer, format: int64}, configuredBytesPerSecond: {type: integer, format: int64}, allowedBytesPerSecond: {type: integer, format: int64}}}}}
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
       content:
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
     Siblings:
@@ -2267,10 +2280,10 @@ components:
       content: {application/vnd.gramme.siblings+json: {schema: {$ref: "#/components/schemas/Siblings"}}}
     Written:
       description: The write reached W replicas.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}}
     Document:
       description: The document after the patch. It may include other clients' patches, so a counter is not a source of unique numbers.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Durable: {$ref: "#/components/headers/Durable"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}}
       content: {application/json: {schema: {description: Any JSON value.}}}
     UnsupportedPatch:
       description: The body's type or encoding is not supported.
@@ -2647,7 +2660,7 @@ components:
             required: [node, phase, after]
             properties:
               node: {type: string}
-              phase: {type: string, enum: [read, read-hint, write, write-hint, forward, repair], description: The type of request sent to the replica. A write includes its fsync.}
+              phase: {type: string, enum: [read, read-hint, write, write-hint, forward, repair, relay, relay-read], description: The type of request sent to the replica. A write includes its fsync.}
               after: {type: number, description: Milliseconds after the coordinator started.}
               millis: {type: number, description: Absent if the replica had not responded by the end of the request.}
               failure: {type: string}
@@ -2730,7 +2743,7 @@ components:
         op: {type: string}
         required: {type: integer}
         received: {type: integer}
-        failed: {type: array, items: {type: object, properties: {node: {type: string}, reason: {type: string}}}}
+        failed: {type: array, items: {type: object, properties: {node: {type: string}, reason: {type: string}, region: {type: string, description: "The node's region, if that is not the local one. `required` and `received` then count regions."}}}}
         outcome: {type: string, enum: [none, partial, unknown]}
         retryable: {type: boolean}
         requestId: {type: string}

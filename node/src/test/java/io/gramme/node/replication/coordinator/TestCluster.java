@@ -79,8 +79,13 @@ public final class TestCluster {
     }
 
     public TestCluster(int size, int replicas, int partitions) {
-        ring = initialRing(size, replicas, partitions);
-        for (int i = 0; i < size; i++) {
+        this(initialRing(size, replicas, partitions));
+    }
+
+    /** @param first a ring whose member {@code i} has the id {@code NodeId(0, i)} */
+    TestCluster(Ring first) {
+        ring = first;
+        for (int i = 0; i < first.members().all().size(); i++) {
             nodes.add(new TestNode(i));
         }
     }
@@ -154,6 +159,7 @@ public final class TestCluster {
         public final int index;
         public final NodeId id;
         public final SimExecutor executor;
+        final SimExecutor writer;
         final MemoryStorage storage;
         public final TreedStorage treed;
         public final Transport transport;
@@ -178,7 +184,7 @@ public final class TestCluster {
             this.index = index;
             this.id = new NodeId(0, index);
             this.executor = new SimExecutor(loop, "n" + index);
-            SimExecutor writer = new SimExecutor(loop, "log" + index);
+            this.writer = new SimExecutor(loop, "log" + index);
             this.storage = new MemoryStorage(
                     ring.shape().partitions(),
                     new MemoryStorage.Loops(executor, writer, (message, cause) -> {
@@ -215,7 +221,7 @@ public final class TestCluster {
         }
 
         private ClusterView makeView() {
-            return new ClusterView(known, id, peers, mayCoordinate);
+            return new ClusterView(known == null ? null : known.seenBy(index), id, peers, mayCoordinate);
         }
 
         public void publish(@Nullable Ring next) {

@@ -46,12 +46,12 @@ public final class Quorums {
 
     /** Returns the regions that a read needs: those of the request, then those of the bucket, or the local one. */
     public static RegionQuorum readRegions(ReadRequest request, BucketSettings bucket) {
-        return regions(request.regions(), null);
+        return regions(request.regions(), bucket.readRegions());
     }
 
     /** Like {@link #readRegions}, for a write and its conditions. */
     public static RegionQuorum writeRegions(WriteRequest.Options options, BucketSettings bucket) {
-        return regions(options.regions(), null);
+        return regions(options.regions(), bucket.writeRegions());
     }
 
     private static RegionQuorum regions(@Nullable RegionQuorum request, @Nullable RegionQuorum bucket) {

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -61,6 +62,15 @@ class ForwardCodecTest {
                 null,
                 options,
                 "010162016b25000000000000000100000000000000020001000172d00f");
+    }
+
+    @Test
+    void encodesTheRegionsInASecondVersion() throws MalformedRecordException {
+        check(
+                PUT,
+                null,
+                Options.DEFAULT.withRegions(RegionQuorum.EACH),
+                "0204656163680162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176");
     }
 
     private static void check(Mutation mutation, @Nullable CausalContext context, Options options, String hex)

@@ -1,0 +1,306 @@
+package io.gramme.node.replication.coordinator;
+
+import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
+import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
+import static io.gramme.node.cluster.buckets.RegionQuorum.MAJORITY;
+import static io.gramme.node.replication.coordinator.TestRegions.KEY;
+import static io.gramme.node.replication.coordinator.TestRegions.held;
+import static io.gramme.node.replication.coordinator.TestRegions.read;
+import static io.gramme.node.replication.coordinator.TestRegions.values;
+import static io.gramme.node.replication.coordinator.TestRegions.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
+import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
+import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
+import io.gramme.node.replication.coordinator.FakeNetwork.Fault;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Reads, writes, conditions and sessions that need other regions. */
+class RegionQuorumSimTest {
+    private TestRegions regions = TestRegions.two();
+
+    private TestNode eu() {
+        return regions.owner("eu", 0);
+    }
+
+    private static List<String> reached(WriteResult result) {
+        assertThat(result).isInstanceOf(WriteResult.Written.class);
+        return ((WriteResult.Written) result).achieved().regions().reached();
+    }
+
+    private static RequestFailure failure(Object result, Reason reason, Outcome outcome) {
+        assertThat(result).isInstanceOf(RequestFailure.class);
+        RequestFailure failure = (RequestFailure) result;
+        assertThat(failure.reason()).as("%s", failure).isEqualTo(reason);
+        assertThat(failure.outcome()).isEqualTo(outcome);
+        return failure;
+    }
+
+    @Test
+    void anEachWriteReturnsOnlyWhenEveryRegionHasWCopies() {
+        regions = TestRegions.three();
+
+        assertThat(reached(regions.put(eu(), "a", EACH))).containsExactly("eu", "sa", "us");
+
+        assertThat(regions.ended).containsExactlyInAnyOrder("sa answered", "us answered");
+    }
+
+    @Test
+    void aMajorityToleratesOneOfThreeRegionsAndItsReadsOverlapItsWrites() {
+        regions = TestRegions.three();
+        regions.link("us", Fault.UNREACHABLE);
+        assertThat(reached(regions.put(eu(), "a", MAJORITY))).containsExactly("eu", "sa");
+        regions.heal("us");
+        regions.link("eu", Fault.REQUEST_LOST);
+        TestNode us = regions.owner("us", 1);
+
+        assertThat(values(us.get(read(LOCAL, null)))).isEmpty();
+        assertThat(values(us.get(read(MAJORITY, null)))).containsExactly("a");
+        failure(us.get(read(EACH, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
+        failure(eu().get(read(MAJORITY, null)), Reason.QUORUM_TIMEOUT, Outcome.NONE);
+    }
+
+    @Test
+    void aMajorityOfTwoRegionsIsBoth() {
+        regions.link("us", Fault.UNREACHABLE);
+
+        RequestFailure failure = failure(regions.put(eu(), "a", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
+
+        assertThat(failure.detail()).contains("only 1 of 2 regions", "missing: us", "stored in eu");
+        assertThat(failure.failed()).hasSize(3).allMatch(node -> "us".equals(node.region()));
+        assertThat(held(eu())).containsExactly("a");
+    }
+
+    @Test
+    void aForwardedWriteKeepsItsRegionsAndReportsThem() {
+        TestNode forwarder = regions.fallback("eu");
+        assertThat(reached(regions.put(forwarder, "a", EACH))).containsExactly("eu", "us");
+
+        regions.link("us", Fault.REQUEST_LOST);
+        RequestFailure failure = failure(regions.put(forwarder, "b", EACH), Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN);
+
+        assertThat(failure.failed()).isNotEmpty().allMatch(node -> "us".equals(node.region()));
+        assertThat(regions.owners("eu"))
+                .allMatch(owner -> forwarder.current().peer(owner.index).reachable());
+    }
+
+    @Test
+    void wAppliesInEveryRegionAndIsLoweredToASmallerOne() {
+        WriteRequest.Options all = new WriteRequest.Options(3, 3, Preconditions.NONE, false, EACH);
+        regions.cluster.kill(regions.owner("us", 2));
+        assertThat(eu().put(write("a", EACH).withOptions(all))).isInstanceOf(RequestFailure.class);
+
+        regions = new TestRegions("eu", "eu", "eu", "us");
+        assertThat(reached(eu().put(write("a", EACH).withOptions(all)))).containsExactly("eu", "us");
+    }
+
+    /** scylladb#1250: read repair put the latency between data centres into local reads. */
+    @Test
+    void aLocalReadAndItsRepairStayInTheRegion() {
+        regions.cluster.kill(regions.owner("eu", 2));
+        WriteResult.Written written = regions.putOnlyIn("eu", "a");
+        regions.cluster.revive(regions.owner("eu", 2));
+        regions.cluster.network.log.clear();
+
+        assertThat(values(eu().get(read(null, written.context())))).containsExactly("a");
+        assertThat(values(regions.fallback("eu").get(read(LOCAL, null)))).containsExactly("a");
+        regions.cluster.runFor(1_000);
+
+        assertThat(held(regions.owner("eu", 2))).containsExactly("a");
+        assertThat(regions.cluster.network.log).isNotEmpty().allMatch(line -> line.matches("[0-3] -> [0-3] .*"));
+    }
+
+    @Test
+    void aListReadsDifferingKeysLocallyWhateverTheBucketsDefault() {
+        regions.cluster.bucket = BucketSettings.NONE.withRegions(EACH, null);
+        regions.cluster.kill(regions.owner("eu", 2));
+        regions.putOnlyIn("eu", "a");
+        regions.cluster.revive(regions.owner("eu", 2));
+        regions.link("us", Fault.UNREACHABLE);
+        Selection bucket = new Selection.OfBucket(KEY.bucket(), new byte[0], false);
+        ListRequest list = new ListRequest(
+                bucket, ListPosition.atHash(0), 10, ListRequest.Detail.VALUES, 3, 2_000, "l", new Phases());
+
+        ListResult.Page page = (ListResult.Page)
+                regions.cluster.<ListResult>await(done -> eu().coordinator.list(list, done));
+
+        assertThat(page.keys()).extracting(listed -> listed.key()).containsExactly(KEY);
+        assertThat(page.unread()).isZero();
+    }
+
+    @Test
+    void aWideReadTransfersTheRecordOnlyIfItDiffers() {
+        regions.put(eu(), "a", EACH);
+        assertThat(values(eu().get(read(EACH, null)))).containsExactly("a");
+        assertThat(regions.delivered(RegionCopy.class))
+                .extracting(RegionCopy::status)
+                .containsExactly(CopyStatus.SAME);
+
+        regions.putOnlyIn("us", "b");
+        assertThat(values(regions.fallback("eu").get(read(EACH, null)))).containsExactly("a", "b");
+        regions.cluster.runFor(100);
+
+        assertThat(regions.owners("eu"))
+                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a", "b"));
+    }
+
+    @Test
+    void aConsistentReadStoresItsResultInTheRegionsThatItNeeds() {
+        regions.putOnlyIn("eu", "a");
+        regions.putOnlyIn("us", "b");
+
+        ReadResult result = eu().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
+
+        assertThat(values(result)).containsExactly("a", "b");
+        for (String region : List.of("eu", "us")) {
+            assertThat(regions.owners(region))
+                    .filteredOn(owner -> held(owner).size() == 2)
+                    .hasSizeGreaterThanOrEqualTo(2);
+        }
+        assertThat(regions.ended).isEmpty();
+    }
+
+    @Test
+    void aSessionFromAnotherRegionIsServedFromThereAndRepairsThisOne() {
+        CausalContext seen = regions.putOnlyIn("us", "a").context();
+
+        assertThat(values(eu().get(read(null, seen)))).containsExactly("a");
+        regions.cluster.runFor(100);
+
+        assertThat(regions.owners("eu"))
+                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a"));
+    }
+
+    @Test
+    void aSessionDoesNotWaitForASilentLocalOwner() {
+        CausalContext seen = regions.putOnlyIn("us", "a").context();
+        regions.cluster.link(regions.owner("eu", 2), Fault.REQUEST_LOST);
+
+        assertThat(values(eu().get(read(null, seen).withBudget(1_000)))).containsExactly("a");
+    }
+
+    @Test
+    void aSessionWaitsForTheRegionThatHasItsVersions() {
+        regions = TestRegions.three();
+        CausalContext seen = regions.putOnlyIn("us", "a").context();
+        regions.cluster.link(regions.owner("us", 0), Fault.REQUEST_LOST);
+
+        assertThat(values(eu().get(read(MAJORITY, seen)))).containsExactly("a");
+    }
+
+    @Test
+    void aSessionIsStaleWhileItsRegionIsCutOff() {
+        CausalContext seen = regions.putOnlyIn("us", "a").context();
+        regions.link("us", Fault.REQUEST_LOST);
+
+        assertThat(failure(eu().get(read(null, seen)), Reason.STALE, Outcome.NONE)
+                        .detail())
+                .contains("missing: us");
+    }
+
+    @Test
+    void conditionsAreJudgedOverTheRegionsOfTheWrite() {
+        regions.putOnlyIn("us", "taken");
+        WriteRequest.Options create =
+                new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false, EACH);
+        failure(
+                regions.fallback("eu").put(write("a", EACH).withOptions(create)),
+                Reason.PRECONDITION_FAILED,
+                Outcome.NONE);
+
+        regions = TestRegions.two();
+        regions.putOnlyIn("us", "taken");
+        regions.link("us", Fault.UNREACHABLE);
+        failure(eu().put(write("a", EACH).withOptions(create)), Reason.QUORUM_FAILED, Outcome.NONE);
+        assertThat(eu().held(KEY)).isNull();
+        assertThat(reached(eu().put(write("a", LOCAL).withOptions(create.withRegions(LOCAL)))))
+                .containsExactly("eu");
+    }
+
+    @Test
+    void aForcedDeleteRemovesTheVersionsOfAllItsRegions() {
+        regions.putOnlyIn("us", "a");
+        WriteRequest.Options each = WriteRequest.Options.DEFAULT.withRegions(EACH);
+
+        eu().put(new WriteRequest(KEY, new Mutation.Delete(1, true), null, null, each, 2_000, "w"));
+
+        assertThat(values(regions.owner("us", 1).get(read(LOCAL, null)))).isEmpty();
+    }
+
+    /** scylladb#17575: it was unclear when a new data centre may serve. */
+    @Test
+    void aFillingRegionServesNoClientAndCountsOnlyForEachWrites() {
+        regions = TestRegions.three();
+        regions.become("us", RegionState.FILLING);
+        TestNode us = regions.owner("us", 0);
+        failure(us.get(read(LOCAL, null)), Reason.REGION_NOT_SERVING, Outcome.NONE);
+        failure(regions.put(us, "a", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
+
+        assertThat(reached(regions.put(eu(), "a", EACH))).containsExactly("eu", "sa", "us");
+        assertThat(values(eu().get(read(EACH, null)))).containsExactly("a");
+        assertThat(regions.delivered(RelayRead.class)).hasSize(1);
+
+        regions.link("sa", Fault.UNREACHABLE);
+        failure(regions.put(eu(), "b", MAJORITY), Reason.QUORUM_FAILED, Outcome.PARTIAL);
+        failure(eu().get(read(MAJORITY, null)), Reason.QUORUM_FAILED, Outcome.NONE);
+    }
+
+    @Test
+    void aRegionThatDoesNotKnowYetThatItIsServingAnswersNoRead() {
+        regions.become("us", RegionState.FILLING);
+        Ring opened = regions.next("us", (before, epoch) -> before.withState(RegionState.SERVING, epoch));
+        eu().publish(opened);
+        List<ReadResult> results = new ArrayList<>();
+        eu().coordinator.execute(read(EACH, null), results::add);
+        regions.cluster.runFor(100);
+        assertThat(results).isEmpty();
+
+        regions.cluster.publish(opened);
+        regions.cluster.runFor(100);
+
+        assertThat(results).singleElement().isInstanceOf(ReadResult.NotFound.class);
+    }
+
+    @Test
+    void aLeavingRegionServesNoClientButStillTakesRelaysAndServesSessions() {
+        CausalContext seen = regions.putOnlyIn("us", "a").context();
+        TestNode forwarder = regions.fallback("us");
+        Ring before = regions.cluster.ring();
+        regions.become("us", RegionState.LEAVING);
+        forwarder.publish(before);
+
+        failure(regions.put(forwarder, "late", LOCAL), Reason.REGION_NOT_SERVING, Outcome.NONE);
+        assertThat(values(eu().get(read(null, seen)))).containsExactly("a");
+        assertThat(reached(regions.put(eu(), "b", EACH))).containsExactly("eu", "us");
+    }
+
+    @Test
+    void requestsThatWaitForOtherRegionsLeaveRoomForLocalOnes() {
+        regions.link("us", Fault.REQUEST_LOST);
+        List<ReadResult> results = new ArrayList<>();
+        for (int round = 0; round < 11; round++) {
+            IntStream.range(0, 100).forEach(i -> eu().coordinator.execute(read(EACH, null), results::add));
+            regions.cluster.runFor(5);
+        }
+
+        assertThat(results).hasSize(100).allSatisfy(result -> failure(result, Reason.OVERLOADED, Outcome.NONE));
+        failure(regions.put(eu(), "refused", EACH), Reason.OVERLOADED, Outcome.NONE);
+        assertThat(reached(regions.put(eu(), "a", LOCAL))).containsExactly("eu");
+        assertThat(values(eu().get(read(LOCAL, null)))).containsExactly("a");
+
+        regions.cluster.runFor(3_000);
+        assertThat(results).hasSize(1_100);
+        assertThat(eu().gate.clients()).isZero();
+    }
+}
