@@ -68,14 +68,10 @@ public final class ReadCore {
             boolean impatient,
             @Nullable KeyRecord included) {
         public static final Options PLAIN = new Options(false, null, true);
-        public static final Options DURABLE = new Options(true, null, true, true);
+        public static final Options DURABLE = new Options(true, null, true, true, false, null);
 
         public Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests) {
-            this(consistent, readAfter, digests, false);
-        }
-
-        public Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests, boolean durable) {
-            this(consistent, readAfter, digests, durable, false, null);
+            this(consistent, readAfter, digests, false, false, null);
         }
 
         public Options impatiently() {
