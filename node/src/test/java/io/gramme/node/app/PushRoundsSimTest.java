@@ -127,7 +127,7 @@ class PushRoundsSimTest {
     }
 
     @Test
-    void completesRoundsWhileAKeyIsWrittenContinuously() {
+    void completesRoundsWhileBothRegionsWriteContinuously() {
         found("eu:3,us:3", Map.of("replication.partitions", "1"));
         scene.cut("us");
         replicas.put(0, "missed", "v");
@@ -139,6 +139,7 @@ class PushRoundsSimTest {
 
         for (int i = 0; i < 300; i++) {
             replicas.put(0, "hot", "v" + i);
+            replicas.put(3, "hot-there", "v" + i);
             scene.run(Duration.ofMillis(50));
         }
 
