@@ -10,6 +10,7 @@ import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.plan.Edit;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -46,6 +47,24 @@ class RegionLagSimTest {
         scene.heal();
         replicas.untilCaughtUp(1, 2);
         assertThat(replicas.holders("k", 3, 4, 5)).isEqualTo(3);
+    }
+
+    @Test
+    void theLagOfARegionIncludesMembersThatOnlyTheObserverCannotReach() {
+        found("eu:3,us:3");
+        scene.cut("us");
+        scene.run(Duration.ofMinutes(1));
+        replicas.put(4, "k", "v");
+        scene.heal();
+        List<String> inEurope = Arrays.stream(scene.in("eu"))
+                .mapToObj(node -> scene.spec(node).at.host())
+                .toList();
+        scene.cluster.net.partition(List.of(scene.spec(4).at.host()), inEurope);
+        scene.run(Duration.ofSeconds(20));
+
+        int us = scene.ring(0).regions().byName("us").orElseThrow().id();
+        int eu = scene.ring(0).regions().home().id();
+        assertThat(scene.node(0).regions().lag(us, eu).millis()).isGreaterThan(20_000);
     }
 
     @Test

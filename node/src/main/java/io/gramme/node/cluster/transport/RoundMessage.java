@@ -104,8 +104,15 @@ public sealed interface RoundMessage extends Message {
      * @param epoch the oldest ring that one of its shards uses
      * @param process differs after each restart
      * @param settled whether the node has done its part, apart from push rounds, for a region that fills or leaves
+     * @param down the members of its region that the node considers down, whose lag its own includes; must not be modified
      */
-    record LagReport(Epoch epoch, long process, boolean settled, List<Lag> lags) implements RoundMessage, Reply {
+    record LagReport(Epoch epoch, long process, boolean settled, List<Lag> lags, BitSet down)
+            implements RoundMessage, Reply {
+        /** A report that includes no other member's lag. */
+        public LagReport(Epoch epoch, long process, boolean settled, List<Lag> lags) {
+            this(epoch, process, settled, lags, new BitSet());
+        }
+
         public LagReport {
             lags = List.copyOf(lags);
             if (lags.size() > Regions.MAX) {

@@ -218,14 +218,23 @@ public final class NodeRegions {
     }
 
     private void gather(Consumer<LagReport> onReport) {
+        // Determined first, so that the shards have taken over these members' lag before they report.
+        BitSet down = new BitSet();
+        Ring ring = view().ring();
+        if (ring != null) {
+            ring.localMembers().stream()
+                    .map(Member::index)
+                    .filter(snapshot(ring)::isGone)
+                    .forEach(down::set);
+        }
         Gather.onLoops(
                 ports.loops(),
                 ports.loops().get(0),
                 shard -> shards.get(shard).report(),
-                all -> onReport.accept(combine(all)));
+                all -> onReport.accept(combine(all, down)));
     }
 
-    private LagReport combine(List<LagReport> ofShards) {
+    private LagReport combine(List<LagReport> ofShards, BitSet down) {
         LagReport oldest = Collections.min(ofShards, Comparator.comparing(LagReport::epoch));
         List<Lag> lags = new ArrayList<>();
         for (Lag first : oldest.lags()) {
@@ -238,7 +247,7 @@ public final class NodeRegions {
             long millis = all.stream().mapToLong(Lag::millis).max().orElse(0);
             lags.add(new Lag(first.region(), millis, all.stream().allMatch(Lag::bounded), due));
         }
-        return new LagReport(oldest.epoch(), process, ofShards.stream().allMatch(LagReport::settled), lags);
+        return new LagReport(oldest.epoch(), process, ofShards.stream().allMatch(LagReport::settled), lags, down);
     }
 
     private void sample() {

@@ -36,8 +36,9 @@ public final class RegionStatus {
     }
 
     /**
-     * Returns the highest lag among a region's members, or {@code null} if none has reported one. Members that are down
-     * are left out while others report, because those have taken over their lag.
+     * Returns the highest lag among a region's members, or {@code null} if none has reported one. A member that is down
+     * is left out once the others report that they have taken over its lag. This node's own view is not enough: after a
+     * cut, it sees the members of another region return one by one.
      */
     public @Nullable RegionLag lag(int from, int to) {
         Reports known = reports;
@@ -47,7 +48,13 @@ public final class RegionStatus {
         List<Integer> members = indices(known, from);
         List<NodeReport> ofLive = reporting(
                 known, members.stream().filter(node -> !known.isGone(node)).toList(), to);
-        return combine(known, ofLive.isEmpty() ? reporting(known, members, to) : ofLive, to);
+        List<Integer> counted = members.stream()
+                .filter(node -> !known.isGone(node)
+                        || ofLive.isEmpty()
+                        || !ofLive.stream()
+                                .allMatch(last -> last.report().down().get(node)))
+                .toList();
+        return combine(known, reporting(known, counted, to), to);
     }
 
     /**

@@ -18,6 +18,7 @@ import io.gramme.node.cluster.transport.RoundMessage.RoundEnd;
 import io.gramme.node.cluster.transport.RoundMessage.RoundOffer;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRecords;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Regions;
 import java.util.ArrayList;
@@ -119,6 +120,7 @@ final class RoundWire {
             output.writeBoolean(lag.bounded());
             BoundedInput.writeBytes(output, lag.due().toByteArray());
         }
+        BoundedInput.writeBytes(output, report.down().toByteArray());
     }
 
     static LagReport readReport(Input input) {
@@ -133,7 +135,12 @@ final class RoundWire {
                     BoundedInput.flag(input),
                     BitSet.valueOf(BoundedInput.bytes(input, Partitions.MAX / Byte.SIZE))));
         }
-        return new LagReport(epoch, process, settled, lags);
+        return new LagReport(
+                epoch,
+                process,
+                settled,
+                lags,
+                BitSet.valueOf(BoundedInput.bytes(input, Member.MAX_INDICES / Byte.SIZE)));
     }
 
     private static void writeHead(Output output, int partition, Epoch epoch) {
