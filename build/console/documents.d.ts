@@ -42,6 +42,20 @@ interface RingDocument {
   members: {index: number; name: string}[];
   rows: number[][];
   targets?: number[][];
+  region?: string;
+  regions?: {name: string}[];
+}
+
+interface RegionDocument {
+  name: string;
+  state: string;
+  n: number;
+  home: boolean;
+  nodes: number;
+  nodesAlive: number;
+  roundTripMillis?: number;
+  progress?: {done: number; total: number};
+  lag: {to: string; seconds: number; partitionsDue: number; reportedSecondsAgo: number}[];
 }
 
 interface HintsDocument {

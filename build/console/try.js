@@ -7,6 +7,7 @@ import {Cluster, TRACE} from "./cluster.js";
 import {collectionSteps} from "./try-collections.js";
 import {documentSteps} from "./try-documents.js";
 import {feedSteps} from "./try-feed.js";
+import {regionSteps} from "./try-regions.js";
 import {strongSteps} from "./try-strong.js";
 import {watch} from "./watch.js";
 
@@ -43,6 +44,7 @@ async function picture(name) {
 
 /** @type {[string, () => Promise<void>][]} */
 const steps = [
+  ...regionSteps({page, cluster, open, see, press, picture}),
   [
     "a new node is staged with its cost, committed and tracked",
     async () => {

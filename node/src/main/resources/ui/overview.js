@@ -3,6 +3,7 @@ import {h} from "./lib/preact.module.js";
 import {charts} from "./loads.js";
 import {slowest} from "./metrics.js";
 import {empty, head, members, section} from "./parts.js";
+import {regions} from "./regions.js";
 import {shared} from "./state.js";
 import {brief, count, moment, open} from "./text.js";
 
@@ -106,6 +107,7 @@ export function overview() {
   return [
     head(title, about),
     (reasons.length > 0 || rest.length > 0) && h("ul", {class: "reasons", "aria-label": "Problems"}, reasons, rest),
+    regions(),
     charts(),
     section(
       "Recent events",
