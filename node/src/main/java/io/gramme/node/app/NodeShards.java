@@ -5,7 +5,9 @@ import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.requests.NodeRequests;
 import io.gramme.node.cluster.clocks.ClockSkewMonitor;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.service.Coordinators;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
@@ -22,8 +24,10 @@ import io.gramme.node.replication.strong.HomeLists;
 import io.gramme.node.replication.strong.RejoinMonitor;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.ring.Partitions;
+import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -85,6 +89,7 @@ final class NodeShards {
                         tasks,
                         config.repair().auditInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
+        repair.onStart(selected -> requestPushes(node.board().current(), selected));
         this.hints = new HintTotals(ports.loops(), this::hints);
         this.drain = new Drain(
                 new Drain.Ports(tasks, node.board(), ports.control().timers(), hints::view, this::turnClientsAway));
@@ -98,6 +103,21 @@ final class NodeShards {
         this.rejoins = monitorRejoins(node, membership);
         this.notices = serveNotices(node, membership);
         this.feeds = connectFeeds(own, membership);
+    }
+
+    /** A repair compares only the owners in this region, so the other regions are asked for what it may lack. */
+    private void requestPushes(ClusterView view, IntPredicate selected) {
+        Ring ring = view.ring();
+        Shards division = new Shards(all.size());
+        for (int p = 0;
+                ring != null && ring.regions().isSeveral() && p < partitions().count();
+                p++) {
+            if (selected.test(p) && ring.isOwner(p, view.selfIndex())) {
+                int partition = p;
+                NodeShard shard = all.get(division.of(partition));
+                shard.loop().loop().execute(() -> shard.regions().requestPush(partition));
+            }
+        }
     }
 
     private Partitions partitions() {

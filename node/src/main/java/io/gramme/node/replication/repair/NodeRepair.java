@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeRepair {
     private final Ports ports;
     private final List<ShardRepair> shards;
+    private Consumer<IntPredicate> onStart = partitions -> {};
 
     /**
      * The dependencies.
@@ -40,6 +42,11 @@ public final class NodeRepair {
     public NodeRepair(Ports ports, List<ShardRepair> shards) {
         this.ports = ports;
         this.shards = List.copyOf(shards);
+    }
+
+    /** Sets the listener for repairs that an operator starts, which receives the selected partitions. */
+    public void onStart(Consumer<IntPredicate> listener) {
+        onStart = listener;
     }
 
     /** Returns the node's background budget. */
@@ -96,6 +103,7 @@ public final class NodeRepair {
         String subject = partition == null ? "all partitions" : "partition " + partition;
         Task task = ports.tasks().begin(new Task.Start("repair", subject, run::cancel));
         if (task != null) {
+            onStart.accept(each -> partition == null || each == partition);
             Gather.<List<PairView>>onLoops(
                     ports.loops(),
                     ports.control(),

@@ -2180,7 +2180,7 @@ paths:
     post:
       tags: [operations]
       operationId: repair
-      summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node.
+      summary: Starts a task that runs an anti-entropy round with the other owners, for one partition or for all partitions of this node. It also asks the other regions to push those partitions, without waiting for them.
       parameters: [{name: partition, in: query, schema: {type: integer}}]
       responses: {"202": {$ref: "#/components/responses/Accepted"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Unavailable"}}
       x-elsewhere: {statuses: ["409"], test: StatusTableTest}
