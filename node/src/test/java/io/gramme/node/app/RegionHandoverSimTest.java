@@ -59,6 +59,47 @@ class RegionHandoverSimTest {
     }
 
     @Test
+    void aHomeRegionThatIsRemovedHandsOverBeforeItIsDropped() {
+        found("eu:3,us:3");
+        strong.put(0, "value");
+        Response lease = strong.send(0, "POST", "/v1/locks/b/job?ttl=5m", "");
+
+        scene.commit(0, new Edit.RemoveRegion(strong.regionId("eu"), false));
+        scene.runUntil("eu is dropped", () -> !scene.ring(3).regions().isSeveral());
+        strong.kill("eu");
+
+        assertThat(strong.firstRead(3).text()).isEqualTo("value");
+        assertThat(strong.send(4, "GET", "/v1/locks/b/job", "").json().path("token"))
+                .isEqualTo(lease.json().path("token"));
+        assertThat(strong.lossAlarms()).isEmpty();
+    }
+
+    @Test
+    void theSnapshotOfOneRegionRestoresTheCluster() throws IOException {
+        found("eu:3,us:3");
+        strong.put(0, "value");
+        strong.send(0, "PUT", "/v1/kv/b/plain", "plain");
+        scene.run(Duration.ofSeconds(2));
+        List<SimFiles> parts = List.of(scene.nodes.backUp(3), scene.nodes.backUp(4), scene.nodes.backUp(5));
+        long lostVersion = strong.put(0, "lost");
+        strong.kill("eu");
+        strong.kill("us");
+        for (int node : scene.in("us")) {
+            scene.nodes.replaceDisk(node, parts.get(node - 3));
+            scene.http.launch(node);
+        }
+        scene.run(Duration.ofSeconds(30));
+
+        strong.recover(3, "{\"lostRegion\": \"eu\"}");
+
+        assertThat(strong.firstRead(4).text()).isEqualTo("value");
+        assertThat(strong.put(4, "next")).isGreaterThan(lostVersion);
+        assertThat(strong.send(5, "GET", "/v1/kv/b/plain", "").text()).isEqualTo("plain");
+        untilEnded("us");
+        assertThat(strong.lossAlarms()).isNotEmpty();
+    }
+
+    @Test
     void theNewOwnersWaitForFormerOwnersThatIntersectEveryMajority() {
         found("eu:3,us:3");
         strong.blockCopies(node -> true);

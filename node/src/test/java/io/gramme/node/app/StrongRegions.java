@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.replication.coordinator.write.Gateway;
@@ -37,11 +39,15 @@ final class StrongRegions {
 
     /** @param settings names and values, alternating */
     StrongRegions(String layout, String... settings) {
+        this(1, layout, settings);
+    }
+
+    StrongRegions(long seed, String layout, String... settings) {
         Map<String, String> flags = new TreeMap<>();
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }
-        scene = RegionScene.found(layout, ROUND_TRIP, flags);
+        scene = RegionScene.found(seed, layout, ROUND_TRIP, flags);
         scene.cluster.enableStrongKeys();
         scene.run(Duration.ofSeconds(3));
     }
@@ -123,7 +129,8 @@ final class StrongRegions {
     private static boolean isCopy(Message message) {
         return message instanceof Request
                 && (message instanceof AntiEntropyMessage
-                        || message.getClass().getName().matches(".*(Relay|Round)Message.*"));
+                        || message instanceof RelayMessage
+                        || message instanceof RoundMessage);
     }
 
     /** Runs {@code gramme cluster recover} with this request body. */
