@@ -46,11 +46,15 @@ class RegionPurgeSimTest {
     @Test
     void aDeleteWithARemoteOwnerDownIsPurgedEverywhereOrNowhere() {
         found("eu:3,us:3");
+        // The owner has this tombstone, so no hint for it blocks that purge.
+        keys.delete(0, "earlier");
+        scene.run(SECOND);
         scene.nodes.kill(5);
         keys.delete(0, "k");
 
         scene.run(RegionKeys.PURGE);
         assertThat(keys.holders("k", 0, 1, 2, 3, 4)).hasSize(5);
+        assertThat(keys.holders("earlier", 0, 1, 2, 3, 4)).hasSize(5);
 
         scene.http.startNodes(5);
         untilPurged();
