@@ -64,9 +64,15 @@ final class Cluster {
      * @param secretsMade called after the secrets are generated and before they leave the first host
      */
     Duration found(Runnable secretsMade) throws IOException {
+        return found(List.of(), secretsMade);
+    }
+
+    /** @param options further options of {@code gramme init} */
+    Duration found(List<String> options, Runnable secretsMade) throws IOException {
         long begun = System.nanoTime();
         List<String> init = new ArrayList<>(List.of("init"));
         hosts.forEach(host -> init.add(host.name));
+        init.addAll(options);
         init.addAll(List.of("-o", "json"));
         JsonNode invited = JSON.readTree(type(hosts.get(0), init)).path("machines");
         secretsMade.run();
@@ -81,10 +87,22 @@ final class Cluster {
 
     /** Sets up and starts a node on another host. It owns no partitions until it {@linkplain #join joins}. */
     void add(Host host) throws IOException {
-        JsonNode invited = JSON.readTree(type(hosts.get(0), List.of("init", "--add", host.name, "-o", "json")));
+        add(host, List.of());
+    }
+
+    /** @param options further options of {@code gramme init --add} */
+    void add(Host host, List<String> options) throws IOException {
+        List<String> init = new ArrayList<>(List.of("init", "--add", host.name, "-o", "json"));
+        init.addAll(options);
+        JsonNode invited = JSON.readTree(type(hosts.get(0), init));
         hosts.add(host);
         clients.put(host, host.client(tls()));
         type(host, List.of("join", invited.path("machines").path(0).path("code").asText()));
+    }
+
+    /** Stops using hosts whose nodes are gone for good. */
+    void forget(List<Host> gone) {
+        hosts.removeAll(gone);
     }
 
     /** Makes an added node a member, and waits until its partitions have moved. */

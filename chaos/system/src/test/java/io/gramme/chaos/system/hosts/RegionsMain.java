@@ -1,0 +1,191 @@
+package io.gramme.chaos.system.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.client.Codec;
+import io.gramme.client.GrammeClient;
+import io.gramme.testkit.Await;
+import io.gramme.testkit.measure.CommandOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The entry point of {@code ./chaos/run regions}. It adds a second region to a cluster under load, cuts the link between
+ * them while both take writes and increments, and finally destroys the home region. The commands are those of
+ * {@code docs/how-to/add-and-remove-regions.md}. {@code chaos/hosts} provides the namespaces.
+ */
+public final class RegionsMain {
+    /** In each direction, for a round trip of 100 ms. */
+    private static final Link WIDE_AREA = new Link(0, 50);
+
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final Network network =
+            new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
+    private final List<Host> euHosts = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
+    private final List<Host> usHosts = List.of(network.add("n4"), network.add("n5"), network.add("n6"));
+    private final Cluster cluster = new Cluster(euHosts, HostsMain.property("program"), "regions");
+    private final long begun = System.nanoTime();
+
+    private RegionsMain() {
+        network.add("client");
+    }
+
+    public static void main(String[] arguments) {
+        int cutSeconds;
+        try {
+            cutSeconds = new CommandOptions("seconds=300", List.of(arguments)).number("seconds");
+        } catch (IllegalArgumentException invalid) {
+            System.err.println(invalid.getMessage() + "\nusage: ./chaos/run regions [--seconds N]");
+            System.exit(2);
+            return;
+        }
+        try {
+            new RegionsMain().run(cutSeconds);
+        } catch (Exception | AssertionError failure) {
+            failure.printStackTrace();
+            System.exit(1);
+        }
+        System.exit(0);
+    }
+
+    private void run(int cutSeconds) throws IOException, InterruptedException {
+        try {
+            link(WIDE_AREA);
+            cluster.found(List.of("--region", "eu"), () -> {});
+            cluster.awaitHealthy();
+            cluster.type(euHosts.get(0), List.of("bucket", "set", RegionLoad.COUNTERS, "siblings=merge"));
+            cluster.type(euHosts.get(0), List.of("cluster", "enable", "strong", "--yes"));
+            RegionLoad eu = load("eu", euHosts);
+            eu.start();
+            RegionLoad us = addRegion(eu);
+            us.start();
+            cut(eu, us, cutSeconds);
+            destroyHome(eu, us);
+        } finally {
+            cluster.killAll();
+        }
+    }
+
+    private RegionLoad load(String region, List<Host> hosts) {
+        GrammeClient.Builder builder = GrammeClient.builder()
+                .trust(cluster.authority())
+                .token(cluster.token())
+                .attemptTimeout(Duration.ofSeconds(5))
+                .requestTimeout(Duration.ofSeconds(30));
+        hosts.forEach(host -> builder.endpoint(Cluster.data(host).toString()));
+        return new RegionLoad(region, builder.region(region).build());
+    }
+
+    private void link(Link link) {
+        euHosts.forEach(one -> usHosts.forEach(other -> network.link(one, other, link)));
+    }
+
+    private RegionLoad addRegion(RegionLoad eu) throws IOException {
+        for (Host host : usHosts) {
+            cluster.add(host, List.of("--region", "us"));
+        }
+        Await.until("the new nodes are not known", PATIENCE, 250, () -> {
+            JsonNode waiting =
+                    cluster.answer(euHosts.get(0), "/v1/admin/members").path("withoutSeat");
+            return waiting.size() == usHosts.size() ? "" : waiting.toString();
+        });
+        List<String> before = List.copyOf(eu.written.keySet());
+        log("adding the region us; " + eu);
+        cluster.type(euHosts.get(0), List.of("plan", "region", "add", "us", "--n", "3", "--commit", "--yes"));
+        cluster.awaitHealthy();
+        RegionLoad us = load("us", usHosts);
+        assertThat(before).isNotEmpty();
+        assertThat(us.missing(before)).as("the keys that the new region lacks").isEmpty();
+        log("us is serving, and has all " + before.size() + " earlier keys");
+        return us;
+    }
+
+    private void cut(RegionLoad eu, RegionLoad us, int seconds) throws InterruptedException {
+        TimeUnit.SECONDS.sleep(5);
+        link(Link.CUT);
+        log("the link is cut; " + eu + "; " + us);
+        List<Long> before = List.of(eu.incremented(), us.incremented());
+        TimeUnit.SECONDS.sleep(seconds);
+        assertThat(eu.incremented() - before.get(0))
+                .as("the increments of eu in the cut")
+                .isGreaterThan(seconds);
+        assertThat(us.incremented() - before.get(1))
+                .as("the increments of us in the cut")
+                .isGreaterThan(seconds);
+        assertThat(us.missing(List.of("eu-" + (eu.written.size() - 1))))
+                .as("a write during the cut")
+                .isNotEmpty();
+        for (Host host : cluster.hosts()) {
+            assertThat(cluster.answer(host, "/v1/admin/hints").path("pending").asInt(-1))
+                    .as("the hints on %s", host)
+                    .isZero();
+        }
+        System.out.print(cluster.type(usHosts.get(0), List.of("cluster", "regions")));
+        link(WIDE_AREA);
+        log("the link is back; " + eu + "; " + us);
+        cluster.type(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
+        log("the regions have caught up under load");
+        eu.stop();
+        us.stop();
+        cluster.type(euHosts.get(0), List.of("cluster", "wait", "--for", "caught-up", "--timeout", "80s"));
+        for (RegionLoad reader : List.of(eu, us)) {
+            assertThat(reader.missing(eu.written.keySet()))
+                    .as("the keys of eu missing in " + reader.region)
+                    .isEmpty();
+            assertThat(reader.missing(us.written.keySet()))
+                    .as("the keys of us missing in " + reader.region)
+                    .isEmpty();
+            for (int i = 0; i < RegionLoad.COUNTER_KEYS; i++) {
+                assertThat(reader.count(i))
+                        .as("counter %d in %s", i, reader.region)
+                        .isEqualTo(eu.increments.get(i) + us.increments.get(i));
+            }
+        }
+        log("no request has failed, both regions have every key, and every counter is exact");
+    }
+
+    /** The link fails first, so that the region takes acknowledged writes with it. */
+    private void destroyHome(RegionLoad eu, RegionLoad us) throws InterruptedException {
+        long strongCount =
+                us.client.strongBucket("stock", Codec.utf8(), Codec.utf8()).add("apples", 5);
+        eu.start();
+        us.start();
+        TimeUnit.SECONDS.sleep(10);
+        link(Link.CUT);
+        Instant cutAt = Instant.now();
+        TimeUnit.SECONDS.sleep(5);
+        eu.stop();
+        euHosts.forEach(cluster::kill);
+        TimeUnit.SECONDS.sleep(15);
+        log("eu is destroyed; " + eu);
+        JsonNode report = cluster.answer(usHosts.get(0), "/v1/admin/regions").at("/regions/0");
+        Instant since = Instant.parse(report.path("replicatedUntil").asText());
+        cluster.type(usHosts.get(0), List.of("cluster", "recover", "--lost-region", "eu", "--yes"));
+        cluster.forget(euHosts);
+        cluster.awaitHealthy();
+        us.stop();
+        assertThat(since).as("the reported time").isBetween(cutAt.minusSeconds(10), cutAt);
+        List<String> lost = us.missing(eu.written.keySet());
+        assertThat(lost)
+                .as("the lost keys")
+                .isNotEmpty()
+                .allMatch(key -> !eu.written.get(key).isBefore(since));
+        assertThat(us.missing(us.written.keySet())).as("the keys of us").isEmpty();
+        assertThat(us.client.strongBucket("stock", Codec.utf8(), Codec.utf8()).add("apples", 1))
+                .as("a strong key in its new home")
+                .isEqualTo(strongCount + 1);
+        log("us is healthy without a restart or a failed request. Gramme reported a loss from "
+                + Duration.between(since, cutAt).toMillis() + " ms before the cut, and all " + lost.size()
+                + " missing keys are later than that");
+    }
+
+    private void log(String text) {
+        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), text);
+    }
+}
