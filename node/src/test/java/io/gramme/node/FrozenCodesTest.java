@@ -49,6 +49,9 @@ class FrozenCodesTest {
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
             local, majority, each
+            filling, serving, leaving
+            stored, missed
+            relay, compare, push
             log_live, log_dead, index, free
             none, partial, unknown
             not ready 0, overloaded 1, draining 2, unsupported 3, expired 4, malformed 5, unfounded 6, busy 7

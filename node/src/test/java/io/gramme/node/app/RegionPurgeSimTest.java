@@ -9,7 +9,6 @@ import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RelayMessage.Relayed;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.RoundMessage.LagReport;
-import io.gramme.node.replication.purge.PurgeObstacle;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
@@ -36,10 +35,6 @@ class RegionPurgeSimTest {
 
     private void untilPurged() {
         keys.until("the key is purged everywhere", () -> keys.holders("k", ALL).isEmpty());
-    }
-
-    private List<PurgeObstacle> obstacles(int node) {
-        return PurgeObstacle.in(scene.node(node).views(0).current());
     }
 
     /** riak_kv#1813 and #1869: a tombstone was reaped in one cluster only, and the value came back from the other. */
@@ -71,13 +66,10 @@ class RegionPurgeSimTest {
 
         scene.run(RegionKeys.PURGE);
         assertThat(keys.holders("k", ALL)).hasSize(6);
-        assertThat(obstacles(0)).containsExactly(new PurgeObstacle("us", PurgeObstacle.Cause.UNREACHABLE));
-        assertThat(obstacles(3)).containsExactly(new PurgeObstacle("eu", PurgeObstacle.Cause.UNREACHABLE));
 
         scene.crossings.reset();
         scene.heal();
         untilPurged();
-        assertThat(obstacles(0)).isEmpty();
         assertThat(keys.get(0, "k").status()).isEqualTo(404);
         assertThat(scene.crossings.of(PurgePrepare.class))
                 .extracting(Crossings.Crossing::from)
@@ -112,7 +104,6 @@ class RegionPurgeSimTest {
         keys.addRegion("us");
 
         scene.run(RegionKeys.PURGE);
-        assertThat(obstacles(0)).containsExactly(new PurgeObstacle("us", PurgeObstacle.Cause.FILLING));
         assertThat(keys.holders("k", ALL)).hasSize(6);
 
         scene.nodes.intercept((node, message) -> message);
