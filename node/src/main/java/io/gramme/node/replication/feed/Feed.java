@@ -6,8 +6,8 @@ import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
 import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.replication.coordinator.Outcome;
-import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Partitions;
@@ -128,7 +128,7 @@ public final class Feed {
     private void follow(Map<Integer, Place> places) {
         Ring newest = Objects.requireNonNullElse(ports.shard().views().current().ring(), ring());
         ring = newest;
-        RequestFailure leaving = RegionStatus.refusal(newest);
+        RequestFailure leaving = ServingCheck.refusal(newest);
         if (leaving != null) {
             fail(leaving);
         }

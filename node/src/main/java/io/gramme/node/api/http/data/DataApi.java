@@ -14,8 +14,8 @@ import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -147,7 +147,7 @@ public final class DataApi {
     private boolean isClosed(HttpExchange exchange, String path) {
         ClusterView view = services.views().current();
         Ring known = view.ring();
-        RequestFailure closed = known == null ? null : RegionStatus.refusal(view, known);
+        RequestFailure closed = known == null ? null : ServingCheck.refusal(view, known);
         if (closed == null || DATA_PATHS.stream().noneMatch(path::startsWith)) {
             return false;
         }

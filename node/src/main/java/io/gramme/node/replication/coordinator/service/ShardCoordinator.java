@@ -15,10 +15,10 @@ import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
-import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.StrongLevel;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.BucketListing;
@@ -136,7 +136,7 @@ public final class ShardCoordinator {
     /** Lists one page, using this node's other shards for their partitions. */
     void list(ListRequest request, OtherShards neighbours, Consumer<ListResult> onResult) {
         Ring ring = shard.ports.views().current().ring();
-        RequestFailure closed = ring == null ? null : RegionStatus.refusal(ring);
+        RequestFailure closed = ring == null ? null : ServingCheck.refusal(ring);
         if (ring == null) {
             onResult.accept(Admission.starting());
         } else if (closed != null) {
@@ -237,7 +237,7 @@ public final class ShardCoordinator {
 
     private <R> void start(KeyRequest<R> request, Consumer<R> finish) {
         Route route = shard.route(request.key());
-        RequestFailure closed = route == null ? null : RegionStatus.refusal(route.ring());
+        RequestFailure closed = route == null ? null : ServingCheck.refusal(route.ring());
         if (route == null) {
             finish.accept(request.failed(Admission.starting()));
         } else if (closed != null) {

@@ -13,9 +13,9 @@ import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -136,7 +136,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                     new NotServed(Refusal.Reason.OVERLOADED, shard.ports.gate().retryAfterMillis()));
             return;
         }
-        RequestFailure closed = RegionStatus.refusal(route.ring());
+        RequestFailure closed = ServingCheck.refusal(route.ring());
         RequestFailure refusal = closed != null ? closed : local.admit(request, route);
         if (refusal != null) {
             finish.accept(refusal);

@@ -4,8 +4,8 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
-import io.gramme.node.replication.coordinator.RegionStatus;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
@@ -88,7 +88,7 @@ final class WideConditions {
         QuorumRead.Merged read =
                 outcome instanceof QuorumRead.Missed missed ? missed.uncovered() : (QuorumRead.Merged) outcome;
         Route now = Invariants.present(shard.route(write.key()), "a ring is never forgotten");
-        RequestFailure closed = RegionStatus.refusal(now.ring());
+        RequestFailure closed = ServingCheck.refusal(now.ring());
         boolean sameRole =
                 now.preferences().selfIsOwner() == route.preferences().selfIsOwner();
         if (read == null) {

@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a node's region serves clients. A filling region lacks data, and a leaving one must take no new writes. */
-public final class RegionStatus {
+public final class ServingCheck {
     private static final int RETRY_MILLIS = 1_000;
 
-    private RegionStatus() {}
+    private ServingCheck() {}
 
     /** Like {@link #refusal(Ring)}, but also refuses requests once another region reports that this node was removed. */
     public static @Nullable RequestFailure refusal(ClusterView view, Ring ring) {
