@@ -172,6 +172,19 @@ class RegionQuorumSimTest {
     }
 
     @Test
+    void aConsistentReadFromASmallRegionWaitsForAMajorityOfALargerOne() {
+        TestRegions uneven = new TestRegions("eu", "us", "us", "us");
+        uneven.putOnlyIn("eu", "a");
+        uneven.owner("us", 1).writer.pause();
+        uneven.owner("us", 2).writer.pause();
+
+        ReadResult result =
+                uneven.owner("eu", 0).get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
+
+        assertThat(result).isInstanceOf(RequestFailure.class);
+    }
+
+    @Test
     void aSessionFromAnotherRegionIsServedFromThereAndRepairsThisOne() {
         CausalContext seen = regions.putOnlyIn("us", "a").context();
 

@@ -29,9 +29,12 @@ import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.Ownership;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,61 @@ class RelaySimTest {
         cluster.runFor(100);
 
         assertThat(held(gateway)).containsExactly("a");
+    }
+
+    @Test
+    void aWriteIsRelayedToARegionThatWasAddedDuringItsQuorumRead() {
+        Ring alone = TestCluster.initialRing(4, 3, 16);
+        cluster.publish(movedIn("eu"));
+        IntStream.range(0, 4).mapToObj(cluster::node).forEach(node -> node.publish(alone));
+        cluster.network.tap((message, bytes) -> coordinator.publish(cluster.ring()));
+        Preconditions absent = new Preconditions(List.of(), true, false);
+
+        WriteResult result =
+                coordinator.put(write("a", LOCAL).withOptions(new WriteRequest.Options(1, null, absent, false)));
+        cluster.runFor(100);
+
+        assertThat(result).isInstanceOf(WriteResult.Written.class);
+        assertThat(held(gateway)).containsExactly("a");
+    }
+
+    /** Starts to move the key's partition in us from its last owner to the fallback, and returns that node. */
+    private TestNode startMove() {
+        TestNode gaining = regions.fallback("us");
+        ReplicaSet current = regions.region("us").current(cluster.ring().partition(KEY));
+        Map<Integer, Ownership.ReplicaSets> move = Map.of(
+                cluster.ring().partition(KEY),
+                new Ownership.ReplicaSets(current, ReplicaSet.of(current.owner(0), current.owner(1), gaining.index)));
+        cluster.publish(regions.next(
+                "us", (before, epoch) -> before.withOwnership(before.ownership().with(move, epoch))));
+        return gaining;
+    }
+
+    @Test
+    void theGatewayOfAMovingPartitionWritesToBothReplicaSets() {
+        TestNode gaining = startMove();
+
+        assertThat(regions.put(coordinator, "a", EACH)).isInstanceOf(WriteResult.Written.class);
+        cluster.runFor(100);
+
+        assertThat(held(gaining)).containsExactly("a");
+        assertThat(regions.owners("us"))
+                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a"));
+    }
+
+    @Test
+    void aRelayThatMissesTheTargetReplicaSetIsAcknowledgedOnlyIfTheOwnersRecordTheMiss() {
+        cluster.kill(startMove());
+        cluster.kill(regions.owner("us", 1));
+
+        assertThat(regions.put(coordinator, "a", EACH)).isInstanceOf(WriteResult.Written.class);
+        assertThat(cluster.nodes)
+                .filteredOn(node -> !node.missed.isEmpty())
+                .containsExactlyInAnyOrder(gateway, regions.owner("us", 2));
+
+        cluster.nodes.forEach(node -> node.refusesMarks = true);
+        assertThat(regions.put(coordinator, "b", EACH)).isInstanceOf(RequestFailure.class);
+        assertThat(regions.ended).containsExactly("us answered", "us FAILED");
     }
 
     @Test

@@ -264,15 +264,17 @@ public final class WideRead {
     /** Stores the record on R owners of each region that returned less, so that no later read of this kind does. */
     private void writeBack(KeyRecord record, AchievedQuorum achieved) {
         RegionWait wait = new RegionWait(shard, route, goal, deadlineNanos);
-        Relays.Parcel parcel = null;
+        byte[] wire = null;
         for (Question question : questions) {
             if (question.record != null && question.record.sameVersions(record)) {
                 wait.add(question.call);
             } else if (goal.needed() > 0) {
-                NamedQuorum owners = new NamedQuorum(level.count(), level.count());
-                parcel = parcel != null
-                        ? parcel
-                        : new Relays.Parcel(route.partition(), request.key(), RecordCodec.encode(record), owners);
+                wire = wire != null ? wire : RecordCodec.encode(record);
+                // The default R of a region with another N is its own majority.
+                int owners =
+                        level.in(question.region.current(route.partition())).count();
+                Relays.Parcel parcel =
+                        new Relays.Parcel(route.partition(), request.key(), wire, new NamedQuorum(owners, owners));
                 wait.add(relays.writeBack(question.region, parcel, client(ReplicaAction.RELAY), wait::decide));
             }
         }

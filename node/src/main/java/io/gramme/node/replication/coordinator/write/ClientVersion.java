@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -14,6 +15,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /** The version that a client's write created, or that an earlier attempt of it did. Turns the quorum into a result. */
@@ -73,13 +75,17 @@ final class ClientVersion implements Replication.Subject {
         return write.deadlineNanos();
     }
 
+    /** Relays under the newest ring, because a region may have been added while the write was reading a quorum. */
     @Override
     public void onRoute(Route route, byte[] wire) {
-        if (relayed == null && route.ring().regions().isSeveral()) {
+        Ring newest = shard().ports.views().current().ring();
+        if (relayed == null && newest != null && newest.regions().isSeveral()) {
             relayed = new RelayedWrite(write.relays(), write.request(), write.regions(), write.deadlineNanos());
         }
         if (relayed != null) {
-            relayed.send(route, wire);
+            boolean outdated = newest != null && newest.epoch().isAfter(route.epoch());
+            relayed.send(
+                    outdated ? Invariants.present(shard().route(route.partition()), "a ring is known") : route, wire);
         }
     }
 
