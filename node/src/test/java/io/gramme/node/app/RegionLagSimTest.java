@@ -104,6 +104,35 @@ class RegionLagSimTest {
     }
 
     @Test
+    void aRestartedOwnerTakesOverTheLagOfACoordinatorThatDiedWithIt() {
+        found("eu:3,us:3");
+        scene.cut("us");
+        replicas.put(0, "k", "v");
+        scene.run(Duration.ofMinutes(1));
+
+        scene.nodes.kill(0);
+        scene.nodes.kill(1);
+        scene.http.launch(1);
+        scene.run(Duration.ofSeconds(10));
+
+        assertThat(replicas.lag(1, "us").millis()).isBetween(68_000L, 72_000L);
+    }
+
+    @Test
+    void aRestartedOwnerDoesNotTakeOverTheLagOfADeadMemberAgain() {
+        found("eu:3,us:3");
+        scene.nodes.kill(0);
+        scene.run(Duration.ofMinutes(1));
+
+        scene.cut("us");
+        scene.nodes.kill(1);
+        scene.http.launch(1);
+        scene.run(Duration.ofSeconds(10));
+
+        assertThat(replicas.lag(1, "us").millis()).isLessThan(25_000);
+    }
+
+    @Test
     void anOwnerPushesWhatAHintBringsIt() {
         found("eu:5,us:3");
         int[] owners = replicas.owners("eu", "k");

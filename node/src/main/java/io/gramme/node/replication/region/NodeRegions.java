@@ -267,7 +267,10 @@ public final class NodeRegions {
                 complete(ready, ring.epoch());
             }
             if (++samples % SAVE_EVERY_TICKS == 0) {
-                saved.save(reports);
+                // This node's own report already includes the lag of the members that are down.
+                Map<Integer, NodeReport> kept = new TreeMap<>(reports);
+                kept.keySet().removeIf(own.down()::get);
+                saved.save(kept);
             }
         });
     }

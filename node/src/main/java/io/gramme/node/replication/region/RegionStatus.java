@@ -4,9 +4,18 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,34 +36,56 @@ public final class RegionStatus {
 
     /** Returns this node's lag towards a region, or {@code null} for its own, a leaving or an unknown region. */
     public @Nullable RegionLag ownLag(int to) {
-        return reports == null ? null : lagOf(reports.view().selfIndex(), to);
-    }
-
-    /** Returns a member's lag towards a region, or {@code null} if it has not reported one. */
-    public @Nullable RegionLag lagOf(int node, int to) {
-        return reports == null ? null : combine(reports, reporting(reports, List.of(node), to), to);
+        return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), to);
     }
 
     /**
      * Returns the highest lag among a region's members, or {@code null} if none has reported one. A member that is down
-     * is left out once the others report that they have taken over its lag. This node's own view is not enough: after a
-     * cut, it sees the members of another region return one by one.
+     * is left out once the others report that they have taken over its lag, unless a write quorum of some partition's
+     * owners is down. This node's own view is not enough: after a cut, it sees the members of another region return one
+     * by one.
      */
     public @Nullable RegionLag lag(int from, int to) {
         Reports known = reports;
-        if (known == null) {
+        Region region = known == null ? null : known.ring().regions().byId(from);
+        if (known == null || region == null) {
             return null;
         }
         List<Integer> members = indices(known, from);
         List<NodeReport> ofLive = reporting(
                 known, members.stream().filter(node -> !known.isGone(node)).toList(), to);
-        List<Integer> counted = members.stream()
-                .filter(node -> !known.isGone(node)
-                        || ofLive.isEmpty()
-                        || !ofLive.stream()
-                                .allMatch(last -> last.report().down().get(node)))
-                .toList();
-        return combine(known, reporting(known, counted, to), to);
+        Set<Integer> takenOver = members.stream()
+                .filter(node -> known.isGone(node) && isTakenOver(node, ofLive))
+                .collect(Collectors.toSet());
+        if (!takenOver.isEmpty() && includeWriteQuorum(known.ring(), region, takenOver)) {
+            takenOver.removeIf(node -> !known.ring().isLost(node));
+        }
+        return combine(
+                known,
+                members.stream().filter(node -> !takenOver.contains(node)).toList(),
+                to);
+    }
+
+    private static boolean isTakenOver(int node, List<NodeReport> ofOthers) {
+        return !ofOthers.isEmpty()
+                && ofOthers.stream().allMatch(last -> last.report().down().get(node));
+    }
+
+    /** Whether these nodes, not counting lost ones, may be the only owners that hold some acknowledged write. */
+    private boolean includeWriteQuorum(Ring ring, Region region, Set<Integer> nodes) {
+        return replicaSets(ring, region)
+                .anyMatch(owners -> Arrays.stream(owners.toArray())
+                                .filter(owner -> nodes.contains(owner) && !ring.isLost(owner))
+                                .count()
+                        >= smallestQuorum(owners));
+    }
+
+    private static Stream<ReplicaSet> replicaSets(Ring ring, Region region) {
+        return IntStream.range(0, ring.shape().partitions().count()).mapToObj(region::current);
+    }
+
+    private int smallestQuorum(ReplicaSet owners) {
+        return Math.min(writeQuorum, owners.size() / 2 + 1);
     }
 
     /**
@@ -62,17 +93,37 @@ public final class RegionStatus {
      * members is in another serving region. Empty if that is not known for all of them, so that any write may be
      * missing.
      */
-    public OptionalLong missingSinceMillis(int region) {
+    public OptionalLong missingSinceMillis(int regionId) {
         Reports known = reports;
-        if (known == null) {
+        Region region = known == null ? null : known.ring().regions().byId(regionId);
+        if (known == null || region == null) {
             return OptionalLong.empty();
         }
-        long since = indices(known, region).stream()
-                .filter(node -> !known.ring().isLost(node))
+        long since = accountable(known, region).stream()
                 .mapToLong(node -> safeUntilMillis(known, node))
                 .min()
                 .orElse(0);
         return since == 0 ? OptionalLong.empty() : OptionalLong.of(since);
+    }
+
+    /**
+     * Returns the members whose reports cover all writes of a region. Only the reports decide which members are down,
+     * because this node sees all members of a lost region as down. Those members are left out only if they are fewer
+     * than a write quorum: they may merely be cut off, and act as each other's fallbacks.
+     */
+    private List<Integer> accountable(Reports known, Region region) {
+        List<Integer> members = indices(known, region.id()).stream()
+                .filter(node -> !known.ring().isLost(node))
+                .toList();
+        BitSet down = reportsOf(known, members).stream()
+                .max(Comparator.comparingLong(NodeReport::askedMillis))
+                .map(newest -> newest.report().down())
+                .orElseGet(BitSet::new);
+        List<Integer> up = members.stream().filter(node -> !down.get(node)).toList();
+        boolean covered = members.stream().filter(down::get).allMatch(node -> isTakenOver(node, reportsOf(known, up)))
+                && replicaSets(known.ring(), region)
+                        .allMatch(owners -> members.size() - up.size() < smallestQuorum(owners));
+        return covered ? up : members;
     }
 
     private static long safeUntilMillis(Reports known, int node) {
@@ -111,14 +162,18 @@ public final class RegionStatus {
         return known.ring().members().in(region).stream().map(Member::index).toList();
     }
 
+    private static List<NodeReport> reportsOf(Reports known, List<Integer> nodes) {
+        return nodes.stream().map(known.byNode()::get).filter(Objects::nonNull).toList();
+    }
+
     private static List<NodeReport> reporting(Reports known, List<Integer> nodes, int to) {
-        return nodes.stream()
-                .map(known.byNode()::get)
-                .filter(last -> last != null && last.report().towards(to) != null)
+        return reportsOf(known, nodes).stream()
+                .filter(last -> last.report().towards(to) != null)
                 .toList();
     }
 
-    private static @Nullable RegionLag combine(Reports known, List<NodeReport> all, int to) {
+    private static @Nullable RegionLag combine(Reports known, List<Integer> nodes, int to) {
+        List<NodeReport> all = reporting(known, nodes, to);
         long millis = 0;
         long completeUntil = Long.MAX_VALUE;
         long oldest = 0;
@@ -130,6 +185,8 @@ public final class RegionStatus {
             oldest = Math.max(oldest, known.ageMillis(last));
             due.or(lag.due());
         }
-        return all.isEmpty() ? null : new RegionLag(millis, due.cardinality(), completeUntil, oldest);
+        return all.isEmpty()
+                ? null
+                : new RegionLag(millis, due.cardinality(), completeUntil, oldest, all.size() < nodes.size());
     }
 }

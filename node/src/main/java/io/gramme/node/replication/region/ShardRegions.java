@@ -230,8 +230,9 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         links.put(region, link);
         flushed = false;
         Lag last = savedLag(region);
+        long since = savedSince(region);
         owned().forEach(partition -> {
-            link.backlog.mark(partition, savedSince(region));
+            link.backlog.mark(partition, since);
             if (last == null || !last.bounded()) {
                 link.backlog.neverPushed(partition);
             }
@@ -243,8 +244,13 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         return own == null ? null : own.report().towards(region);
     }
 
+    /** Includes the saved lag of the other members of this region, which may have died along with this node. */
     private long savedSince(int region) {
-        return since(saved.get(ports.views().current().selfIndex()), region);
+        Ring ring = Invariants.present(followed, "a link exists only under a ring");
+        return ring.localMembers().stream()
+                .mapToLong(member -> since(saved.get(member.index()), region))
+                .min()
+                .orElseGet(ports::nowMillis);
     }
 
     /** Returns the time of the oldest write that a region may lack according to a report; without one, the present. */

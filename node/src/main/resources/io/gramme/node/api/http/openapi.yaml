@@ -2111,7 +2111,7 @@ paths:
                         nodesAlive: {type: integer}
                         voters: {type: integer}
                         roundTripMillis: {type: integer, description: From this node to the region's nearest member. Absent if none responds.}
-                        replicatedUntil: {type: string, format: date-time, description: "Every earlier write of the region is also in another serving region. If the region is lost, later writes may be missing. Absent if unknown."}
+                        replicatedUntil: {type: string, format: date-time, description: "Every earlier write of the region is also in another serving region, unless it had less than the configured W and only nodes that are down hold it. If the region is lost, later writes may be missing. Absent if unknown."}
                         progress:
                           type: object
                           description: Present while the region is filling or leaving.
@@ -2122,7 +2122,7 @@ paths:
                             waitingFor: {type: array, items: {type: string}, description: "The nodes that do not report, or still have hints or purge ledgers to transfer."}
                         lag:
                           type: array
-                          description: From this region to each other one. There is none from a filling region or to a leaving one.
+                          description: From this region to each other one. There is none from a filling region or to a leaving one, or while the report of a member is missing.
                           items:
                             type: object
                             required: [to, seconds, partitionsDue, reportedSecondsAgo]

@@ -82,7 +82,8 @@ public final class RegionRoutes implements AdminRoutes {
     }
 
     private static void lag(ArrayNode lags, Region to, @Nullable RegionLag lag) {
-        if (lag != null) {
+        // A partial lag may be too low, and operators wait for a low one before they switch regions.
+        if (lag != null && !lag.partial()) {
             lags.addObject()
                     .put("to", to.name())
                     .put("seconds", lag.millis() / 1_000.0)
