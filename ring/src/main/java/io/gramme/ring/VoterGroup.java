@@ -52,17 +52,11 @@ public record VoterGroup(List<Integer> nodes) {
     /**
      * Chooses the voters for a ring version with the given members. Previous voters that are active and alive stay.
      * Vacancies go to live active members, preferring zones that the group lacks and then the lowest index. A dead
-     * member is chosen only if there are too few live ones.
+     * member is chosen only if there are too few live ones. Each region fills its own {@linkplain VoterSeats seats}.
      *
      * @param previous the previous voters; empty at bootstrap
      * @param dead the nodes that cannot be relied on: dead, or restored and not yet named by a later ring version
      */
-    public static VoterGroup choose(Members members, List<Integer> previous, Set<Integer> dead) {
-        List<Member> activeInRing = members.activeInRing();
-        return new VoterGroup(choose(activeInRing, sizeFor(activeInRing.size()), previous, dead));
-    }
-
-    /** Chooses each region's voters by the same rules, among its own members; see {@link VoterSeats}. */
     public static VoterGroup choose(Members members, Regions regions, List<Integer> previous, Set<Integer> dead) {
         List<Integer> voters = new ArrayList<>();
         VoterSeats.of(members, regions)

@@ -35,8 +35,11 @@ final class VoterSeats {
     }
 
     private static Map<Integer, Integer> inTurn(Map<Integer, Integer> active) {
-        int members = active.values().stream().mapToInt(Integer::intValue).sum();
-        int left = Math.min(VoterGroup.MAX_SIZE, members % 2 == 0 ? members - 1 : members);
+        // With a third seat, a region would hold the majority by itself.
+        int candidates = active.values().stream()
+                .mapToInt(members -> Math.min(members, 2))
+                .sum();
+        int left = Math.min(VoterGroup.MAX_SIZE, candidates % 2 == 0 ? candidates - 1 : candidates);
         Map<Integer, Integer> seats = new TreeMap<>();
         for (int turn = 1; left > 0; turn++) {
             for (Map.Entry<Integer, Integer> region : active.entrySet()) {

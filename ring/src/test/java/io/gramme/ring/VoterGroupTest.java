@@ -10,6 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class VoterGroupTest {
+    private static final Regions ONE_REGION = ring(8, 3, 3, 3).regions();
+
     @ParameterizedTest
     @CsvSource({"1,1", "2,1", "3,3", "6,3", "7,5", "20,5"})
     void hasOneMemberUpToTwoNodesThreeUpToSixFiveFromSeven(int nodes, int size) {
@@ -28,9 +30,10 @@ class VoterGroupTest {
     @Test
     void keepsLiveDecidersAndReplacesDeadOnesByLiveMembers() {
         Members members = ring(8, 3, 6, 3).members();
-        assertThat(VoterGroup.choose(members, List.of(1, 4, 5), Set.of()).nodes())
+        assertThat(VoterGroup.choose(members, ONE_REGION, List.of(1, 4, 5), Set.of())
+                        .nodes())
                 .containsExactly(1, 4, 5);
-        VoterGroup next = VoterGroup.choose(members, List.of(1, 4, 5), Set.of(4));
+        VoterGroup next = VoterGroup.choose(members, ONE_REGION, List.of(1, 4, 5), Set.of(4));
         assertThat(next.nodes()).contains(1, 5).hasSize(3).doesNotContain(4);
     }
 
@@ -38,7 +41,7 @@ class VoterGroupTest {
     void neverNamesAMemberWithoutASeat() {
         Members members = ring(8, 3, 5, 3).members();
         Member leaving = members.all().get(2).withState(MemberState.LEAVING);
-        assertThat(VoterGroup.choose(members.with(List.of(leaving)), List.of(0, 1, 2), Set.of())
+        assertThat(VoterGroup.choose(members.with(List.of(leaving)), ONE_REGION, List.of(0, 1, 2), Set.of())
                         .nodes())
                 .hasSize(3)
                 .doesNotContain(2);
@@ -47,7 +50,8 @@ class VoterGroupTest {
     @Test
     void keepsItsSizeWithDeadMembersWhenLiveOnesRunOut() {
         Members members = ring(8, 3, 4, 3).members();
-        assertThat(VoterGroup.choose(members, List.of(0, 1, 2), Set.of(0, 1, 3)).nodes())
+        assertThat(VoterGroup.choose(members, ONE_REGION, List.of(0, 1, 2), Set.of(0, 1, 3))
+                        .nodes())
                 .contains(2)
                 .hasSize(3);
     }

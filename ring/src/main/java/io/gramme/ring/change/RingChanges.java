@@ -88,21 +88,33 @@ public final class RingChanges {
             return refused(Reason.NOTHING_TO_DO, "ring " + ring.epoch() + " has no moves in progress");
         }
         Members members = MembersAfterCancel.of(ring);
+        for (Region region : ring.regions().all()) {
+            if (region.ownership().pending() > 0
+                    && members.activeIn(region.id()).isEmpty()) {
+                return refused(
+                        Reason.NO_NODES,
+                        "cancelling would leave no active member"
+                                + (ring.regions().isSeveral() ? " in region " + region.name() : "")
+                                + ", because all current owners are lost; let the moves finish, or commit another plan");
+            }
+        }
         return next(ring, members, at -> ring.regions().map(region -> cancelled(ring, region, members, at)), dead);
     }
 
     private static Region cancelled(Ring ring, Region region, Members members, Epoch at) {
         Map<Integer, ReplicaSets> rows = new TreeMap<>();
         int largest = 0;
+        int largestTarget = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             rows.put(p, new ReplicaSets(region.current(p), ReplicaSet.EMPTY));
             largest = Math.max(largest, region.current(p).size());
+            largestTarget = Math.max(largestTarget, region.target(p).size());
         }
         // Replica sets are also smaller than N if the region has too few nodes. That is no reason to lower N.
-        boolean changesN = ring.level().number() >= Regions.LEVEL
-                && region.ownership().pending() > 0
-                && (largest > region.replicas()
-                        || largest < members.activeIn(region.id()).size());
+        boolean wasRaised = largestTarget > largest
+                && largest < members.activeIn(region.id()).size();
+        boolean wasLowered = largestTarget > 0 && largest > region.replicas();
+        boolean changesN = ring.level().number() >= Regions.LEVEL && (wasRaised || wasLowered);
         return (changesN ? region.withReplicas(largest) : region)
                 .withOwnership(region.ownership().with(rows, at));
     }

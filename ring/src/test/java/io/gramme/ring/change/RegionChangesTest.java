@@ -168,6 +168,38 @@ class RegionChangesTest {
     }
 
     @Test
+    void aCancelledReplacementKeepsTheNOfARegionWithFewerNodes() {
+        Ring ring = ring(2);
+        Ring replacing = commit(ring, new Edit.Replace(index(ring, "n0"), node(2, "eu")));
+        Ring halfway = changed(RingChanges.switchRows(replacing, List.of(0), NONE));
+
+        assertThat(changed(RingChanges.cancel(halfway, NONE)).shape().replicas())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void refusesACancelThatLeavesARegionWithoutActiveMembers() {
+        for (int region : List.of(EU, US)) {
+            Ring ring = ring(1, 1);
+            Set<Integer> owners = nodesOf(ring, region);
+            String name = ring.in(region).region().name();
+            Ring joining = commit(ring, new Edit.Join(node(7, name)));
+            Ring bereft = changed(Recovery.abandon(joining, owners, NONE));
+
+            Refusal refusal = refused(RingChanges.cancel(bereft, NONE));
+            assertThat(refusal.reason()).isEqualTo(Reason.NO_NODES);
+            assertThat(refusal.text()).contains("region " + name);
+        }
+    }
+
+    @Test
+    void noneOfThreeRegionsHoldsAMajorityOfTheVoters() {
+        assertThat(seats(ring(3, 1, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(seats(ring(1, 5, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(seats(ring(3, 2, 1))).containsExactly(2L, 2L, 1L);
+    }
+
+    @Test
     void refusesAnNThatIsInvalidOrTooLargeOrTooEarly() {
         assertThat(refusal(ring(3), new Edit.Replicas(EU, 8)).text()).contains("allowed 1..7");
         assertThat(refusal(ring(3), new Edit.Replicas(EU, 4)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
