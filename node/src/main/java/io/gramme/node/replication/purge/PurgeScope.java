@@ -39,11 +39,6 @@ final class PurgeScope {
                 .indexOf(node);
     }
 
-    /** Whether the ring is seen from the home region, whose owners start the rounds. */
-    static boolean isHome(Ring ring) {
-        return ring.region().id() == ring.regions().home().id();
-    }
-
     /** Returns the current and target owners of all regions, except one node. */
     static List<Integer> otherHolders(Ring ring, int partition, int self) {
         return ring.regions().all().stream()

@@ -189,7 +189,7 @@ public final class PurgeService {
         Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
         Set<Integer> absent = PurgeOperation.absent(view, ring);
         PurgeScan scan = new PurgeScan(records, partition, now(), age, absent.isEmpty()).foldingAt(foldMillis());
-        step(new Walk(place, now, scan, absent, PurgeScope.isHome(ring)));
+        step(new Walk(place, now, scan, absent, ring.isHome()));
     }
 
     /**
@@ -197,7 +197,7 @@ public final class PurgeService {
      * alone would let all regions start the same rounds at once.
      */
     private boolean leavesToHome(ClusterView view, Ring ring, int partition, int slot) {
-        if (PurgeScope.isHome(ring)) {
+        if (ring.isHome()) {
             return false;
         }
         long now = ports.clock().monotonicMillis();
