@@ -10,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.HomeChange;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.Members;
+import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.gramme.ring.RingFixture;
@@ -230,6 +232,24 @@ class RingCodecTest {
         RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(enabling)).value();
         assertThat(delta.level()).isEqualTo(strong.withStrongSince(2));
         assertThat(DeltaCodec.encode(delta)).isEqualTo(enabling);
+    }
+
+    @Test
+    void readsAndWritesTheGoldenBytesWithRegions() throws IOException {
+        byte[] bytes = golden("ring-v4.hex");
+        Ring ring = ((Decoded.Valid<Ring>) RingCodec.decode(bytes)).value();
+        assertThat(RingCodec.encode(ring)).isEqualTo(bytes);
+        assertThat(RingCodec.hash(ring)).isEqualTo(0xce0a802dac95839cL);
+        assertThat(ring.level()).isEqualTo(new FeatureLevel(4, "0.4.0", 2));
+        assertThat(ring.regions().all())
+                .extracting(Region::toString)
+                .containsExactly("eu (serving, N = 3)", "us (serving, N = 2)", "south (leaving, N = 3)");
+        assertThat(ring.regions().home().name()).isEqualTo("us");
+        assertThat(ring.regions().homeChange()).isEqualTo(new HomeChange(new Epoch(1, 4).packed(), 0, 0));
+        assertThat(ring.members().at(5).region()).isEqualTo(2);
+        assertThat(ring.current(0)).isEqualTo(ReplicaSet.of(6, 0, 3));
+        assertThat(ring.target(0)).isEqualTo(ReplicaSet.of(6, 3));
+        assertThat(ring.in(0).current(0)).isEqualTo(ReplicaSet.of(4, 1, 2));
     }
 
     @Test

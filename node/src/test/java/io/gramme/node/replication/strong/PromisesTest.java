@@ -9,6 +9,7 @@ import io.gramme.node.store.causality.StrongBallot;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +102,25 @@ class PromisesTest {
         assertThat(restarted.isComplete(1, 77)).isTrue();
         assertThat(restarted.isComplete(1, 0)).isFalse();
         assertThat(restarted.isComplete(2, 0)).isTrue();
+    }
+
+    @Test
+    void writesTheSecondFormatOnlyAfterAChangeOfTheHomeRegion() throws IOException {
+        String ballot = "01030201ffffffffffffffff";
+        String none = "00".repeat(12);
+        Promises promises = start(0, 0);
+
+        promises.raise(0, new StrongBallot(StrongBallot.replicaSets(1, 3), 2, 1, -1));
+        runDisk();
+        assertThat(savedHex()).isEqualTo("01" + ballot + "01" + (none + "01").repeat(3));
+
+        promises.onRejoined(0, 77);
+        runDisk();
+        assertThat(savedHex()).isEqualTo("02" + ballot + "014e" + (none + "0101").repeat(3));
+    }
+
+    private String savedHex() throws IOException {
+        return HexFormat.of().formatHex(cell.read().orElseThrow());
     }
 
     @Test

@@ -1,0 +1,33 @@
+package io.gramme.node.cluster.buckets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HexFormat;
+import java.util.SortedMap;
+import org.junit.jupiter.api.Test;
+
+class BucketCodecTest {
+    /** One bucket named b, with the timestamp 7 and no sibling mode. */
+    private static final String HEAD = "01" + "00000001" + "0162" + "0000000000000007" + "0000000000000000" + "00";
+
+    private static final BucketSettings EXPIRY_EVENTS = BucketSettings.NONE.withExpiryEvents(true);
+
+    private static void assertGolden(String settingsHex, BucketSettings settings) {
+        byte[] bytes = HexFormat.of().parseHex(HEAD + settingsHex);
+        SortedMap<BucketName, BucketEntry> entries = BucketCodec.decode(bytes);
+
+        assertThat(entries.values()).containsExactly(new BucketEntry(7, settings, 0, null));
+        assertThat(BucketCodec.encode(entries)).isEqualTo(bytes);
+    }
+
+    @Test
+    void unsetRegionsAddNoBytes() {
+        assertGolden("0400" + "01", EXPIRY_EVENTS);
+    }
+
+    @Test
+    void readsAndWritesTheGoldenBytesOfTheRegions() {
+        assertGolden("1c00" + "010203", EXPIRY_EVENTS.withRegions(RegionQuorum.MAJORITY, RegionQuorum.EACH));
+        assertGolden("1000" + "01", BucketSettings.NONE.withRegions(null, RegionQuorum.LOCAL));
+    }
+}
