@@ -11,14 +11,17 @@ import java.util.function.IntPredicate;
  * The other regions whose quorums count for a request, and how many of them it needs besides its own. Pure.
  *
  * <p>A filling region lacks old data, so it counts for no read. Nor does it count towards the majority of a write,
- * which must overlap that of a read. A leaving region counts until it is dropped, because until then it may hold the
- * only copies of its own writes.
+ * which must overlap that of a read. A leaving region counts for reads until it is dropped, because it may hold the
+ * only copies of its own writes. It does not count towards the majority of a write, whose copy it would take with it.
  */
 record RegionGoal(List<Region> counted, int needed) {
     static RegionGoal ofWrite(Regions regions, RegionQuorum quorum) {
-        return quorum == RegionQuorum.EACH
-                ? new RegionGoal(regions.others(), regions.others().size())
-                : ofRead(regions, quorum);
+        if (quorum == RegionQuorum.EACH) {
+            return new RegionGoal(regions.others(), regions.others().size());
+        }
+        List<Region> serving =
+                regions.others().stream().filter(Region::isServing).toList();
+        return new RegionGoal(serving, quorum == RegionQuorum.LOCAL ? 0 : (serving.size() + 1) / 2);
     }
 
     static RegionGoal ofRead(Regions regions, RegionQuorum quorum) {
