@@ -1,5 +1,6 @@
 package io.gramme.gossip;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -17,7 +18,7 @@ final class RegionMap {
 
     /** A process that has no region itself ignores those of the others. */
     void set(Map<NodeId, Integer> newest) {
-        regions = newest.containsKey(self) ? Map.copyOf(newest) : Map.of();
+        regions = newest.containsKey(self) ? new HashMap<>(newest) : Map.of();
     }
 
     boolean hasRegions() {

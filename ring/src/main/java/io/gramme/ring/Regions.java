@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The regions of a ring, and the one from which the ring is seen. Immutable.
  *
- * <p>The home region holds the acceptors of strong keys, and the most voters. It is always a serving region.
+ * <p>The home region holds the acceptors of strong keys, and no region has more voters. It is always a serving region.
  */
 public final class Regions {
     /** Every write is sent to every region, and each serving region should have a voter. */

@@ -63,7 +63,7 @@ final class PlanRegionCommand {
             @Option(
                             names = "--decides",
                             description =
-                                    "Makes it the home region, which has the most voters and decides strong keys.")
+                                    "Makes it the home region, which serves strong keys and, of two regions, has the majority of the voters.")
                     boolean home,
             @Option(names = "--commit", description = COMMIT) boolean commit) {
         ObjectNode changes = Json.object();

@@ -2,8 +2,11 @@ package io.gramme.node.replication.region;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Ring;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The members' last reports at one time. Immutable.
@@ -17,8 +20,8 @@ record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set
     static final int POLLED_AT_ONCE = 16;
 
     Reports {
-        byNode = Map.copyOf(byNode);
-        silent = Set.copyOf(silent);
+        byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
+        silent = Collections.unmodifiableSet(new TreeSet<>(silent));
     }
 
     boolean isGone(int node) {

@@ -1,10 +1,13 @@
 package io.gramme.node.cluster.transport.wire;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -38,8 +41,8 @@ public record WanLayout(Map<Integer, String> regions, long roundTripMillis, Set<
                 Long.parseUnsignedLong(file.getProperty("roundTripMillis", "0").strip());
         Set<String> cut = Arrays.stream(file.getProperty("cut", "").split(",", -1))
                 .map(String::strip)
-                .collect(Collectors.toUnmodifiableSet());
-        return new WanLayout(Map.copyOf(regions), roundTrip, cut);
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new WanLayout(Collections.unmodifiableMap(new TreeMap<>(regions)), roundTrip, cut);
     }
 
     /** Whether the two peer ports are in different regions. A port that is not listed is local to all. */
