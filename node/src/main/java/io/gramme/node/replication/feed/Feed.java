@@ -127,6 +127,7 @@ public final class Feed {
     /** Follows the members of the newest ring. Those without a place are read from the beginning of their logs. */
     private void follow(Map<Integer, Place> places) {
         Ring newest = Objects.requireNonNullElse(ports.shard().views().current().ring(), ring());
+        Ring before = ring();
         ring = newest;
         RequestFailure leaving = ServingCheck.refusal(newest);
         if (leaving != null) {
@@ -145,6 +146,9 @@ public final class Feed {
         Partitions partitions = newest.shape().partitions();
         for (int p = selection().firstPartition(partitions); p < selection().endPartition(partitions); p++) {
             replicaSets.add(newest.current(p));
+            if (!newest.current(p).equals(before.current(p))) {
+                progress.onSwitch(p, before.current(p), newest.current(p), ports.nowNanos());
+            }
         }
         for (int index : List.copyOf(logs.keySet())) {
             if (newest.member(index) == null) {
@@ -255,10 +259,11 @@ public final class Feed {
 
     private boolean isCaughtUp() {
         FeedProgress progress = running().progress;
-        progress.advance(
-                replicaSets,
-                member -> Invariants.present(logs.get(member), "an owner is a member")
-                        .passedNanos());
+        progress.advance(replicaSets, member -> {
+            // A former owner may have left the ring.
+            LogFollower log = logs.get(member);
+            return log == null ? progress.completeNanos() : log.passedNanos();
+        });
         return progress.completeNanos() - openedNanos >= 0 && running().copy.position() == null;
     }
 

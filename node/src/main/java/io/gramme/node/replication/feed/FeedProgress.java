@@ -4,6 +4,8 @@ import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +22,22 @@ final class FeedProgress {
     private static final long SKEW_MILLIS = 30_000;
 
     private final int term;
+
+    /** By partition, the switches that the feed has not passed on the new owners. */
+    private final Map<Integer, Switch> switches = new HashMap<>();
+
     private long completeNanos;
     private long horizonMillis;
     private long keepMillis = Long.MAX_VALUE;
     private @Nullable String loss;
+
+    /**
+     * A change of a partition's owners, or several in a row.
+     *
+     * @param untilNanos the time at which {@code former} was replaced
+     * @param sinceNanos the time from which the logs of {@code current} hold the partition
+     */
+    private record Switch(ReplicaSet former, long untilNanos, ReplicaSet current, long sinceNanos) {}
 
     FeedProgress(FeedCursor cursor, long nowNanos, long wallMillis) {
         long ageMillis = wallMillis - cursor.completeMillis();
@@ -54,6 +68,14 @@ final class FeedProgress {
         }
     }
 
+    /** Notes that a partition has other owners. Until now, their logs may have lacked what the former owners held. */
+    void onSwitch(int partition, ReplicaSet former, ReplicaSet current, long nowNanos) {
+        switches.merge(
+                partition,
+                new Switch(former, nowNanos, current, nowNanos),
+                (first, next) -> new Switch(first.former, first.untilNanos, current, nowNanos));
+    }
+
     /** The reason why changes may be missing, or {@code null}. */
     @Nullable
     String loss() {
@@ -69,12 +91,22 @@ final class FeedProgress {
     void advance(Collection<ReplicaSet> replicaSets, IntToLongFunction passedNanos) {
         long gainNanos = Long.MAX_VALUE;
         for (ReplicaSet owners : replicaSets) {
-            long[] gains = new long[owners.size()];
-            Arrays.setAll(gains, slot -> passedNanos.applyAsLong(owners.owner(slot)) - completeNanos);
-            Arrays.sort(gains);
-            gainNanos = Math.min(gainNanos, gains[(gains.length - 1) / 2]);
+            gainNanos = Math.min(gainNanos, gainOf(owners, passedNanos));
+        }
+        switches.values().removeIf(change -> gainOf(change.current, passedNanos) >= change.sinceNanos - completeNanos);
+        for (Switch change : switches.values()) {
+            gainNanos = Math.min(
+                    gainNanos, Math.min(change.untilNanos - completeNanos, gainOf(change.former, passedNanos)));
         }
         completeNanos += Math.max(0, gainNanos);
+    }
+
+    /** How far beyond the complete time the feed has passed the logs of a majority of these owners. */
+    private long gainOf(ReplicaSet owners, IntToLongFunction passedNanos) {
+        long[] gains = new long[owners.size()];
+        Arrays.setAll(gains, slot -> passedNanos.applyAsLong(owners.owner(slot)) - completeNanos);
+        Arrays.sort(gains);
+        return gains[(gains.length - 1) / 2];
     }
 
     long completeNanos() {
