@@ -2,6 +2,7 @@ package io.gramme.node.cluster.topology;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.RingMessage.RingBody;
 import io.gramme.node.cluster.transport.RingMessage.RingPull;
@@ -11,11 +12,14 @@ import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import io.gramme.ring.codec.Decoded;
 import io.gramme.ring.codec.RingCodec;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * Fetches newer rings from peers, one fetch at a time: immediately when a peer reports one, and once a second while
- * gossip shows one. Confined to the control loop.
+ * Fetches newer rings from peers: immediately when a peer reports one, and once a second while gossip shows one. It
+ * runs one fetch at a time within this region and one from other regions, because local requests may wait for the ring.
+ * Confined to the control loop.
  */
 final class RingPulls {
     private static final int PULL_MILLIS = 2_000;
@@ -26,7 +30,10 @@ final class RingPulls {
     private final Membership membership;
     private final Randomness randomness;
     private final Timers timers;
-    private boolean pulling;
+
+    /** For each fetch in flight, whether it is from another region. */
+    private final Set<Boolean> pulling = new HashSet<>();
+
     private boolean stopped;
 
     RingPulls(ProposalShell.Ports ports, Transport control, RingStore keeper, Membership membership) {
@@ -47,9 +54,19 @@ final class RingPulls {
 
     /** Fetches the ring if a peer has reported a newer epoch. */
     void want(Epoch epoch, NodeId from) {
-        if (!pulling && !stopped && epoch.isAfter(keeper.epoch())) {
+        if (!stopped && epoch.isAfter(keeper.epoch()) && !pulling.contains(isRemote(from))) {
             pull(from, keeper.epoch());
         }
+    }
+
+    private boolean isRemote(NodeId peer) {
+        KnownRing known = keeper.known();
+        return known != null
+                && known.ring()
+                        .members()
+                        .byId(peer)
+                        .filter(member -> !known.ring().isLocal(member.index()))
+                        .isPresent();
     }
 
     /** Applies a delta that a peer sent in response to a stale epoch. */
@@ -61,9 +78,10 @@ final class RingPulls {
 
     /** Fetches a delta, and falls back to the whole ring if the delta does not apply. */
     private void pull(NodeId from, Epoch have) {
-        pulling = true;
+        boolean remote = isRemote(from);
+        pulling.add(remote);
         control.request(from, new RingPull(have), PULL_MILLIS, outcome -> {
-            pulling = false;
+            pulling.remove(remote);
             if (!(outcome instanceof RingBody body) || body.body().length == 0 || keeper.offerDelta(body.body())) {
                 return;
             }

@@ -39,6 +39,14 @@ public final class ServingCheck {
         return failure(ring, detail);
     }
 
+    /**
+     * Returns the failure of a read that began under an older ring, or {@code null} if it may continue. A node that
+     * waited to join has meanwhile become part of a filling region, whose owners lack data.
+     */
+    public static @Nullable RequestFailure refusalToContinue(Ring ring) {
+        return ring.region().state() == RegionState.FILLING ? refusal(ring) : null;
+    }
+
     private static RequestFailure failure(Ring ring, String detail) {
         return new RequestFailure(
                 RequestFailure.Reason.REGION_NOT_SERVING,

@@ -13,6 +13,7 @@ import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -135,6 +136,11 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private void startRound() {
         Route route = Invariants.present(shard.route(query.partition()), "a ring is never forgotten");
+        RequestFailure closed = ServingCheck.refusalToContinue(route.ring());
+        if (closed != null) {
+            end(new RangeResult.Failed(closed));
+            return;
+        }
         int limit = Math.max(request.limit() - taken.size(), 1 << Math.min(rounds++, MAX_GROWTH));
         needed = isStrong()
                 ? route.preferences().current().size() / 2 + 1

@@ -15,6 +15,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -208,7 +209,12 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (!core.isAnswered() && left > 0 && next != null) {
             restarted = true;
             Query rest = new Query(key, query.level(), query.options(), (int) left, query.phases());
-            new ReadOperation(shard, next, rest, onRead).start();
+            RequestFailure closed = ServingCheck.refusalToContinue(next.ring());
+            if (closed == null) {
+                new ReadOperation(shard, next, rest, onRead).start();
+            } else {
+                onRead.accept(new QuorumRead.Missed(closed));
+            }
         }
     }
 

@@ -1,0 +1,61 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.Response;
+import io.gramme.node.cluster.transport.RingMessage;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.plan.Edit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that meet a new ring version in a cluster with regions. */
+class RegionRingChangeSimTest {
+    private static final Duration ROUND_TRIP = Duration.ofMillis(200);
+    private static final Map<String, String> SETTINGS = Map.of("replication.partitions", "8");
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/kv/b/k", "/v1/items/b/k"})
+    void aReadThatBeganBeforeItsNodeJoinedIsNotServedByTheFillingRegion(String path) {
+        RegionScene scene = RegionScene.found("eu:3", ROUND_TRIP, SETTINGS);
+        RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/kv/b/k", "value"));
+        RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/items/b/k/first", "value"));
+        int added = scene.start("us");
+        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
+        assertThat(scene.ring(added).regions().isSeveral())
+                .as("the new node knows of its region")
+                .isFalse();
+
+        Response response = scene.http.data(added).get(path);
+
+        assertThat(response.text()).contains("region-not-serving");
+    }
+
+    @Test
+    void aFetchOfTheRingAcrossACutDoesNotDelayOneWithinTheRegion() {
+        RegionScene scene = RegionScene.found("eu:3,us:2", ROUND_TRIP, SETTINGS);
+        List<Integer> fetching = new ArrayList<>();
+        scene.nodes.intercept((node, message) -> {
+            if (message instanceof RingMessage.RingPull) {
+                fetching.add(node);
+            }
+            return message;
+        });
+        scene.cut("us");
+        Epoch newer = scene.ring(0).epoch().next();
+
+        for (int holder : new int[] {3, 4, 1}) {
+            scene.node(0)
+                    .views(0)
+                    .wantRing(newer, scene.node(holder).membership().self());
+            scene.run(Duration.ofMillis(10));
+        }
+
+        assertThat(fetching).as("one fetch from each region").containsExactly(0, 0);
+    }
+}
