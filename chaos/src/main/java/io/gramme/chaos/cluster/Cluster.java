@@ -5,6 +5,9 @@ import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -14,11 +17,16 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster whose machines run complete nodes. Machines are numbered from 0. */
@@ -36,6 +44,7 @@ public final class Cluster {
     private final List<SimNode<RunningNode>> machines = new ArrayList<>();
     private final List<NodeHost> hosts = new ArrayList<>();
     private MessageTap tap = MessageTap.NONE;
+    private RequestTap requests = RequestTap.NONE;
 
     private Cluster(Simulation simulation, ClusterShape shape, NodeMetrics metrics) {
         this.simulation = simulation;
@@ -76,8 +85,28 @@ public final class Cluster {
         return cluster;
     }
 
-    /** Delegates to the current tap. */
-    private final class PresentTap implements MessageTap {
+    /** Delegates to the current taps. */
+    private final class PresentTap implements MessageTap, RequestTap {
+        @Override
+        public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
+            return requests.onWrite(node, request);
+        }
+
+        @Override
+        public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
+            return requests.onRead(node, request);
+        }
+
+        @Override
+        public Consumer<ListResult> onList(RunningNode node, ListRequest request) {
+            return requests.onList(node, request);
+        }
+
+        @Override
+        public void onPeerRequest(int machine, NodeId peer, Request request) {
+            requests.onPeerRequest(machine, peer, request);
+        }
+
         @Override
         public void onMessage(String machine, Message message) {
             tap.onMessage(machine, message);
@@ -105,6 +134,14 @@ public final class Cluster {
         NodeHost host = new NodeHost(shape, number, simulation, metrics, new PresentTap());
         hosts.add(host);
         machines.add(simulation.machine(ClusterShape.name(number), host));
+        for (int other = 0; other < number && shape.hasRegions(); other++) {
+            simulation
+                    .network()
+                    .distance(
+                            ClusterShape.name(number),
+                            ClusterShape.name(other),
+                            shape.geography().oneWay(number, other));
+        }
         return number;
     }
 
@@ -116,6 +153,11 @@ public final class Cluster {
     /** Sets the tap that observes every message sent from now on. */
     public void tap(MessageTap newTap) {
         tap = newTap;
+    }
+
+    /** Sets the tap that observes every request from now on. */
+    public void tapRequests(RequestTap newTap) {
+        requests = newTap;
     }
 
     public Simulation simulation() {
@@ -146,6 +188,20 @@ public final class Cluster {
                 .filter(SimNode::isRunning)
                 .map(SimNode::process)
                 .toList();
+    }
+
+    /** Returns the running nodes of one region, including those that are not ring members. */
+    public List<RunningNode> runningIn(String region) {
+        return running().stream().filter(node -> node.region().equals(region)).toList();
+    }
+
+    /** Returns the newest ring of any running node, seen from that node's region. */
+    public @Nullable Ring newestRing() {
+        return running().stream()
+                .map(RunningNode::ring)
+                .filter(Objects::nonNull)
+                .max(Comparator.comparing(Ring::epoch))
+                .orElse(null);
     }
 
     /** Installs the newest release on a machine, effective from its next start. */
@@ -205,12 +261,9 @@ public final class Cluster {
     /** Whether every machine runs a node that is serving. */
     public boolean allServe() {
         return machines.stream()
-                .allMatch(machine -> machine.isRunning() && machine.process().serves() && maySayAbsent(machine));
-    }
-
-    /** A node cannot report a key as absent until it has confirmed that its disk was not restored. */
-    private static boolean maySayAbsent(SimNode<RunningNode> machine) {
-        return machine.process().node().views(0).current().isDiskConfirmed();
+                .allMatch(machine -> machine.isRunning()
+                        && machine.process().serves()
+                        && machine.process().isDiskConfirmed());
     }
 
     /** Writes a string with the default options. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param flags configuration settings for every node
  * @param ages overrides the configured retention periods, unless {@code null}
  * @param speaks the feature level of the release that all machines start with
+ * @param geography the regions of the initial members and of the machines that are added
  */
 public record ClusterShape(
         int nodes,
@@ -25,7 +26,8 @@ public record ClusterShape(
         long deltaBytes,
         SortedMap<String, String> flags,
         @Nullable RetentionPeriods ages,
-        int speaks) {
+        int speaks,
+        Geography geography) {
     private static final int PARTITIONS = 16;
     /** The cluster secret, which makes nodes encrypt their traffic. */
     private static final String SECRET = "the secret of the simulated";
@@ -38,34 +40,48 @@ public record ClusterShape(
     public static ClusterShape of(int nodes) {
         TreeMap<String, String> flags =
                 new TreeMap<>(Map.of("replication.partitions", Integer.toString(PARTITIONS), "cluster.secret", SECRET));
-        return new ClusterShape(nodes, 1, 1 << 20, 1 << 20, flags, null, FeatureLevel.NEWEST);
+        return new ClusterShape(nodes, 1, 1 << 20, 1 << 20, flags, null, FeatureLevel.NEWEST, Geography.NONE);
     }
 
     /** Returns a copy with one setting changed. */
     public ClusterShape with(String key, String value) {
         TreeMap<String, String> more = new TreeMap<>(flags);
         more.put(key, value);
-        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, more, ages, speaks);
+        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, more, ages, speaks, geography);
     }
 
     /** Returns a copy with another number of shards. */
     public ClusterShape withShards(int count) {
-        return new ClusterShape(nodes, count, segmentBytes, deltaBytes, flags, ages, speaks);
+        return new ClusterShape(nodes, count, segmentBytes, deltaBytes, flags, ages, speaks, geography);
     }
 
     /** Returns a copy with other segment and flush sizes. */
     public ClusterShape withStore(int newSegmentBytes, long newDeltaBytes) {
-        return new ClusterShape(nodes, shards, newSegmentBytes, newDeltaBytes, flags, ages, speaks);
+        return new ClusterShape(nodes, shards, newSegmentBytes, newDeltaBytes, flags, ages, speaks, geography);
     }
 
     /** Returns a copy whose machines run a release with the given feature level. */
     public ClusterShape speaking(int level) {
-        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, ages, level);
+        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, ages, level, geography);
     }
 
     /** Returns a copy with other retention periods. */
     public ClusterShape with(RetentionPeriods newAges) {
-        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, newAges, speaks);
+        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, newAges, speaks, geography);
+    }
+
+    /** Returns a copy whose machines are in the given regions. */
+    public ClusterShape with(Geography regions) {
+        return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, ages, speaks, regions);
+    }
+
+    public int partitions() {
+        return Integer.parseInt(flags.getOrDefault("replication.partitions", "256"));
+    }
+
+    /** Whether the cluster has several regions, or may get them or change its N. */
+    public boolean hasRegions() {
+        return !geography.equals(Geography.NONE);
     }
 
     /** Returns the part that is fixed at bootstrap. Clusters that agree on it can start from the same disks. */
@@ -75,7 +91,8 @@ public record ClusterShape(
                         || flag.getKey().startsWith("cluster."))
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (one, other) -> one, TreeMap::new));
         ClusterShape plain = of(nodes);
-        return new ClusterShape(nodes, 1, plain.segmentBytes, plain.deltaBytes, fixed, null, speaks);
+        return new ClusterShape(
+                nodes, 1, plain.segmentBytes, plain.deltaBytes, fixed, null, speaks, geography.founding(nodes));
     }
 
     /** Returns the name of the machine with the given zero-based number. */

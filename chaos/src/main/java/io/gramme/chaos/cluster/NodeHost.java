@@ -7,11 +7,13 @@ import io.gramme.node.app.sim.NodeProgram;
 import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.traces.Spans;
+import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.store.storage.engine.EngineSettings;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Region;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -33,10 +35,12 @@ final class NodeHost implements NodeProgram<RunningNode> {
     private final Simulation simulation;
     private final NodeMetrics metrics;
     private final MessageTap tap;
+    private final RequestTap requests;
     private GrammeConfig config;
     private FeatureLevel speaks;
 
-    NodeHost(ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, MessageTap tap) {
+    <T extends MessageTap & RequestTap> NodeHost(
+            ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, T tap) {
         this.shape = shape;
         this.machine = machine;
         this.config = config(
@@ -46,6 +50,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
         this.simulation = simulation;
         this.metrics = metrics;
         this.tap = tap;
+        this.requests = tap;
         this.speaks = RELEASE.atMost(shape.speaks());
     }
 
@@ -70,6 +75,10 @@ final class NodeHost implements NodeProgram<RunningNode> {
         flags.put("cluster.seeds", seeds);
         flags.put("listen.peer", ClusterShape.name(machine) + ":" + PORT);
         flags.put("listen.insecure", "true");
+        String region = shape.geography().regionOf(machine);
+        if (shape.hasRegions() && (machine >= shape.nodes() || !region.equals(Region.DEFAULT_NAME))) {
+            flags.put("node.region", region);
+        }
         GrammeConfig config = NodeLauncher.config(flags);
         RetentionPeriods ages = shape.ages();
         return ages == null ? config : ages.in(config);
@@ -86,7 +95,14 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 new TransportTap(tap));
         NodeLauncher launcher =
                 new NodeLauncher(config, shape.shards(), peering, tap::disk, this::sized, speaks, metrics, Spans.NONE);
-        return new RunningNode(host, launcher.start(process), simulation.loop());
+        NodeLauncher.Launched launched = launcher.start(process, null, this::tapped);
+        return new RunningNode(host, shape.geography().regionOf(machine), launched, simulation.loop(), requests);
+    }
+
+    private NodeTransport tapped(NodeTransport transport) {
+        return shape.hasRegions()
+                ? new TappedTransport(transport, (peer, request) -> requests.onPeerRequest(machine, peer, request))
+                : transport;
     }
 
     /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */

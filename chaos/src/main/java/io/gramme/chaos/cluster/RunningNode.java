@@ -29,15 +29,19 @@ import org.jspecify.annotations.Nullable;
 /** One process of a node. Its state may be inspected between simulation steps, when no event loop is running. */
 public final class RunningNode {
     private final String machine;
+    private final String region;
     private final Node node;
     private final List<SerialExecutor> loops;
     private final SimLoop time;
+    private final RequestTap tap;
     private final Inspection inspection;
     private final NodeLauncher.Launched launched;
     private @Nullable StreamService streams;
 
-    RunningNode(String machine, NodeLauncher.Launched launched, SimLoop time) {
+    RunningNode(String machine, String region, NodeLauncher.Launched launched, SimLoop time, RequestTap tap) {
         this.machine = machine;
+        this.region = region;
+        this.tap = tap;
         this.launched = launched;
         this.node = launched.node();
         this.loops = launched.ports().shards().stream().map(LoopPorts::loop).toList();
@@ -47,6 +51,17 @@ public final class RunningNode {
 
     public String machine() {
         return machine;
+    }
+
+    /** The name of the machine's region. */
+    public String region() {
+        return region;
+    }
+
+    /** The region whose owners the node uses. It differs from the machine's until that region is added to the ring. */
+    public String usedRegion() {
+        Ring ring = ring();
+        return ring == null ? region : ring.region().name();
     }
 
     public Node node() {
@@ -71,6 +86,11 @@ public final class RunningNode {
     /** Whether the node is ready and may issue dots. */
     public boolean serves() {
         return node.isReady() && node.views(0).current().mayCoordinate();
+    }
+
+    /** Whether the node has confirmed that its disk was not restored. Until then it cannot report a key as absent. */
+    public boolean isDiskConfirmed() {
+        return node.views(0).current().isDiskConfirmed();
     }
 
     /** The newest ring that the node has. */
@@ -106,12 +126,18 @@ public final class RunningNode {
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */
     public Call<WriteResult> write(WriteRequest request, Consumer<WriteResult> then) {
-        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), then);
+        return call(
+                request.budgetMillis(),
+                onResult -> node.coordinator(0).execute(request, onResult),
+                tap.onWrite(this, request).andThen(then));
     }
 
     /** Sends a read to this node. The result arrives asynchronously, or never. */
     public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> then) {
-        return call(request.budgetMillis(), onResult -> node.coordinator(0).execute(request, onResult), then);
+        return call(
+                request.budgetMillis(),
+                onResult -> node.coordinator(0).execute(request, onResult),
+                tap.onRead(this, request).andThen(then));
     }
 
     /** Sends a request for a strong key to this node. The result arrives asynchronously, or never. */
@@ -121,7 +147,10 @@ public final class RunningNode {
 
     /** Requests a page of a bucket or a collection from this node. The result arrives asynchronously, or never. */
     public Call<ListResult> list(ListRequest request, Consumer<ListResult> then) {
-        return call(request.budgetMillis(), onResult -> node.coordinator(0).list(request, onResult), then);
+        return call(
+                request.budgetMillis(),
+                onResult -> node.coordinator(0).list(request, onResult),
+                tap.onList(this, request).andThen(then));
     }
 
     /**

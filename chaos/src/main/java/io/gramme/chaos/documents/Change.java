@@ -1,5 +1,6 @@
 package io.gramme.chaos.documents;
 
+import io.gramme.chaos.oracle.Reach;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -13,6 +14,9 @@ final class Change {
     final List<Fact> facts = new ArrayList<>();
     final List<Removal> removals = new ArrayList<>(0);
     final List<WriteResult.Written> acks = new ArrayList<>(1);
+
+    /** The reach of each acknowledgement. */
+    final List<Reach> reaches = new ArrayList<>(1);
 
     /** The read whose context the change carries. */
     final @Nullable View base;

@@ -91,13 +91,25 @@ final class ChangeCall {
         awaited = attempt;
         unknown++;
         int machine = attempt == 1 && style.routes ? clients.firstOwner(change.key) : clients.anyMachine(random);
-        clients.send(machine, request.withBudget(budget), result -> onResult(attempt, result));
+        clients.send(machine, attempt(budget), result -> onResult(attempt, machine, result));
         boolean hedges = attempt == 1 && style.hedgeMillis > 0 && style.attempts() > 1;
         clients.after(hedges ? style.hedgeMillis : budget + SILENCE_MARGIN_MILLIS, () -> next(attempt));
     }
 
-    private void onResult(int attempt, WriteResult result) {
-        clients.onResult(change, result);
+    /** Each attempt has its own timings, in which its coordinator also notes how it was admitted. */
+    private WriteRequest attempt(int budgetMillis) {
+        return new WriteRequest(
+                request.key(),
+                request.mutation(),
+                request.context(),
+                request.id(),
+                request.options(),
+                budgetMillis,
+                request.requestId());
+    }
+
+    private void onResult(int attempt, int machine, WriteResult result) {
+        clients.onResult(change, request, machine, result);
         if (isOver() || (attempt == 1 && style.losesResponse)) {
             return;
         }

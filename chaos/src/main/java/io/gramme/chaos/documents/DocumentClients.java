@@ -2,13 +2,15 @@ package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentHistory.Occasion;
+import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests for documents, and passes every response to the oracle of its key. */
@@ -48,6 +51,7 @@ public final class DocumentClients {
     private static final int MAJORITY = 2;
 
     private final Cluster cluster;
+    private final Reaches reaches;
     private final Conditions conditions;
     private final Observers observers;
     private final ClockWatch clocks;
@@ -75,7 +79,8 @@ public final class DocumentClients {
     /** @param number the number of its next patch */
     private record Sender(String name, long number) {}
 
-    public DocumentClients(Cluster cluster, Conditions conditions, Observers observers) {
+    public DocumentClients(Cluster cluster, Reaches reaches, Conditions conditions, Observers observers) {
+        this.reaches = reaches;
         this.cluster = cluster;
         this.conditions = conditions;
         this.observers = observers;
@@ -150,7 +155,8 @@ public final class DocumentClients {
                 patch.mutation(expiryMillis, sender != null),
                 base == null ? null : base.context(),
                 id,
-                new WriteRequest.Options(w, null, Preconditions.NONE, random.nextInt(12) == 0),
+                new WriteRequest.Options(
+                        w, null, Preconditions.NONE, random.nextInt(12) == 0, RegionQuorums.draw(cluster, random)),
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
         history(change.key).begin(change, expiryMillis);
@@ -180,9 +186,11 @@ public final class DocumentClients {
         return cluster.machine(machine).isRunning() && knowsBucket(cluster.node(machine));
     }
 
-    void onResult(Change change, WriteResult result) {
+    void onResult(Change change, WriteRequest request, int machine, WriteResult result) {
         if (result instanceof WriteResult.Written written) {
             change.acks.add(written);
+            change.reaches.add(reaches.of(
+                    cluster.shape().geography().regionOf(machine), Reaches.Named.of(request), written.achieved()));
             if (written.achieved().owners() >= MAJORITY) {
                 change.onMajorityNanos = Math.min(change.onMajorityNanos, nowNanos());
             }
@@ -221,25 +229,27 @@ public final class DocumentClients {
         long began = nowNanos();
         long wall = node.wallMillis();
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
-        ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read");
+        ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
+                .withRegions(RegionQuorums.draw(cluster, random));
         Call<ReadResult> call = node.read(request, result -> {
-            long expired = conditions.oneTime ? wall : 0;
+            Occasion occasion =
+                    occasion(node, began, reaches.of(node.region(), request, result), conditions.oneTime ? wall : 0);
             if (result instanceof ReadResult.Found found) {
-                then.accept(check(key, found.view(), occasion(node, began, found.achieved(), expired)));
+                then.accept(check(key, found.view(), occasion));
             } else if (result instanceof ReadResult.NotFound none) {
                 LiveView empty =
                         new LiveView(List.of(), Objects.requireNonNullElse(none.context(), CausalContext.EMPTY));
-                then.accept(check(key, empty, occasion(node, began, none.achieved(), expired)));
+                then.accept(check(key, empty, occasion));
             }
         });
         observers.calls.accept(call, machine);
     }
 
-    private Occasion occasion(RunningNode node, long beganNanos, AchievedQuorum achieved, long expiredMillis) {
-        boolean fresh = conditions.stableOwners && achieved.owners() >= MAJORITY;
+    private Occasion occasion(RunningNode node, long beganNanos, Reach read, long expiredMillis) {
         return new Occasion(
                 "a read on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
-                change -> fresh && change.onMajorityNanos < beganNanos,
+                change -> conditions.stableOwners
+                        && change.reaches.stream().anyMatch(ack -> ack.nanos() < beganNanos && read.overlaps(ack)),
                 expiredMillis);
     }
 
@@ -250,8 +260,9 @@ public final class DocumentClients {
      */
     public void checkConverged(Key key, @Nullable KeyRecord record, int durableNeeded) {
         long wall = wallMillis();
-        Predicate<Change> safe =
-                change -> change.acks.stream().anyMatch(ack -> ack.achieved().durable() >= durableNeeded);
+        Predicate<Change> safe = change -> IntStream.range(0, change.acks.size())
+                .anyMatch(i -> change.acks.get(i).achieved().durable() >= durableNeeded
+                        && !reaches.mayBeLost(change.reaches.get(i)));
         LiveView view = record == null ? new LiveView(List.of(), CausalContext.EMPTY) : Documents.view(record, wall);
         check(key, view, new Occasion("after convergence", safe, wall));
     }

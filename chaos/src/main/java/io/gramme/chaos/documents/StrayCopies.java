@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * hint, on a former owner or in a backup.
  */
 final class StrayCopies {
-    private static final int OWNERS = 3;
 
     /** The age of a change from which its receipts may be dropped, less a margin for clock drift. */
     private static final long DROPPABLE_NANOS = (PatchReceipts.KEEP_MILLIS - 2_000) * 1_000_000;
@@ -88,7 +87,7 @@ final class StrayCopies {
                 .toList();
         Collection<Replicas.Copy> owners =
                 old.isEmpty() ? List.of() : replicas.of(key).values();
-        if (owners.size() < OWNERS) {
+        if (owners.isEmpty() || owners.size() < replicas.owners(key)) {
             return;
         }
         CausalContext held = owners.stream()

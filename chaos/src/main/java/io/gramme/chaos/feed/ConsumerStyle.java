@@ -24,10 +24,13 @@ record ConsumerStyle(
     private static final List<String> PREFIXES = List.of("k", "k0", "k1", "c1", "q", "d");
     private static final List<Integer> PARTS = List.of(2, 2, 3, 5, 16);
 
-    /** @param steady whether it must stay connected and keep up */
-    static ConsumerStyle draw(int number, List<String> buckets, boolean steady, Randomness random) {
+    /**
+     * @param partitions the largest number of parts
+     * @param steady whether it must stay connected and keep up
+     */
+    static ConsumerStyle draw(int number, List<String> buckets, int partitions, boolean steady, Randomness random) {
         String prefix = random.nextInt(5) == 0 ? pick(PREFIXES, random) : "";
-        int parts = random.nextInt(4) == 0 ? pick(PARTS, random) : 1;
+        int parts = random.nextInt(4) == 0 ? Math.min(partitions, pick(PARTS, random)) : 1;
         return new ConsumerStyle(
                 number,
                 new FeedSelection(bytes(pick(buckets, random)), bytes(prefix), 1 + random.nextInt(parts), parts),

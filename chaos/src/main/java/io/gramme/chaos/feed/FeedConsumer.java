@@ -129,7 +129,7 @@ final class FeedConsumer {
     }
 
     private void connect() {
-        List<RunningNode> nodes = cluster.running();
+        List<RunningNode> nodes = cluster.runningIn(oracle.conditions.region());
         if (nodes.isEmpty()) {
             return;
         }

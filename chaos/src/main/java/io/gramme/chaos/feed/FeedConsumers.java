@@ -50,9 +50,15 @@ public final class FeedConsumers {
      * @param oneTime whether no clock is stepped
      * @param keepsData whether a record stays with its owners once it is in a log
      * @param faultless whether there are no faults and no ring changes at all
+     * @param region the region to which all consumers connect
      */
     public record Conditions(
-            boolean purges, boolean oneTime, boolean keepsData, boolean faultless, long ledgerKeepMillis) {}
+            boolean purges,
+            boolean oneTime,
+            boolean keepsData,
+            boolean faultless,
+            long ledgerKeepMillis,
+            String region) {}
 
     /** @param keys supplies the plain keys, items and documents that the clients have used */
     public record Observers(
@@ -71,8 +77,12 @@ public final class FeedConsumers {
     /** Starts a consumer of one of the buckets. Without faults, the first one stays connected. */
     public void add(List<String> buckets, Randomness random) {
         boolean first = consumers.isEmpty();
-        ConsumerStyle style =
-                ConsumerStyle.draw(consumers.size() + 1, buckets, first && oracle.conditions.faultless(), random);
+        ConsumerStyle style = ConsumerStyle.draw(
+                consumers.size() + 1,
+                buckets,
+                cluster.shape().partitions(),
+                first && oracle.conditions.faultless(),
+                random);
         consumers.add(new FeedConsumer(style, oracle, random.fork("behaviour")));
         if (first) {
             tick();

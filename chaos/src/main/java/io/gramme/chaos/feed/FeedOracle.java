@@ -2,6 +2,7 @@ package io.gramme.chaos.feed;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.oracle.Reach;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -40,7 +41,7 @@ final class FeedOracle {
         this.cluster = cluster;
         this.conditions = conditions;
         this.observers = observers;
-        this.store = new StoreWatch(cluster, observers.keys());
+        this.store = new StoreWatch(cluster, conditions.region(), observers.keys());
         this.clocks = new ClockRange(this::nowNanos);
     }
 
@@ -87,7 +88,7 @@ final class FeedOracle {
     }
 
     private ReadCheck.Asked asked(Key key, long earliestMillis) {
-        return new ReadCheck.Asked(key, nowNanos(), null, 0, earliestMillis, clocks.latestMillis());
+        return new ReadCheck.Asked(key, nowNanos(), null, 0, earliestMillis, clocks.latestMillis(), Reach.NONE);
     }
 
     private void checkReason(Change change, Object where) {

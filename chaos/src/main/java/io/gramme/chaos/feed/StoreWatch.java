@@ -13,11 +13,9 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +27,7 @@ final class StoreWatch {
     private static final int KEYS_PER_LOOK = 12;
 
     private final Cluster cluster;
+    private final String region;
     private final Supplier<List<Key>> keys;
     private final List<Stored> states = new ArrayList<>();
     private final Map<Key, Stored> newest = new HashMap<>();
@@ -37,7 +36,9 @@ final class StoreWatch {
     /** A record that a majority of the key's owners had fsynced at that time. */
     record Stored(Key key, KeyRecord record, long nanos) {}
 
-    StoreWatch(Cluster cluster, Supplier<List<Key>> keys) {
+    /** @param region the region whose owners the feeds read */
+    StoreWatch(Cluster cluster, String region, Supplier<List<Key>> keys) {
+        this.region = region;
         this.cluster = cluster;
         this.keys = keys;
     }
@@ -100,19 +101,21 @@ final class StoreWatch {
                                         && node.node().records(0) != null));
     }
 
-    /** The newest ring of any running node. */
+    /** The newest ring of any running node, seen from any region. */
     @Nullable
     Ring ring() {
-        return cluster.running().stream()
-                .map(RunningNode::ring)
-                .filter(Objects::nonNull)
-                .max(Comparator.comparing(Ring::epoch))
-                .orElse(null);
+        return cluster.newestRing();
     }
 
     private @Nullable KeyRecord onMajority(Key key) {
         Ring ring = ring();
-        int[] owners = ring == null ? new int[0] : ring.lookup(key).toArray();
+        int[] owners = ring == null
+                ? new int[0]
+                : ring.regions()
+                        .byName(region)
+                        .orElseThrow()
+                        .current(ring.partition(key))
+                        .toArray();
         List<KeyRecord> copies = new ArrayList<>();
         for (int i = 0; ring != null && i < owners.length; i++) {
             KeyRecord copy = durableCopy(ring.member(owners[i]), key);

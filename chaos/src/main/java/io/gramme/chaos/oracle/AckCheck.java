@@ -4,7 +4,6 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
-import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.storage.RecordStore;
@@ -14,6 +13,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Checks, when a write is acknowledged, that the reported replicas really hold it. */
@@ -40,10 +40,12 @@ public final class AckCheck {
         return new Before(starts);
     }
 
-    public void check(LogicalWrite write, WriteResult.Written written, WriteRequest.Options options, Before before) {
+    /** @param replicas the size of the smaller of the current and the target replica set, to which a quorum is lowered */
+    public void check(
+            LogicalWrite write, WriteResult.Written written, Reaches.Named named, int replicas, Before before) {
         AchievedQuorum achieved = written.achieved();
-        int w = options.w() == null ? 1 : options.w();
-        int pw = options.pw() == null ? 0 : options.pw();
+        int w = Math.min(Objects.requireNonNullElse(named.count(), 1), replicas);
+        int pw = Math.min(Objects.requireNonNullElse(named.owners(), 0), replicas);
         boolean tooFew = achieved.replies() < w || (durable && achieved.durable() < w) || achieved.owners() < pw;
         // Each reply comes from either an owner or a fallback with a hint, never from both.
         boolean impossible = achieved.replies() > cluster.machines().size()

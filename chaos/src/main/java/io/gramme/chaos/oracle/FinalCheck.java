@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Checks the converged state: acknowledged writes are preserved, and replaced versions are gone. */
 public final class FinalCheck {
     private final Oracle oracle;
+    private final Reaches reaches;
     private final int durableNeeded;
 
     /** @param durableNeeded the durable copies that a write needs to survive this run's disk losses */
-    public FinalCheck(Oracle oracle, int durableNeeded) {
+    public FinalCheck(Oracle oracle, Reaches reaches, int durableNeeded) {
+        this.reaches = reaches;
         this.oracle = oracle;
         this.durableNeeded = durableNeeded;
     }
@@ -68,7 +70,7 @@ public final class FinalCheck {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
                 if (dot != null
-                        && isSafe(one.achieved())
+                        && isSafe(one)
                         && (record == null || !record.context().covers(dot))
                         && !history.mayBePurged(write)) {
                     oracle.problem(where + ": " + key + " lost " + write + ", acknowledged as " + dot + " by "
@@ -79,10 +81,11 @@ public final class FinalCheck {
     }
 
     private boolean isSafe(LogicalWrite write) {
-        return write.tries().stream().anyMatch(one -> one.dot() != null && isSafe(one.achieved()));
+        return write.tries().stream().anyMatch(one -> one.dot() != null && isSafe(one));
     }
 
-    private boolean isSafe(@Nullable AchievedQuorum achieved) {
-        return achieved != null && achieved.durable() >= durableNeeded;
+    private boolean isSafe(LogicalWrite.Try one) {
+        AchievedQuorum achieved = one.achieved();
+        return achieved != null && achieved.durable() >= durableNeeded && !reaches.mayBeLost(one.reach());
     }
 }

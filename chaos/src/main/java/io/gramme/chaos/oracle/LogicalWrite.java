@@ -50,12 +50,14 @@ public final class LogicalWrite {
     public static final class Try {
         private final long beganNanos;
         private final long budgetNanos;
+        private final String region;
+        private Reach reach = Reach.NONE;
         private State state = State.OPEN;
         private @Nullable Dot dot;
         private @Nullable AchievedQuorum achieved;
-        private long ackedNanos;
 
-        Try(long beganNanos, int budgetMillis) {
+        Try(long beganNanos, int budgetMillis, String region) {
+            this.region = region;
             this.beganNanos = beganNanos;
             this.budgetNanos = budgetMillis * 1_000_000L;
         }
@@ -71,14 +73,18 @@ public final class LogicalWrite {
 
         /** The time of the acknowledgement. */
         public long ackedNanos() {
-            return ackedNanos;
+            return reach.nanos();
         }
 
-        void ack(Dot named, AchievedQuorum reached, long nowNanos) {
+        Reach reach() {
+            return reach;
+        }
+
+        void ack(Dot named, AchievedQuorum reached, Reach owners) {
             state = State.ACKED;
             dot = named;
             achieved = reached;
-            ackedNanos = nowNanos;
+            reach = owners;
         }
 
         void fail(State failed) {
@@ -121,8 +127,8 @@ public final class LogicalWrite {
         return tries;
     }
 
-    Try newTry(long nowNanos, int budgetMillis) {
-        Try next = new Try(nowNanos, budgetMillis);
+    Try newTry(long nowNanos, int budgetMillis, String region) {
+        Try next = new Try(nowNanos, budgetMillis, region);
         tries.add(next);
         return next;
     }
@@ -152,9 +158,14 @@ public final class LogicalWrite {
         return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).beganNanos;
     }
 
-    /** The time at which all attempts have timed out, or never unless two owners acknowledged the write. */
+    /**
+     * The time at which all attempts have timed out. That is never unless a majority of the owners acknowledged the write
+     * in each region that received an attempt, because a late attempt looks for the others only in its own.
+     */
     long settledNanos() {
-        boolean known = tries.stream().anyMatch(one -> one.achieved != null && one.achieved.owners() > 1);
+        boolean known = !tries.isEmpty()
+                && tries.stream()
+                        .allMatch(late -> tries.stream().anyMatch(one -> one.reach.hasMajorityIn(late.region)));
         return known
                 ? tries.stream()
                         .mapToLong(one -> one.beganNanos + one.budgetNanos)

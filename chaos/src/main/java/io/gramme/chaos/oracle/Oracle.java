@@ -1,5 +1,6 @@
 package io.gramme.chaos.oracle;
 
+import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -94,15 +96,20 @@ public final class Oracle {
         return history(wish.key()).add(++writes, wish);
     }
 
-    /** Registers an attempt of a write. */
-    public LogicalWrite.Try send(LogicalWrite write, long nowNanos, int budgetMillis) {
-        return write.newTry(nowNanos, budgetMillis);
+    /** Registers an attempt of a write, at a node of the given region. */
+    public LogicalWrite.Try send(LogicalWrite write, long nowNanos, int budgetMillis, String region) {
+        return write.newTry(nowNanos, budgetMillis, region);
     }
 
-    /** Records and checks the response to an attempt. */
-    public void answered(LogicalWrite write, LogicalWrite.Try one, WriteResult result, long nowNanos) {
+    /**
+     * Records and checks the response to an attempt.
+     *
+     * @param reach gives the reach of an acknowledgement
+     */
+    public void answered(
+            LogicalWrite write, LogicalWrite.Try one, WriteResult result, Function<AchievedQuorum, Reach> reach) {
         if (result instanceof WriteResult.Written written) {
-            one.ack(written.dot(), written.achieved(), nowNanos);
+            one.ack(written.dot(), written.achieved(), reach.apply(written.achieved()));
             history(write.key()).name(write, written.dot());
             checkView(write, written.view());
             checkContext(write, written);

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
 /** Checks that a read returns no invented version, hides none, and is as fresh as the quorums require. */
 public final class ReadCheck {
     private final Oracle oracle;
-    private final int replicas;
+    private final Reaches reaches;
     private final Overlap overlap;
     private final Consumer<Key> lookAround;
 
     /**
      * @param lookAround passes every node's copy of a key to the oracle; called if the observed messages do not explain
      *     a response, or if a client receives a new context
-     * @param replicas the number of owners per key
+     *
      * @param overlap the conditions under which quorums of owners must intersect
      */
-    public ReadCheck(Oracle oracle, int replicas, Overlap overlap, Consumer<Key> lookAround) {
+    public ReadCheck(Oracle oracle, Reaches reaches, Overlap overlap, Consumer<Key> lookAround) {
         this.oracle = oracle;
-        this.replicas = replicas;
+        this.reaches = reaches;
         this.overlap = overlap;
         this.lookAround = lookAround;
     }
@@ -50,12 +50,23 @@ public final class ReadCheck {
      * @param r the requested R, or 0 for the default
      * @param earliestMillis the earliest wall-clock time at which expiry may have been judged
      * @param latestMillis the latest such time
+     * @param reach the owners that responded
      */
     public record Asked(
-            Key key, long beganNanos, @Nullable CausalContext after, int r, long earliestMillis, long latestMillis) {}
+            Key key,
+            long beganNanos,
+            @Nullable CausalContext after,
+            int r,
+            long earliestMillis,
+            long latestMillis,
+            Reach reach) {}
 
     Oracle oracle() {
         return oracle;
+    }
+
+    public Reaches reaches() {
+        return reaches;
     }
 
     Overlap overlap() {
@@ -101,15 +112,15 @@ public final class ReadCheck {
     void checkListed(Asked asked, AchievedQuorum achieved, @Nullable LiveView view, Object where) {
         if (view != null) {
             check(asked, achieved, view.siblings(), view.context(), where);
-        } else if (!mayRemain(asked, certain(asked, achieved), content -> !content.tombstone())) {
+        } else if (!mayRemain(asked, certain(asked), content -> !content.tombstone())) {
             oracle.problem(where + " returned " + asked.key() + ", which was deleted before or never written");
         }
     }
 
     /** Checks a key that a complete walk did not return: each value that it must have seen needs a reason to be gone. */
-    void checkOmitted(Asked asked, AchievedQuorum achieved, Object where) {
+    void checkOmitted(Asked asked, Object where) {
         KeyHistory history = oracle.history(asked.key());
-        List<LogicalWrite> certain = certain(asked, achieved);
+        List<LogicalWrite> certain = certain(asked);
         Predicate<Content> invisible = content -> !content.isLiveAt(asked.latestMillis() + 1_000);
         for (LogicalWrite write : certain) {
             if (invisible.test(write.content()) || history.mayBeOverwritten(write) || history.mayBePurged(write)) {
@@ -161,9 +172,9 @@ public final class ReadCheck {
     }
 
     /** The writes that a read must see. */
-    private List<LogicalWrite> certain(Asked asked, AchievedQuorum achieved) {
+    private List<LogicalWrite> certain(Asked asked) {
         return oracle.history(asked.key()).writes().stream()
-                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(asked, achieved, one)))
+                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(asked, one)))
                 .toList();
     }
 
@@ -218,10 +229,7 @@ public final class ReadCheck {
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
-                if (dot != null
-                        && mustSee(asked, achieved, one)
-                        && !context.covers(dot)
-                        && !history.mayBePurged(write)) {
+                if (dot != null && mustSee(asked, one) && !context.covers(dot) && !history.mayBePurged(write)) {
                     oracle.problem(where + ": " + asked.key() + " was read by " + achieved + " as " + context + ", yet "
                             + write + " was acknowledged " + (asked.beganNanos() - one.ackedNanos()) / 1_000
                             + " us before by " + one.achieved() + " as " + dot);
@@ -230,15 +238,13 @@ public final class ReadCheck {
         }
     }
 
-    private boolean mustSee(Asked asked, AchievedQuorum achieved, LogicalWrite.Try one) {
-        AchievedQuorum reached = one.achieved();
-        return reached != null
-                && one.ackedNanos() < asked.beganNanos()
-                && reached.owners() + achieved.owners() > replicas
-                && follows(achieved, reached);
+    private boolean mustSee(Asked asked, LogicalWrite.Try one) {
+        return one.ackedNanos() < asked.beganNanos()
+                && asked.reach().overlaps(one.reach())
+                && follows(asked.reach(), one.reach());
     }
 
-    private boolean follows(AchievedQuorum read, AchievedQuorum written) {
+    private boolean follows(Reach read, Reach written) {
         return switch (overlap) {
             case NOWHERE -> false;
             case ONE_EPOCH -> written.epoch().equals(read.epoch());
@@ -248,7 +254,11 @@ public final class ReadCheck {
     }
 
     private void checkCounts(Asked asked, AchievedQuorum achieved, Object where) {
-        if (achieved.replies() < asked.r() || achieved.owners() > replicas || achieved.replies() > achieved.asked()) {
+        boolean tooMany =
+                asked.reach().quorums().values().stream().anyMatch(quorum -> quorum.owners() > quorum.replicas());
+        if (achieved.replies() < Math.min(asked.r(), asked.reach().localReplicas())
+                || tooMany
+                || achieved.replies() > achieved.asked()) {
             oracle.problem(where + ": a read with r=" + asked.r() + " completed with " + achieved);
         }
     }

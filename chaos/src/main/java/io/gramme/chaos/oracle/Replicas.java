@@ -3,6 +3,7 @@ package io.gramme.chaos.oracle;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.replication.coordinator.shard.HintStore;
+import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.RecordStore;
@@ -94,6 +95,20 @@ public final class Replicas {
         return copies;
     }
 
+    /** Returns the number of a key's owners in all regions, or 0 if no node has a ring. */
+    public int owners(Key key) {
+        Ring ring = cluster.newestRing();
+        return ring == null ? 0 : ring.ownersEverywhere(ring.partition(key)).length;
+    }
+
+    /** Whether a node has a version or has replaced it: in its live or retired data, in a hint, or in its purge ledger. */
+    public static boolean hasSeen(RunningNode node, Key key, Dot dot) {
+        RecordStore records = AckCheck.recordsOf(node, key);
+        KeyRecord purged = records == null ? null : records.purged(key);
+        return (purged != null && purged.context().covers(dot))
+                || everyCopy(node, key).stream().anyMatch(copy -> copy.context().covers(dot));
+    }
+
     /** Returns a node's live record, or {@code null} if it is missing or unreadable. */
     public static @Nullable KeyRecord held(RunningNode node, Key key) {
         RecordStore records = AckCheck.recordsOf(node, key);
@@ -183,7 +198,8 @@ public final class Replicas {
                 : root.counts()[0] + " keys " + Long.toHexString(root.sums()[0]);
     }
 
-    private static boolean owns(RunningNode node, Key key) {
+    /** Whether a node is an owner of the key according to its own ring. */
+    public static boolean owns(RunningNode node, Key key) {
         Ring ring = node.ring();
         return ring != null && ring.isOwner(ring.partition(key), seat(node, ring));
     }

@@ -13,6 +13,7 @@ import io.gramme.ring.Ring;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class WalkCheck {
     private @Nullable Key previous;
     private @Nullable Epoch epoch;
     private boolean ringChanged;
+    private final Set<String> regions = new TreeSet<>();
     private boolean hasGaps;
     private long earliestMillis = Long.MAX_VALUE;
     private long latestMillis = Long.MIN_VALUE;
@@ -48,6 +50,7 @@ public final class WalkCheck {
 
     /** Records the coordinator's ring and all clocks. Call it before each request. */
     public void onRequest(RunningNode coordinator) {
+        regions.add(coordinator.usedRegion());
         IntStream.range(0, coordinator.loops().size())
                 .mapToObj(shard -> coordinator.node().views(shard).current().ring())
                 .forEach(this::onRing);
@@ -74,7 +77,7 @@ public final class WalkCheck {
         if (page.next() == null && !hasGaps) {
             for (Key key : reads.oracle().keys()) {
                 if (query.selects(key) && !returned.contains(key)) {
-                    reads.checkOmitted(asked(key), quorum(page), this);
+                    reads.checkOmitted(asked(key, page), this);
                 }
             }
         }
@@ -94,14 +97,26 @@ public final class WalkCheck {
             if (request.detail() == ListRequest.Detail.VALUES && (view == null || view.isNotFound())) {
                 problem("returned " + listed.key() + " without a value");
             }
-            reads.checkListed(asked(listed.key()), quorum(page), view, this);
+            reads.checkListed(asked(listed.key(), page), quorum(listed.key(), page), view, this);
         }
     }
 
-    /** Quorums need not overlap while partitions move, so a walk that spans a move counts no owners. */
-    private AchievedQuorum quorum(ListResult.Page page) {
+    /** A walk that spans a move or several regions counts no owners, because its quorums need not overlap a write's. */
+    private AchievedQuorum quorum(Key key, ListResult.Page page) {
         boolean mayHaveMoved = ringChanged && reads.overlap() != ReadCheck.Overlap.ALWAYS;
-        return new AchievedQuorum(r, r, mayHaveMoved ? 0 : r, 0, 0, page.epoch());
+        Ring ring = cluster.shape().hasRegions() ? reads.reaches().ringAt(page.epoch()) : null;
+        int owners = ring == null
+                ? r
+                : ring.regions()
+                        .byName(region())
+                        .map(region ->
+                                Math.min(r, region.current(ring.partition(key)).size()))
+                        .orElse(0);
+        return new AchievedQuorum(r, r, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
+    }
+
+    private String region() {
+        return regions.iterator().next();
     }
 
     private void checkPlace(Key key) {
@@ -115,7 +130,8 @@ public final class WalkCheck {
         previous = key;
     }
 
-    private ReadCheck.Asked asked(Key key) {
+    private ReadCheck.Asked asked(Key key, ListResult.Page page) {
+        Reach reach = reads.reaches().of(region(), new Reaches.Named(key, r, null), quorum(key, page));
         // A clock that steps back and forth between two requests may have shown any time.
         boolean known = reads.oracle().promises().oneTime();
         return new ReadCheck.Asked(
@@ -124,7 +140,8 @@ public final class WalkCheck {
                 null,
                 r,
                 known ? earliestMillis : Long.MIN_VALUE,
-                known ? latestMillis : Long.MAX_VALUE / 2);
+                known ? latestMillis : Long.MAX_VALUE / 2,
+                reach);
     }
 
     /** The keys so far, in the order of the pages. */

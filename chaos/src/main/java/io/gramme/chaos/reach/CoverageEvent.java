@@ -104,7 +104,19 @@ public enum CoverageEvent {
     CURSOR_TOO_OLD("a cursor was too old, and its consumer started again"),
     CURSOR_RECOVERED("a cursor from before a recovery was refused"),
     STALE_KEY_DISCARDED("a consumer that started again discarded a key that it was not sent"),
-    FEED_COUNTED("a feed's events were counted in a run without faults");
+    FEED_COUNTED("a feed's events were counted in a run without faults"),
+    WIDE_WRITE("a write was acknowledged by several regions"),
+    WIDE_READ("a read was served by several regions"),
+    LOCAL_REQUEST_TIMED("a local request was timed in a region without faults"),
+    LAG_VERIFIED("a write was looked up in a region after the reported lag had passed it"),
+    CROSSING_COUNTED("a dot crossed to another region in a run without faults"),
+    REPLICAS_CHANGED("a region's N was changed"),
+    REGION_ADDED("a region was filled and opened"),
+    REGION_REMOVED("a region was drained and dropped"),
+    REGION_LOST("a lost region was dropped by a plan"),
+    REGION_RECOVERED("a lost region with most of the voters was dropped by a recovery"),
+    REGION_RETURNED("the nodes of a lost region returned"),
+    REGION_RESTORED("all disks of a region were restored");
 
     private final String text;
 
@@ -125,6 +137,11 @@ public enum CoverageEvent {
     /** The events that only change feeds cause. */
     public static EnumSet<CoverageEvent> ofFeeds() {
         return EnumSet.range(FEED_DELETED, FEED_COUNTED);
+    }
+
+    /** The events that only regions cause. */
+    public static EnumSet<CoverageEvent> ofRegions() {
+        return EnumSet.range(WIDE_WRITE, REGION_RESTORED);
     }
 
     /** A one-sentence description without a full stop. */

@@ -24,6 +24,7 @@ public final class Scenarios {
         all.add(SwarmScenario.strong(founded));
         all.add(SwarmScenario.documents(founded));
         all.add(SwarmScenario.feed(founded));
+        all.add(SwarmScenario.regions(founded));
         all.add(new RecoveryScenario(founded));
         for (Scenario scenario : all) {
             scenarios.put(scenario.name(), scenario);

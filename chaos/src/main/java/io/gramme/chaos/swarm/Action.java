@@ -88,7 +88,29 @@ public enum Action {
     /** An operator tries to raise the feature level, which is rejected while an older release is running. */
     RAISE_LEVEL(true),
     /** An operator tries to enable strong keys. */
-    ENABLE_STRONG(true);
+    ENABLE_STRONG(true),
+    /** The machine's region is cut off from all others. */
+    REGION_CUT(true),
+    /** The machine's region can only send to the others, or only receive from them. */
+    REGION_ONE_WAY_CUT(true),
+    /** The machine's region is cut off from one other region, and both still reach the third. */
+    REGION_PAIR_CUT(true),
+    HEAL_REGION_CUTS(true),
+    /** The links of the machine's region to the others carry only a few kilobytes a second. */
+    THIN_LINKS(true),
+    WIDE_LINKS(true),
+    /** Takes a copy of every disk of the machine's region. */
+    REGION_BACKUP(true),
+    /** All machines of the region lose power and are restored from those copies. */
+    REGION_RESTORE(true),
+    /** The machine's region is destroyed, and an operator declares it lost. */
+    REGION_LOSS(true),
+    /** An operator changes the N of the machine's region. */
+    REPLICAS_CHANGE(true),
+    /** An operator adds the machine's region. */
+    REGION_ADDITION(true),
+    /** An operator removes the machine's region. */
+    REGION_REMOVAL(true);
 
     private final boolean fault;
 
@@ -103,6 +125,45 @@ public enum Action {
 
     boolean isOnDocuments() {
         return this == DOCUMENT || this == DOCUMENT_BURST;
+    }
+
+    /** Whether this is a fault of the links between regions, or its end. */
+    boolean isBetweenRegions() {
+        return compareTo(REGION_CUT) >= 0 && compareTo(WIDE_LINKS) <= 0;
+    }
+
+    /** Whether this affects a region as a whole. */
+    boolean isOnRegions() {
+        return compareTo(REGION_CUT) >= 0;
+    }
+
+    /** Whether this changes the replica sets or the regions. */
+    boolean changesRing() {
+        return this == RING_CHANGE || compareTo(REGION_LOSS) >= 0;
+    }
+
+    /** Whether this may stop, slow or disconnect nodes within a region. */
+    boolean isLocalFault() {
+        return fault
+                && !isBetweenRegions()
+                && switch (this) {
+                    case RING_CHANGE, RAISE_LEVEL, ENABLE_STRONG, CLOCK_DRIFT, CLOCK_STEP, BACKUP -> false;
+                    case REGION_BACKUP, REPLICAS_CHANGE, REGION_ADDITION, REGION_REMOVAL -> false;
+                    default -> true;
+                };
+    }
+
+    /** Whether this ends a fault other than a cut between regions. */
+    boolean endsFault() {
+        return switch (this) {
+            case START, RESUME, HEAL_PARTITIONS, HEALTHY_LINKS, FAST_DISK, ROOMY_DISK, CLONE_ENDS, WIDE_LINKS -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether this may disturb the nodes of any region, regardless of its machine. */
+    boolean isEverywhere() {
+        return this == PARTITION || this == ONE_WAY_PARTITION || this == BRIDGE || this == ROUGH_LINKS;
     }
 
     /** Whether this is a client operation on one plain key or item. */

@@ -98,7 +98,7 @@ final class Clear {
                 real.execute(request, onResult);
                 return;
             }
-            Consumer<WriteResult> observer = workload.observe(delete, listed.get(delete.key()));
+            Consumer<WriteResult> observer = workload.observe(delete, listed.get(delete.key()), node.region());
             real.execute(request, result -> {
                 observer.accept((WriteResult) result);
                 if (result instanceof WriteResult.Written) {

@@ -151,6 +151,9 @@ final class Convergence {
             if (ring != null && dead.isEmpty() && !trustsItsCopies(node, ring)) {
                 found.add(node.machine() + " does not trust all its partitions");
             }
+            if (ring != null && dead.isEmpty() && hasPartitionsDue(node, ring)) {
+                found.add(node.machine() + " has partitions that are due to another region");
+            }
             for (int shard = 0; shard < node.loops().size(); shard++) {
                 for (HintTarget target : node.node().hints(shard)) {
                     Member member = ring == null ? null : ring.member(target.node());
@@ -172,6 +175,12 @@ final class Convergence {
             found.addAll(replicas.unlikeTrees());
         }
         return found;
+    }
+
+    private static boolean hasPartitionsDue(RunningNode node, Ring ring) {
+        return ring.regions().others().stream()
+                .map(region -> node.node().regions().ownLag(region.id()))
+                .anyMatch(lag -> lag != null && lag.partitionsDue() > 0);
     }
 
     private static boolean trustsItsCopies(RunningNode node, Ring ring) {

@@ -94,7 +94,7 @@ final class DiskFaultInjector {
                                         .anyMatch(seen -> seen.process().bootCounter() > old.bootCounter() + 1));
     }
 
-    private static void markAsRestored(SimFiles disk) {
+    static void markAsRestored(SimFiles disk) {
         try {
             new DurableCell(disk, "", "RESTORED").write(new byte[] {1});
         } catch (IOException impossible) {
@@ -122,7 +122,10 @@ final class DiskFaultInjector {
         int last = cluster.machines().size() - 1;
         SimNode<RunningNode> spare = cluster.machine(last);
         boolean free = !spare.isRunning() && (spare.starts() == 0 || clones.get(last));
-        if (last != machine && free && cluster.machine(machine).isRunning()) {
+        if (last != machine
+                && free
+                && !machines.isSwitchedOff(last)
+                && cluster.machine(machine).isRunning()) {
             spare.insert(cluster.machine(machine).disk().image(Crash.syncedOnly()));
             clones.set(last);
             machines.start(last);

@@ -6,6 +6,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.documents.DocumentTap;
 import io.gramme.chaos.documents.DocumentWorkload;
+import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.store.causality.DocumentEntry;
@@ -38,8 +39,8 @@ final class DocumentTraffic {
     private final DocumentWorkload workload;
     private final Randomness random;
 
-    DocumentTraffic(Cluster cluster, SwarmPlan plan, DocumentClients.Observers observers) {
-        boolean stableOwners = plan.victim() < 0 && !plan.isLazy() && !plan.changesRing();
+    DocumentTraffic(Cluster cluster, SwarmPlan plan, Reaches reaches, DocumentClients.Observers observers) {
+        boolean stableOwners = !plan.losesData() && !plan.isLazy() && !plan.changesRing();
         this.cluster = cluster;
         this.plan = plan;
         this.enabled = plan.steps().stream().map(Step::action).anyMatch(Action::isOnDocuments);
@@ -47,10 +48,13 @@ final class DocumentTraffic {
         this.random = cluster.simulation().fork("document traffic");
         this.clients = new DocumentClients(
                 cluster,
+                reaches,
                 new DocumentClients.Conditions(
                         plan.hasOneTime(),
                         stableOwners,
-                        stableOwners && plan.shape().nodes() == REPLICAS),
+                        stableOwners
+                                && plan.shape().nodes() == REPLICAS
+                                && !plan.shape().hasRegions()),
                 observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
     }

@@ -29,9 +29,11 @@ final class Faults {
     private final Duration longestDelay;
     private final int leastCachePages;
     private final DiskFaultInjector disks;
+    private final RegionLinks regionLinks;
     private final long[] disturbedNanos;
     private final BitSet stopAsked = new BitSet();
     private final BitSet paused = new BitSet();
+    private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> refusedStarts = new TreeMap<>();
     private boolean delaysFills;
 
@@ -43,6 +45,7 @@ final class Faults {
         this.leastCachePages = plan.hasStrongKeys() ? 32 : 2;
         this.delaysFills = plan.data() == SwarmPlan.Data.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), watch);
+        this.regionLinks = new RegionLinks(cluster);
         this.disturbedNanos = new long[cluster.machines().size()];
     }
 
@@ -71,7 +74,12 @@ final class Faults {
                     RESTORE,
                     LOST_DISK -> disturb(step, machine, random);
             case PARTITION, ONE_WAY_PARTITION, BRIDGE -> cut(step, random);
-            case HEAL_PARTITIONS -> network.healPartitions();
+            case HEAL_PARTITIONS -> {
+                network.healPartitions();
+                regionLinks.onPartitionsHealed();
+            }
+            case REGION_CUT, REGION_ONE_WAY_CUT, REGION_PAIR_CUT, HEAL_REGION_CUTS, THIN_LINKS, WIDE_LINKS ->
+                regionLinks.apply(step);
             case ROUGH_LINKS -> roughen(machine.name(), random);
             case SLOW_LINKS -> linkBothWays(machine.name(), slow(random));
             case HEALTHY_LINKS -> healthyLinks();
@@ -139,7 +147,7 @@ final class Faults {
 
     /** Starts a stopped machine and records any failure. */
     void start(int number) {
-        if (cluster.machine(number).isRunning()) {
+        if (cluster.machine(number).isRunning() || switchedOff.get(number)) {
             return;
         }
         stopAsked.clear(number);
@@ -154,6 +162,22 @@ final class Faults {
         } catch (IOException fault) {
             refusedStarts.put(number, String.valueOf(fault.getMessage()));
         }
+    }
+
+    /** Cuts a machine's power. No step starts it again before {@link #switchOn}. */
+    void switchOff(int number) {
+        switchedOff.set(number);
+        disturbedNanos[number] = cluster.simulation().loop().nowNanos();
+        cluster.machine(number).kill(Crash.syncedOnly());
+    }
+
+    void switchOn(int number) {
+        switchedOff.clear(number);
+        start(number);
+    }
+
+    boolean isSwitchedOff(int number) {
+        return switchedOff.get(number);
     }
 
     /** In a crowded plan, overdraws a node's background budget, so that the second step of a fill has to wait. */
@@ -290,6 +314,7 @@ final class Faults {
     void heal(int crippled) {
         delaysFills = false;
         network.heal();
+
         disks.endCopies();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);

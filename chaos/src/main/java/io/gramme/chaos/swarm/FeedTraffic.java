@@ -20,9 +20,10 @@ final class FeedTraffic {
                 new FeedConsumers.Conditions(
                         plan.purges(),
                         plan.hasOneTime(),
-                        plan.victim() < 0 && !plan.changesRing(),
+                        !plan.losesData() && !plan.changesRing(),
                         plan.isFaultless(),
-                        ages.ledgerKeep().toMillis()),
+                        ages.ledgerKeep().toMillis(),
+                        region(plan)),
                 new FeedConsumers.Observers(
                         oracle,
                         workload.reads(),
@@ -30,6 +31,12 @@ final class FeedTraffic {
                         () -> Stream.concat(oracle.keys().stream(), documents.keys().stream())
                                 .toList(),
                         workload::count));
+    }
+
+    /** A plan without a lasting region has no consumers. */
+    private static String region(SwarmPlan plan) {
+        List<String> lasting = plan.lastingRegions();
+        return lasting.isEmpty() ? "" : lasting.get(Math.floorMod(plan.seed(), lasting.size()));
     }
 
     /** The buckets from which a consumer draws its own. */

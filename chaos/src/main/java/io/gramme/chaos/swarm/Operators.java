@@ -34,6 +34,7 @@ final class Operators {
     private final CoverageCollector watch;
     private final int initialMembers;
     private final boolean wantsStrongKeys;
+    private final String victimRegion;
     private int crippled;
     private @Nullable PlanResult lastAnswer;
 
@@ -42,6 +43,7 @@ final class Operators {
         this.machines = machines;
         this.watch = watch;
         this.initialMembers = plan.shape().nodes();
+        this.victimRegion = plan.shape().geography().regionOf(Math.max(0, plan.victim()));
         this.crippled = plan.crippled();
         this.wantsStrongKeys = plan.hasStrongKeys();
     }
@@ -62,7 +64,7 @@ final class Operators {
     private void turn(Randomness random, boolean mayHire) {
         RunningNode desk = desk(random);
         Ring ring = desk == null ? null : desk.ring();
-        if (desk == null || ring == null) {
+        if (desk == null || ring == null || active(ring).isEmpty()) {
             return;
         }
         PlanEdit lost = ofLostDisk(ring);
@@ -121,9 +123,7 @@ final class Operators {
         if (draw == 2) {
             return new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random));
         } else if (draw < 5) {
-            return leaver == null || ring.members().activeInRing().size() <= MIN_RING_MEMBERS
-                    ? null
-                    : new PlanEdit.Leave(leaver.name());
+            return leaver == null || !mayShrink(ring) ? null : new PlanEdit.Leave(leaver.name());
         }
         NodeId joiningNode = joiningNode(ring, random);
         if (joiningNode == null) {
@@ -134,25 +134,42 @@ final class Operators {
         return new PlanEdit.Join(joiningNode.toString());
     }
 
+    /** The members of the ring's local region that are not on their way out. */
+    private static List<Member> active(Ring ring) {
+        return ring.localMembers().stream().filter(Member::activeInRing).toList();
+    }
+
+    private static boolean mayShrink(Ring ring) {
+        return active(ring).size() > Math.max(MIN_RING_MEMBERS, ring.shape().replicas());
+    }
+
     private static Member anyRingMember(Ring ring, Randomness random) {
-        List<Member> activeInRing = ring.members().activeInRing();
+        List<Member> activeInRing = active(ring);
         return activeInRing.get(random.nextInt(activeInRing.size()));
     }
 
     /** Picks a serving ring member to send the operator's commands to. */
-    private @Nullable RunningNode desk(Randomness random) {
+    @Nullable
+    RunningNode desk(Randomness random) {
+        Ring newest = newest();
         List<RunningNode> desks = cluster.running().stream()
                 .filter(RunningNode::serves)
                 .filter(node -> {
                     Ring ring = node.ring();
-                    return ring != null && ring.members().byId(node.id()).isPresent();
+                    return ring != null
+                            && ring.members().byId(node.id()).isPresent()
+                            && !isOfDroppedRegion(node, newest);
                 })
                 .toList();
         return desks.isEmpty() ? null : desks.get(random.nextInt(desks.size()));
     }
 
+    private static boolean isOfDroppedRegion(RunningNode node, @Nullable Ring newest) {
+        return newest != null && newest.regions().byName(node.region()).isEmpty();
+    }
+
     private @Nullable Member removable(Ring ring, Randomness random) {
-        List<Member> all = ring.members().activeInRing().stream()
+        List<Member> all = active(ring).stream()
                 .filter(member ->
                         cluster.running().stream().anyMatch(node -> node.id().equals(member.id()) && isToStay(node)))
                 .toList();
@@ -179,7 +196,8 @@ final class Operators {
 
     private List<NodeId> incomingNodes(Ring ring) {
         return cluster.running().stream()
-                .filter(this::isToStay)
+                .filter(node ->
+                        isToStay(node) && node.region().equals(ring.region().name()))
                 .map(RunningNode::id)
                 .filter(id ->
                         ring.members().byId(id).isEmpty() && !ring.members().hasDeparted(id))
@@ -198,7 +216,9 @@ final class Operators {
             boolean fresh = i >= initialMembers && machine.starts() == 0;
             boolean removed = machine.isRunning()
                     && ring.members().hasDeparted(cluster.node(i).id());
-            if ((fresh || removed) && i != crippled) {
+            boolean local =
+                    cluster.shape().geography().regionOf(i).equals(ring.region().name());
+            if ((fresh || removed) && local && i != crippled) {
                 idle.add(i);
             }
         }
@@ -209,7 +229,8 @@ final class Operators {
         return true;
     }
 
-    private void commit(RunningNode desk, List<PlanEdit> wishes) {
+    /** Stages the edits on a node, and commits them unless the last one is refused. */
+    void commit(RunningNode desk, List<PlanEdit> wishes) {
         desk.loops().get(0).execute(() -> {
             PlanService plans = desk.node().moves().plans();
             plans.clear();
@@ -217,12 +238,20 @@ final class Operators {
         });
     }
 
+    /** Drops a lost region without the voters. */
+    void recoverWithout(RunningNode desk, String region) {
+        desk.loops()
+                .get(0)
+                .execute(() -> desk.node().moves().plans().recoverWithoutRegion(region, answer -> lastAnswer = answer));
+    }
+
     private void stage(PlanService plans, List<PlanEdit> wishes, int at) {
         plans.stage(wishes.get(at), answer -> {
             if (at + 1 < wishes.size()) {
                 stage(plans, wishes, at + 1);
             } else if (answer instanceof PlanResult.Staged staged) {
-                plans.commit(staged.plan().etag(), false, this::onCommitted);
+                // Small regions are founded with fewer than N members.
+                plans.commit(staged.plan().etag(), cluster.shape().hasRegions(), this::onCommitted);
             } else {
                 lastAnswer = answer;
             }
@@ -253,8 +282,9 @@ final class Operators {
      * already a member, the lost one leaves; if too few members would remain, any node that has not joined replaces it.
      * A leaving node is not eligible, and may be waiting to deliver hints to the lost member.
      */
-    private @Nullable PlanEdit ofLostDisk(Ring ring) {
-        boolean mayLeave = ring.members().activeInRing().size() > MIN_RING_MEMBERS;
+    private @Nullable PlanEdit ofLostDisk(Ring anyView) {
+        Ring ring = atVictim(anyView);
+        boolean mayLeave = mayShrink(ring);
         for (RunningNode node : cluster.running()) {
             Member lost = memberOfLostDisk(ring, node);
             boolean member = ring.members().byId(node.id()).isPresent();
@@ -268,6 +298,14 @@ final class Operators {
             }
         }
         return null;
+    }
+
+    /** Returns a ring as seen from the region in which disks are lost. */
+    private Ring atVictim(Ring ring) {
+        return ring.regions()
+                .byName(victimRegion)
+                .map(region -> ring.in(region.id()))
+                .orElse(ring);
     }
 
     /** Whether a member with a lost disk can neither leave nor be replaced by a running node. */
@@ -321,7 +359,7 @@ final class Operators {
         } else if (removed >= 0) {
             machines.startAfresh(removed);
         } else if (lacksJoinCandidate(ring)) {
-            hire(ring, random);
+            hire(atVictim(ring), random);
         } else if (impatient && ring.ownership().pending() > 0) {
             cancel(desk);
         } else if (ring.level().number() < FeatureLevel.NEWEST) {
@@ -338,9 +376,9 @@ final class Operators {
         if (newest == null) {
             return List.of("no node has a ring");
         }
-        if (newest.ownership().pending() > 0) {
-            found.add(StuckMoves.describe(cluster, newest));
-        }
+        newest.regions().all().stream()
+                .filter(region -> region.ownership().pending() > 0)
+                .forEach(region -> found.add(StuckMoves.describe(cluster, newest.in(region.id()))));
         newest.members().all().stream()
                 .filter(member -> !member.activeInRing() && !isHeldUp(member))
                 .forEach(member -> found.add(member.name() + " is " + member.state() + doings(member)));
@@ -392,14 +430,7 @@ final class Operators {
     /** Returns the newest ring of any running node. */
     @Nullable
     Ring newest() {
-        Ring newest = null;
-        for (RunningNode node : cluster.running()) {
-            Ring ring = node.ring();
-            if (ring != null && (newest == null || ring.epoch().isAfter(newest.epoch()))) {
-                newest = ring;
-            }
-        }
-        return newest;
+        return cluster.newestRing();
     }
 
     /** Whether a machine's node is a ring member. */
@@ -414,5 +445,11 @@ final class Operators {
         }
         return newest.members().all().stream()
                 .anyMatch(member -> member.name().split("~", 2)[0].equals(one.name()));
+    }
+
+    /** The last response to a command, for messages. */
+    @Nullable
+    PlanResult lastAnswer() {
+        return lastAnswer;
     }
 }

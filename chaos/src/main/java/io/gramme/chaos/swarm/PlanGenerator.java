@@ -51,6 +51,7 @@ final class PlanGenerator {
     private int purgingSeedsInTwenty = 8;
     private RetentionPeriods ages = RetentionPeriods.AGELESS;
     private @Nullable Tempo tempo;
+    private @Nullable RegionLayout layout;
     private long now;
 
     /**
@@ -100,12 +101,26 @@ final class PlanGenerator {
         return drawing;
     }
 
+    /** For the scenario of regions: a slower pace, fewer partitions, and no crowd of plain keys. */
+    static PlanGenerator forRegions(long seed, int operations, RegionLayout layout) {
+        PlanGenerator drawing = new PlanGenerator(seed, operations);
+        drawing.layout = layout;
+        drawing.machines = layout.founded().size();
+        drawing.spares = layout.added().size();
+        return drawing;
+    }
+
     SwarmPlan plan() {
         victim = random.nextInt(forStrongKeys ? 2 : 4) == 0 ? random.nextInt(machines) : -1;
         int crippled = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
         int keys = 1 + random.nextInt(random.nextInt(2) == 0 ? 4 : 16);
         int valueBytes = random.nextInt(4) == 0 ? 2_000 : 20;
         chooseRingChanges();
+        if (layout != null) {
+            undisturbed = !layout.hasLocalFaults();
+            victim = layout.mayLoseDisk(victim) ? victim : -1;
+            crippled = layout.mayStayDead(crippled) ? crippled : -1;
+        }
         choosePurges();
         chooseClients();
         chooseFaults();
@@ -125,11 +140,16 @@ final class PlanGenerator {
             crippled = -1;
         }
         drawSteps(tempo == null ? slower(drawn) : tempo);
-        shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
+        shape = tempo == null && !undisturbed && (layout == null || layout.isFoundedPlain()) ? upgraded(shape) : shape;
         SwarmPlan.Data data = tempo == null && !forDocuments ? addCollections(shape) : SwarmPlan.Data.PLAIN;
         shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
         steps.sort(null);
         boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
+        if (layout != null) {
+            shape = shape.with(layout.geography(spares, victim, random.fork("geography")))
+                    .with("replication.partitions", "8");
+            losesNodes &= !layout.hasSeveral() && !layout.changesReplicas();
+        }
         return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, false, losesNodes);
     }
 
@@ -164,7 +184,7 @@ final class PlanGenerator {
         if (draws.nextInt(2) == 0) {
             add((long) (draws.nextDouble() * 0.4 * now), Action.CONSUME_QUEUE, draws.nextInt(machines));
         }
-        if (undisturbed || forStrongKeys || (draw >= 2 && shape.speaks() == FeatureLevel.NEWEST)) {
+        if (undisturbed || forStrongKeys || layout != null || (draw >= 2 && shape.speaks() == FeatureLevel.NEWEST)) {
             return SwarmPlan.Data.COLLECTIONS;
         }
         for (int i = 0; i < REFILLS; i++) {
@@ -219,7 +239,7 @@ final class PlanGenerator {
     /** One seed in ten uses interval fsync and small segments, most of which compaction moves. */
     private ClusterShape lazy(ClusterShape shape) {
         Randomness syncs = random.fork("syncs");
-        if (syncs.nextInt(10) > 0) {
+        if (syncs.nextInt(10) > 0 || (layout != null && layout.ending() != null)) {
             return shape;
         }
         return shape.with("storage.sync", "interval")
@@ -238,7 +258,7 @@ final class PlanGenerator {
             ringChangeEvery = HOURS_BETWEEN_CHANGES * REQUESTS_AN_HOUR;
             ages = ages.cleaning(Duration.ofMinutes(10));
         } else if (rings.nextInt(5) < 2) {
-            spares = 1 + rings.nextInt(2);
+            spares += 1 + rings.nextInt(2);
             ringChangeEvery = 80 + rings.nextInt(250);
             ages = ages.cleaning(Duration.ofSeconds(rings.nextInt(2) == 0 ? 5 : 600));
             undisturbed = random.fork("undisturbed").nextInt(5) == 0;
@@ -257,9 +277,9 @@ final class PlanGenerator {
         }
     }
 
-    /** Slows the pace, so that moves and purges have time to complete. */
+    /** Slows the pace, so that moves, purges and messages between regions have time to complete. */
     private Tempo slower(Tempo drawn) {
-        long least = ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
+        long least = layout != null ? 16 * MILLI : ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
         return new Tempo(Math.max(least, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
     }
 

@@ -1,10 +1,12 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.ClusterShape;
+import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The plan generated from a seed: the cluster, the keys, and the steps in time order.
@@ -58,6 +60,14 @@ public record SwarmPlan(
     /** Like {@link #draw}, but always with consumers of change feeds and with small segments. */
     public static SwarmPlan drawFeed(long seed, int operations) {
         return FeedSteps.always(mixed(PlanGenerator.forFeeds(seed, operations).plan()));
+    }
+
+    /** Like {@link #draw}, but with one to three regions and their faults. It has two fifths of the operations. */
+    public static SwarmPlan drawRegions(long seed, int operations) {
+        RegionLayout layout = RegionLayout.draw(seed);
+        SwarmPlan plain =
+                PlanGenerator.forRegions(seed, (2 * operations + 4) / 5, layout).plan();
+        return RegionSteps.add(FeedSteps.sometimesBeside(mixed(plain)), layout);
     }
 
     private static SwarmPlan mixed(SwarmPlan plain) {
@@ -143,7 +153,7 @@ public record SwarmPlan(
 
     /** Whether an operator changes the replica sets. */
     boolean changesRing() {
-        return steps.stream().anyMatch(step -> step.action() == Action.RING_CHANGE);
+        return steps.stream().anyMatch(step -> step.action().changesRing());
     }
 
     /** Whether the plan has no clock steps. */
@@ -165,12 +175,31 @@ public record SwarmPlan(
         return steps.stream().anyMatch(step -> step.action() == Action.ENABLE_STRONG);
     }
 
-    /** Whether every machine is always reachable. */
+    /** Whether every machine is always reachable from its own region. */
     boolean isUndisturbed() {
-        return steps.stream().map(Step::action).filter(Action::isFault).allMatch(action -> switch (action) {
-            case RING_CHANGE, RAISE_LEVEL, ENABLE_STRONG, CLOCK_DRIFT, CLOCK_STEP, BACKUP -> true;
-            default -> false;
-        });
+        return steps.stream().map(Step::action).noneMatch(Action::isLocalFault);
+    }
+
+    /** Whether a disk may lose data that it has synced. */
+    boolean losesData() {
+        return victim >= 0 || steps.stream().anyMatch(step -> step.action() == Action.REGION_RESTORE);
+    }
+
+    /** The initial regions that are never removed, lost or restored. */
+    List<String> lastingRegions() {
+        Geography geography = shape.geography();
+        List<String> ending = steps.stream()
+                .filter(step -> switch (step.action()) {
+                    case REGION_REMOVAL, REGION_LOSS, REGION_RESTORE -> true;
+                    default -> false;
+                })
+                .map(step -> geography.regionOf(step.machine()))
+                .toList();
+        return IntStream.range(0, shape.nodes())
+                .mapToObj(geography::regionOf)
+                .distinct()
+                .filter(region -> !ending.contains(region))
+                .toList();
     }
 
     /** Whether a write may be acknowledged before it is fsynced. */

@@ -1,17 +1,20 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
-import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
 import io.gramme.chaos.oracle.FinalCheck;
 import io.gramme.chaos.oracle.Oracle;
+import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.RecordTap;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.regions.Findings;
+import io.gramme.chaos.regions.RegionOracles;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
@@ -25,9 +28,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,8 +44,7 @@ final class SwarmRun {
 
     private static final Duration IMPATIENCE = Duration.ofMinutes(2);
     private static final Duration OPERATOR_TURN = Duration.ofSeconds(10);
-    private static final long BUDGET_SLACK_NANOS = 250_000_000L;
-    private static final int REPLICAS = 3;
+
     private static final int ROTTEN_AT_REST = 3;
     /** The time in which a healthy cluster completes all eligible purges. */
     private static final Duration PURGES = Duration.ofSeconds(25);
@@ -64,6 +64,9 @@ final class SwarmRun {
     private final StrongTraffic strong;
     private final DocumentTraffic documents;
     private final FeedConsumers feeds;
+    private final OpenCalls calls;
+    private final RegionOracles regionOracles;
+    private final RegionOperator regions;
     private final CoverageCollector watch;
     private int dead;
     private int addedSteps;
@@ -88,15 +91,24 @@ final class SwarmRun {
         this.faults = new Faults(cluster, plan, watch);
         this.rings = new RingWatch(cluster, watch);
         this.operators = new Operators(cluster, faults, watch, plan);
-        this.workload = new Workload(cluster, plan, oracle, REPLICAS, watch);
+        Reaches reaches = new Reaches(cluster, !plan.isUndisturbed());
+        this.workload = new Workload(cluster, plan, oracle, reaches, watch);
+        this.calls = new OpenCalls(cluster, workload.open(), faults, oracle);
         this.collections = new CollectionChecks(cluster, oracle, workload, plan.rots());
         this.strong = new StrongTraffic(
                 cluster,
                 plan,
                 new StrongClients.Observers(oracle::problem, watch, workload.open()::put, outputs.history));
         this.documents = new DocumentTraffic(
-                cluster, plan, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
+                cluster, plan, reaches, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients());
+        this.regionOracles = new RegionOracles(
+                cluster,
+                reaches,
+                new RegionOracles.Conditions(plan.isFaultless(), !plan.isLazy(), plan.victim() < 0, plan.hasOneTime()),
+                new Findings(oracle::problem, watch::count));
+        this.regions = new RegionOperator(
+                cluster, plan, new RegionOperator.Parties(faults, operators, strong, regionOracles, watch));
         this.cluster.tap(watch.tap(documents.tap(new RecordTap(oracle)), cluster));
     }
 
@@ -107,6 +119,10 @@ final class SwarmRun {
             workload.writeCrowd(simulation.fork("crowd"));
         }
         safety();
+        if (!plan.isUndisturbed() || dead >= 0 || plan.losesNodes()) {
+            // Healing restarts machines, and the later phases add faults.
+            plan.shape().geography().regions().forEach(regionOracles::onFaultIn);
+        }
         boolean purgesWithoutAMember = dead >= 0 && plan.purges();
         if (oracle.isContent() && purgesWithoutAMember) {
             leaveHints();
@@ -225,11 +241,16 @@ final class SwarmRun {
     }
 
     private boolean initialMembersServe() {
+        // With regions, the oracles require the very first local requests to succeed.
         return cluster.running().size() == plan.shape().nodes()
-                && cluster.running().stream().allMatch(RunningNode::serves);
+                && cluster.running().stream()
+                        .allMatch(node -> node.serves() && (!plan.shape().hasRegions() || node.isDiskConfirmed()));
     }
 
     private void safety() {
+        if (plan.shape().hasRegions()) {
+            regionOracles.start();
+        }
         documents.begin();
         long origin = loop.nowNanos();
         int done = 0;
@@ -244,7 +265,10 @@ final class SwarmRun {
                 loop.runFor(Duration.ofNanos(wait));
             }
             simulation.trace().note("step", step.action().name(), step.number());
-            if (step.action() == Action.RING_CHANGE) {
+            onFault(step);
+            if (step.action().isOnRegions() && !step.action().isBetweenRegions()) {
+                regions.apply(step);
+            } else if (step.action() == Action.RING_CHANGE) {
                 operators.change(step.randomness());
             } else if (step.action() == Action.RAISE_LEVEL) {
                 faults.delaySomeFills(step.randomness());
@@ -269,8 +293,18 @@ final class SwarmRun {
                 rings.look();
                 collections.look();
                 checkReleases();
-                checkOpen();
+                calls.check();
             }
+        }
+    }
+
+    /** Reports the regions that a step may disturb. */
+    private void onFault(Step step) {
+        Geography geography = plan.shape().geography();
+        if (step.action().isEverywhere()) {
+            geography.regions().forEach(regionOracles::onFaultIn);
+        } else if (step.action().isLocalFault() && !step.action().endsFault()) {
+            regionOracles.onFaultIn(geography.regionOf(step.machine()));
         }
     }
 
@@ -289,46 +323,19 @@ final class SwarmRun {
         }
     }
 
-    /** Checks that every request gets at most one response, within its timeout unless its node was disturbed. */
-    private void checkOpen() {
-        Iterator<Map.Entry<Call<?>, Integer>> calls = workload.open().entrySet().iterator();
-        while (calls.hasNext()) {
-            Map.Entry<Call<?>, Integer> entry = calls.next();
-            Call<?> call = entry.getKey();
-            if (call.isLost()) {
-                calls.remove();
-                continue;
-            }
-            long deadline = call.beganNanos() + call.budgetMillis() * 1_000_000L * 101 / 100 + BUDGET_SLACK_NANOS;
-            SimNode<RunningNode> machine = cluster.machine(entry.getValue());
-            boolean undisturbed = faults.disturbedNanos(entry.getValue()) < call.beganNanos()
-                    && machine.upSinceNanos() < call.beganNanos()
-                    && machine.isRunning();
-            long ended = call.isOver() ? call.endedNanos() : loop.nowNanos();
-            if (undisturbed && ended > deadline) {
-                oracle.problem("a request to " + call.machine() + " with a timeout of " + call.budgetMillis()
-                        + " ms took " + (ended - call.beganNanos()) / 1_000_000 + " ms or more");
-            }
-            if (call.results() > 1) {
-                oracle.problem("a request to " + call.machine() + " received " + call.results() + " responses");
-            }
-            if (call.isOver() || ended > deadline) {
-                calls.remove();
-            }
-        }
-    }
-
     private void heal() {
         phase = "healing";
         workload.stopWalks();
         documents.stop();
         feeds.calm();
+
         faults.heal(plan.crippled());
+        regions.onHealed();
         if (!awaitCore()) {
             return;
         }
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
-        checkOpen();
+        calls.check();
         settleRing();
     }
 
@@ -386,7 +393,8 @@ final class SwarmRun {
         boolean restarted = false;
         while (true) {
             rings.look();
-            List<String> unrest = operators.unrest();
+            List<String> unrest = Stream.concat(operators.unrest().stream(), regions.unrest().stream())
+                    .toList();
             long waited = loop.nowNanos() - begin;
             if (unrest.isEmpty()) {
                 return;
@@ -424,7 +432,7 @@ final class SwarmRun {
     private boolean coreServes() {
         for (int i = 0; i < cluster.machines().size(); i++) {
             boolean up = cluster.machine(i).isRunning() && cluster.node(i).serves();
-            if (i != dead && !up && operators.isInRing(i) && !faults.disks().isCopy(i)) {
+            if (i != dead && !up && operators.isInRing(i) && !faults.disks().isCopy(i) && !faults.isSwitchedOff(i)) {
                 return false;
             }
         }
@@ -478,7 +486,7 @@ final class SwarmRun {
             oracle.keys().forEach(key -> replicas.show(key, oracle));
             int durableNeeded = plan.victim() >= 0 || dead >= 0 ? 2 : 1;
             documents.checkConverged(convergence, durableNeeded);
-            FinalCheck check = new FinalCheck(oracle, durableNeeded);
+            FinalCheck check = new FinalCheck(oracle, workload.reads().reaches(), durableNeeded);
             oracle.keys().forEach(key -> check.check(key, convergence.agreed(key), "after convergence"));
             collections.auditAll();
             collections.compareWithStore(convergence, dead < 0);

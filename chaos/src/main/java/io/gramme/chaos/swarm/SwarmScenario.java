@@ -31,6 +31,9 @@ public final class SwarmScenario implements HistoryScenario {
     /** The name of the variant in which every seed has consumers of change feeds. */
     public static final String FEED = "feed";
 
+    /** The name of the variant with one to three regions. */
+    public static final String REGIONS = "regions";
+
     private static final int MOST_SHRINKING_RUNS = 400;
     private static final List<CoverageEvent> RING_FIGURES = List.of(
             CoverageEvent.PLAN_DECIDED,
@@ -64,6 +67,7 @@ public final class SwarmScenario implements HistoryScenario {
                 EnumSet.of(CoverageEvent.RESTORE_UNMARKED, CoverageEvent.STRONG_MAJORITIES_SURVIVED);
         optional.addAll(EnumSet.range(CoverageEvent.RECEIPT_AGED, CoverageEvent.PATCH_COPY_STRAYED));
         optional.addAll(EnumSet.range(CoverageEvent.COPY_RESUMED, CoverageEvent.FEED_COUNTED));
+        optional.addAll(CoverageEvent.ofRegions());
         if (!streams) {
             optional.addAll(List.of(CoverageEvent.STREAM_ANSWERED, CoverageEvent.STREAM_CALL_LOST));
         }
@@ -93,11 +97,17 @@ public final class SwarmScenario implements HistoryScenario {
         return new SwarmScenario(founded, FEED, EnumSet.complementOf(CoverageEvent.ofFeeds()));
     }
 
+    /** Returns the variant for regions, which requires only their coverage events. */
+    public static SwarmScenario regions(BootstrappedDisks founded) {
+        return new SwarmScenario(founded, REGIONS, EnumSet.complementOf(CoverageEvent.ofRegions()));
+    }
+
     private SwarmPlan draw(long seed, int operations) {
         return switch (name) {
             case STRONG -> SwarmPlan.drawStrong(seed, operations);
             case DOCUMENTS -> SwarmPlan.drawDocuments(seed, operations);
             case FEED -> SwarmPlan.drawFeed(seed, operations);
+            case REGIONS -> SwarmPlan.drawRegions(seed, operations);
             case STREAMS -> SwarmPlan.draw(seed, operations).overStreams();
             default -> SwarmPlan.draw(seed, operations);
         };

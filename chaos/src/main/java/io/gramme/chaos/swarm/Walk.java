@@ -45,6 +45,9 @@ final class Walk {
     private boolean stopped;
     private boolean careful;
 
+    /** The region of the last request, in which the walk stays until a request fails. */
+    private @Nullable String region;
+
     /**
      * @param r the smallest R of a page, or 0 for the default
      * @param maxLimit the largest limit of a page
@@ -89,6 +92,7 @@ final class Walk {
                 machine = (machine + 1) % cluster.machines().size();
             }
             if (isReady(machine)) {
+                region = cluster.node(machine).region();
                 request.send(machine, nextRequest());
             } else {
                 onFailure(request, null);
@@ -100,6 +104,9 @@ final class Walk {
     private boolean isReady(int machine) {
         return cluster.machine(machine).isRunning()
                 && cluster.node(machine).node().isReady()
+                && (region == null
+                        || failures > 0
+                        || region.equals(cluster.node(machine).region()))
                 && ((failures == 0 && !careful) || isMember(cluster.node(machine)));
     }
 

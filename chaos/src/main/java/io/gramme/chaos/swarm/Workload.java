@@ -3,10 +3,13 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
+import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.oracle.WalkQuery;
@@ -69,7 +72,7 @@ final class Workload {
         long skipped;
     }
 
-    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, int replicas, CoverageCollector watch) {
+    Workload(Cluster cluster, SwarmPlan plan, Oracle oracle, Reaches reaches, CoverageCollector watch) {
         this.cluster = cluster;
         this.plan = plan;
         this.oracle = oracle;
@@ -83,7 +86,7 @@ final class Workload {
                         () -> watch.count(CoverageEvent.STREAM_CALL_LOST))
                 : direct;
         Replicas copies = new Replicas(cluster);
-        this.reads = new ReadCheck(oracle, replicas, overlap(plan), key -> copies.show(key, oracle));
+        this.reads = new ReadCheck(oracle, reaches, overlap(plan), key -> copies.show(key, oracle));
         this.acks = new AckCheck(oracle, cluster, !plan.isLazy());
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new ClientMemory());
@@ -91,7 +94,7 @@ final class Workload {
     }
 
     private static ReadCheck.Overlap overlap(SwarmPlan plan) {
-        if (plan.victim() >= 0 || plan.isLazy()) {
+        if (plan.losesData() || plan.isLazy()) {
             return ReadCheck.Overlap.NOWHERE;
         }
         if (!plan.changesRing()) {
@@ -213,30 +216,40 @@ final class Workload {
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
                 "write");
-        open.put(direct.write(machine, request, observe(request, null)), machine);
+        open.put(direct.write(machine, request, observe(request, null, region(machine))), machine);
     }
 
     /**
      * Registers a write that is about to be sent once, and returns the observer of its result.
      *
      * @param context the context that the write is allowed to replace
+     * @param region the region of the node that receives it
      */
-    Consumer<WriteResult> observe(WriteRequest request, @Nullable CausalContext context) {
+    Consumer<WriteResult> observe(WriteRequest request, @Nullable CausalContext context, String region) {
         Content content = request.mutation().content();
-        return observe(oracle.begin(new LogicalWrite.WriteSpec(request.key(), content, context, null, false)), request);
+        return observe(
+                oracle.begin(new LogicalWrite.WriteSpec(request.key(), content, context, null, false)),
+                request,
+                region);
     }
 
-    private Consumer<WriteResult> observe(LogicalWrite write, WriteRequest request) {
-        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis());
+    private Consumer<WriteResult> observe(LogicalWrite write, WriteRequest request, String region) {
+        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
         AckCheck.Before before = acks.before();
         return result -> {
-            oracle.answered(write, one, result, now());
+            oracle.answered(
+                    write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
             if (result instanceof WriteResult.Written written) {
                 counts.acked++;
                 if (written.view() != null) {
                     reads.told(write.key(), written.context());
                 }
-                acks.check(write, written, request.options(), before);
+                acks.check(
+                        write,
+                        written,
+                        Reaches.Named.of(request),
+                        reads.reaches().smallestReplicaSet(region, write.key(), written.achieved()),
+                        before);
             } else {
                 counts.failed++;
             }
@@ -289,10 +302,18 @@ final class Workload {
         int r = quorum(turn.random);
         int pr = turn.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
-                turn.key, r == 0 ? null : r, pr == 0 ? null : pr, budget(turn.random), consistent, after, "read");
+                        turn.key,
+                        r == 0 ? null : r,
+                        pr == 0 ? null : pr,
+                        budget(turn.random),
+                        consistent,
+                        after,
+                        "read")
+                .withRegions(RegionQuorums.draw(cluster, turn.random));
         long began = now();
         Call<ReadResult> call = turn.way.read(turn.machine(), request, (result, wallMillis) -> {
-            onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis, wallMillis), turn, result);
+            Reach reach = reads.reaches().of(region(turn.machine()), request, result);
+            onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis, wallMillis, reach), turn, result);
             then.accept(result);
         });
         open.put(call, turn.machine());
@@ -383,7 +404,7 @@ final class Workload {
                 options,
                 budget(turn.random),
                 "write");
-        Consumer<WriteResult> observer = observe(write, request);
+        Consumer<WriteResult> observer = observe(write, request, region(machine));
         Call<WriteResult> call = turn.way.write(machine, request, result -> {
             observer.accept(result);
             if (result instanceof WriteResult.Written written) {
@@ -408,7 +429,8 @@ final class Workload {
                 w == 0 ? null : w,
                 primary ? Math.max(1, Math.min(w, 2)) : null,
                 new Preconditions(List.of(), random.nextInt(20) == 0, random.nextInt(20) == 0 && whole),
-                random.nextInt(8) == 0 && whole);
+                random.nextInt(8) == 0 && whole,
+                RegionQuorums.draw(cluster, random));
     }
 
     /** Returns a random quorum size, or 0 (the default) half of the time. */
@@ -418,6 +440,10 @@ final class Workload {
 
     static int budget(Randomness random) {
         return random.nextInt(6) == 0 ? 50 + random.nextInt(300) : Cluster.BUDGET_MILLIS;
+    }
+
+    private String region(int machine) {
+        return cluster.shape().geography().regionOf(machine);
     }
 
     private long now() {

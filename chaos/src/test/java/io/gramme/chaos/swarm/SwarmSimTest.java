@@ -26,6 +26,9 @@ class SwarmSimTest {
     private static final long LAST_SLOW_DOCUMENT_SEED = 100;
     private static final long LAST_QUICK_FEED_SEED = 12;
     private static final long LAST_SLOW_FEED_SEED = 100;
+    private static final long LAST_QUICK_REGION_SEED = 12;
+    private static final long LAST_SLOW_REGION_SEED = 100;
+
     private static final int OPERATIONS = 500;
 
     private static final BootstrappedDisks DISKS = new BootstrappedDisks();
@@ -81,6 +84,17 @@ class SwarmSimTest {
     @Tag("slow")
     void consumersEndWithACopyOfTheStoreOnFurtherSeeds() {
         assertSeedsPass(SwarmScenario.feed(DISKS), LAST_QUICK_FEED_SEED + 1, LAST_SLOW_FEED_SEED);
+    }
+
+    @Test
+    void regionsKeepTheirGuaranteesOnTheFirstSeeds() {
+        assertSeedsPass(SwarmScenario.regions(DISKS), 1, LAST_QUICK_REGION_SEED);
+    }
+
+    @Test
+    @Tag("slow")
+    void regionsKeepTheirGuaranteesOnFurtherSeeds() {
+        assertSeedsPass(SwarmScenario.regions(DISKS), LAST_QUICK_REGION_SEED + 1, LAST_SLOW_REGION_SEED);
     }
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {

@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.wire.NameLookup;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,6 +30,8 @@ public final class SimNetwork {
     private final TreeSet<String> unpowered = new TreeSet<>();
     private final Map<Direction, Link> links = new TreeMap<>();
     private final Map<String, Long> lags = new TreeMap<>();
+    private final Map<Direction, Long> distances = new HashMap<>();
+    private final Map<Direction, Integer> bytesPerSecond = new HashMap<>();
     private final TreeSet<Direction> blocked = new TreeSet<>();
     /** The region of each machine that has one. */
     private final Map<String, String> regions = new TreeMap<>();
@@ -176,7 +179,14 @@ public final class SimNetwork {
         Link.Delay delay = link(direction).delay();
         long least = delay.least().toNanos();
         long most = (draws(delay.outliers()) ? delay.mostOutlier() : delay.most()).toNanos();
-        return least + (long) (randomness.nextDouble() * Math.max(0, most - least));
+        long distance = distances.isEmpty() ? 0 : distances.getOrDefault(direction, 0L);
+        return distance + least + (long) (randomness.nextDouble() * Math.max(0, most - least));
+    }
+
+    /** The time for which a write to a stream holds up the next one. */
+    long transferNanos(Direction direction, int length) {
+        Integer rate = bytesPerSecond.isEmpty() ? null : bytesPerSecond.get(direction);
+        return rate == null ? 0 : length * 1_000_000_000L / rate;
     }
 
     // Regions
@@ -198,7 +208,28 @@ public final class SimNetwork {
         blockedRegions.add(direction);
     }
 
+    /** Adds a delay in both directions between two machines, whatever faults their link has. {@link #heal} keeps it. */
+    public void distance(String one, String other, Duration eachWay) {
+        distances.put(new Direction(one, other), eachWay.toNanos());
+        distances.put(new Direction(other, one), eachWay.toNanos());
+    }
+
     // Faults
+
+    /** Limits the rate of each stream between two groups, in both directions. */
+    public void narrow(Collection<String> one, Collection<String> other, int rate) {
+        for (String source : one) {
+            for (String target : other) {
+                bytesPerSecond.put(new Direction(source, target), rate);
+                bytesPerSecond.put(new Direction(target, source), rate);
+            }
+        }
+    }
+
+    /** Removes all limits on rates. */
+    public void widen() {
+        bytesPerSecond.clear();
+    }
 
     /** How every direction behaves that {@link #link} does not name. */
     public void ordinary(Link link) {
@@ -249,6 +280,7 @@ public final class SimNetwork {
         healPartitions();
         links.clear();
         lags.clear();
+        widen();
         ordinary = Link.HEALTHY;
     }
 

@@ -134,7 +134,7 @@ final class SimPipe implements Pipe {
             unsent.clear();
         } else if (!network.loses(direction, unsent.element().length)) {
             while (!unsent.isEmpty()) {
-                deliver(unsent.remove().arrival);
+                deliver(unsent.remove());
             }
         } else if (retries < MOST_RETRIES) {
             network.loop().schedule(FIRST_RETRY_NANOS << retries, sockets.machine(), () -> attempt(retries + 1));
@@ -144,10 +144,11 @@ final class SimPipe implements Pipe {
         }
     }
 
-    private void deliver(Runnable arrival) {
+    private void deliver(Sent sent) {
         long now = network.loop().nowNanos();
-        lastArrivalNanos = Math.max(lastArrivalNanos, now + network.travelNanos(direction));
-        network.loop().schedule(lastArrivalNanos - now, direction.to(), arrival);
+        lastArrivalNanos = Math.max(lastArrivalNanos, now + network.travelNanos(direction))
+                + network.transferNanos(direction, sent.length);
+        network.loop().schedule(lastArrivalNanos - now, direction.to(), sent.arrival);
     }
 
     @Override

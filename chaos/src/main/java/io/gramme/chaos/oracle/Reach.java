@@ -1,0 +1,68 @@
+package io.gramme.chaos.oracle;
+
+import io.gramme.ring.Epoch;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The owners that are known to have taken part in a successful request, by region. A read must return an earlier write
+ * if their reaches overlap.
+ *
+ * @param epoch the ring version that the request used
+ * @param quorums the regions in which it reached its quorum, the coordinator's first
+ * @param regions all regions of that ring; empty if the ring is unknown
+ * @param nanos the time of the response
+ */
+public record Reach(Epoch epoch, Map<String, Quorum> quorums, List<String> regions, long nanos) {
+
+    /** The reach of a request from which nothing follows. */
+    public static final Reach NONE = new Reach(Epoch.NONE, Map.of(), List.of(), Long.MAX_VALUE);
+
+    /**
+     * A request's share of one replica set.
+     *
+     * @param owners the number of owners that certainly responded
+     * @param replicas the size of the replica set
+     */
+    public record Quorum(int owners, int replicas) {
+        boolean isMajority() {
+            return 2 * owners > replicas;
+        }
+
+        /** Across a change of N, only majorities must intersect. */
+        boolean intersects(Quorum other) {
+            return replicas == other.replicas ? owners + other.owners > replicas : isMajority() && other.isMajority();
+        }
+    }
+
+    /** Whether this read must return a write that was acknowledged before it began, unless data was lost. */
+    public boolean overlaps(Reach write) {
+        for (Map.Entry<String, Quorum> read : quorums.entrySet()) {
+            Quorum written = write.quorums.get(read.getKey());
+            if (written != null
+                    ? written.intersects(read.getValue())
+                    : read.getValue().isMajority() && wasPushed(write, read.getKey())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A new region is opened, and a leaving one is dropped, only after the writes have reached a majority of owners. */
+    private boolean wasPushed(Reach write, String region) {
+        boolean filled = !write.regions.contains(region);
+        boolean drained = !regions.containsAll(write.quorums.keySet());
+        return (filled || drained) && !regions.isEmpty() && !write.regions.isEmpty();
+    }
+
+    /** The size of the replica set in the coordinator's region. */
+    int localReplicas() {
+        return quorums.values().iterator().next().replicas;
+    }
+
+    /** Whether a majority of the owners responded in a region. */
+    boolean hasMajorityIn(String region) {
+        Quorum quorum = quorums.get(region);
+        return quorum != null && quorum.isMajority();
+    }
+}

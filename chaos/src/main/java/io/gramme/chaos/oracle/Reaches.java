@@ -1,0 +1,170 @@
+package io.gramme.chaos.oracle;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.AchievedRegions;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
+import io.gramme.ring.RingShape;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the reach of each response, and knows which acknowledged writes the loss of a region may take with it. */
+public final class Reaches {
+    /** The N of every cluster without regions. */
+    private static final int REPLICAS = 3;
+
+    private final Cluster cluster;
+    private final boolean fallbacks;
+    private final Map<Epoch, Ring> rings = new HashMap<>();
+    private String lostRegion = "";
+    private long lostFromNanos = Long.MIN_VALUE;
+    private long lostUntilNanos = Long.MAX_VALUE;
+
+    /**
+     * The quorum that a request names.
+     *
+     * @param count R or W, or {@code null} for a majority
+     * @param owners PR or PW, or {@code null} for none
+     */
+    public record Named(
+            Key key, @Nullable Integer count, @Nullable Integer owners) {
+        public static Named of(ReadRequest request) {
+            return new Named(request.key(), request.r(), request.pr());
+        }
+
+        public static Named of(WriteRequest request) {
+            return new Named(
+                    request.key(), request.options().w(), request.options().pw());
+        }
+
+        /** The responses that it needs from a replica set of this size. */
+        public int needed(int replicas) {
+            return Math.min(replicas, Math.max(count == null ? replicas / 2 + 1 : count, primaries(replicas)));
+        }
+
+        private int primaries(int replicas) {
+            return owners == null ? 0 : Math.min(owners, replicas);
+        }
+    }
+
+    /** @param fallbacks whether an owner may be unreachable from its own region, so that a fallback counts for it */
+    public Reaches(Cluster cluster, boolean fallbacks) {
+        this.cluster = cluster;
+        this.fallbacks = fallbacks;
+    }
+
+    /** Returns the reach of a read, or {@link Reach#NONE} if it failed. */
+    public Reach of(String region, ReadRequest request, ReadResult result) {
+        AchievedQuorum achieved = achieved(result);
+        return achieved == null ? Reach.NONE : of(region, Named.of(request), achieved);
+    }
+
+    /** Returns the counts of a read, or {@code null} if it failed. */
+    public static @Nullable AchievedQuorum achieved(ReadResult result) {
+        if (result instanceof ReadResult.Found found) {
+            return found.achieved();
+        }
+        return result instanceof ReadResult.NotFound none ? none.achieved() : null;
+    }
+
+    /** Call at the time of the response, with the region of the node that returned it. */
+    public Reach of(String region, Named named, AchievedQuorum achieved) {
+        long now = cluster.simulation().loop().nowNanos();
+        if (!cluster.shape().hasRegions()) {
+            return new Reach(
+                    achieved.epoch(),
+                    Map.of(region, new Reach.Quorum(achieved.owners(), REPLICAS)),
+                    List.of(region),
+                    now);
+        }
+        Ring ring = ringAt(achieved.epoch());
+        Map<String, Reach.Quorum> quorums = new LinkedHashMap<>();
+        List<String> claimed = claimed(
+                ring == null || ring.regions().isSeveral()
+                        ? region
+                        : ring.region().name(),
+                achieved);
+        for (String name : claimed) {
+            Region reached = ring == null ? null : ring.regions().byName(name).orElse(null);
+            if (ring == null || reached == null) {
+                quorums.put(name, new Reach.Quorum(0, RingShape.MAX_REPLICAS));
+                continue;
+            }
+            // A response has no counts for other regions, so these are the least that the request allows.
+            int replicas = reached.current(ring.partition(named.key)).size();
+            boolean sloppy = fallbacks && ring.members().in(reached.id()).size() > replicas;
+            int least = sloppy ? named.primaries(replicas) : named.needed(replicas);
+            quorums.put(name, new Reach.Quorum(name.equals(claimed.get(0)) ? achieved.owners() : least, replicas));
+        }
+        List<String> regions = ring == null
+                ? List.of()
+                : ring.regions().all().stream().map(Region::name).toList();
+        return new Reach(achieved.epoch(), quorums, regions, now);
+    }
+
+    /** Returns the size of a key's current or target replica set in the coordinator's region, whichever is smaller. */
+    public int smallestReplicaSet(String region, Key key, AchievedQuorum achieved) {
+        if (!cluster.shape().hasRegions()) {
+            return REPLICAS;
+        }
+        Ring ring = ringAt(achieved.epoch());
+        if (ring == null) {
+            return 1;
+        }
+        Region own = ring.regions()
+                .byName(claimed(region, achieved).get(0))
+                .orElse(ring.regions().home());
+        return Math.min(
+                own.current(ring.partition(key)).size(),
+                own.ownership().intended(ring.partition(key)).size());
+    }
+
+    /** The regions in which a response claims to have reached its quorum, the coordinator's first. */
+    public static List<String> claimed(String coordinator, AchievedQuorum achieved) {
+        AchievedRegions regions = achieved.regions();
+        return regions == null ? List.of(coordinator) : regions.reached();
+    }
+
+    /** Returns a ring version, seen from any region, or {@code null} if no node was found to use it. */
+    public @Nullable Ring ringAt(Epoch epoch) {
+        if (!rings.containsKey(epoch)) {
+            for (RunningNode node : cluster.running()) {
+                Ring ring = node.ring();
+                if (ring != null) {
+                    rings.putIfAbsent(ring.epoch(), ring);
+                }
+            }
+        }
+        return rings.get(epoch);
+    }
+
+    /** Records that a region has lost all writes that only it had acknowledged in a period. */
+    public void onLoss(String region, long fromNanos, long untilNanos) {
+        lostRegion = region;
+        lostFromNanos = fromNanos;
+        lostUntilNanos = untilNanos;
+    }
+
+    /** Records the report that the lost region's writes from before this time are in another region. */
+    public void onReportedSafe(long untilNanos) {
+        lostFromNanos = Math.max(lostFromNanos, untilNanos);
+    }
+
+    /** Whether an acknowledged write may have been lost with its region. */
+    public boolean mayBeLost(Reach write) {
+        return write.quorums().keySet().equals(Set.of(lostRegion))
+                && write.nanos() >= lostFromNanos
+                && write.nanos() <= lostUntilNanos;
+    }
+}

@@ -1,0 +1,134 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.AckCheck;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a response claims as many regions as its request named, and that each region which a write claims holds W
+ * copies of it at that moment.
+ */
+final class Acknowledgements {
+    private final Cluster cluster;
+    private final Reaches reaches;
+    private final boolean durable;
+    private final Findings findings;
+
+    /** @param durable whether writes must be durable before they are acknowledged */
+    Acknowledgements(Cluster cluster, Reaches reaches, boolean durable, Findings findings) {
+        this.cluster = cluster;
+        this.reaches = reaches;
+        this.durable = durable;
+        this.findings = findings;
+    }
+
+    /** Returns the observer of a write's result. */
+    Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
+        List<RunningNode> before = cluster.running();
+        return result -> {
+            if (result instanceof WriteResult.Written written) {
+                checkClaims(node, request.options().regions(), written.achieved(), true);
+                Reaches.claimed(node.region(), written.achieved()).stream()
+                        .skip(1)
+                        .forEach(region -> checkCopies(region, request, written, before));
+            }
+        };
+    }
+
+    void onRead(RunningNode node, ReadRequest request, ReadResult result) {
+        AchievedQuorum achieved = Reaches.achieved(result);
+        if (achieved != null) {
+            checkClaims(node, request.regions(), achieved, false);
+        }
+    }
+
+    /** A filling region counts for no read, and only a serving one for the majority of a write. */
+    private void checkClaims(RunningNode node, @Nullable RegionQuorum quorum, AchievedQuorum achieved, boolean writes) {
+        Ring ring = reaches.ringAt(achieved.epoch());
+        List<String> claimed = Reaches.claimed(node.region(), achieved);
+        if (ring == null || !ring.regions().isSeveral()) {
+            return;
+        }
+        List<String> counted = ring.regions().all().stream()
+                .filter(region -> writes
+                        ? region.isServing() || quorum == RegionQuorum.EACH
+                        : region.state() != RegionState.FILLING)
+                .map(Region::name)
+                .toList();
+        int needed = quorum == RegionQuorum.EACH
+                ? counted.size()
+                : quorum == RegionQuorum.MAJORITY ? counted.size() / 2 + 1 : 1;
+        // A write that began before its region started to leave may complete there.
+        if (counted.stream().filter(claimed::contains).count() < needed
+                && (!writes || counted.contains(claimed.get(0)))) {
+            findings.problem("a " + (writes ? "write" : "read") + " on " + node.machine() + " with regions=" + quorum
+                    + " succeeded in " + claimed + " of " + ring.regions().all());
+        } else if (claimed.size() > 1) {
+            findings.count(writes ? CoverageEvent.WIDE_WRITE : CoverageEvent.WIDE_READ);
+        }
+    }
+
+    /** A machine that has stopped or started since the write began may have held a copy, so it counts. */
+    private void checkCopies(String name, WriteRequest request, WriteResult.Written written, List<RunningNode> before) {
+        Ring ring = reaches.ringAt(written.achieved().epoch());
+        Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
+        if (ring == null || region == null) {
+            return;
+        }
+        int partition = ring.partition(request.key());
+        int needed = Reaches.Named.of(request)
+                .needed(Math.min(region.replicas(), region.current(partition).size()));
+        List<RunningNode> now = cluster.runningIn(name);
+        long copies = Stream.concat(before.stream(), now.stream())
+                .filter(node -> node.region().equals(name))
+                .distinct()
+                .filter(node -> !before.contains(node) || !now.contains(node) || mayHold(node, request.key(), written))
+                .count();
+        if (copies < needed) {
+            findings.problem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
+                    + written.achieved() + ", but region " + name + " has " + copies + " of " + needed + " copies");
+        }
+    }
+
+    private boolean mayHold(RunningNode node, Key key, WriteResult.Written written) {
+        Ring ring = node.ring();
+        RecordStore records = AckCheck.recordsOf(node, key);
+        if (ring == null
+                || records == null
+                || !ring.epoch().equals(written.achieved().epoch())
+                || records.lookup(Space.LIVE, key) instanceof RecordStore.Broken) {
+            return true;
+        }
+        return Replicas.hasSeen(node, key, written.dot()) && !(durable && awaitsFsync(records, key, written.dot()));
+    }
+
+    /** Only a key's first version is conclusive, because the store knows only whether the newest one is durable. */
+    private static boolean awaitsFsync(RecordStore records, Key key, Dot dot) {
+        return records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
+                && CausalContext.EMPTY
+                        .with(dot, held.stored().record().hlc())
+                        .covers(held.stored().record().context())
+                && records.storage().settled(Space.LIVE, key, durability -> {}) == null;
+    }
+}

@@ -1,0 +1,111 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.RelayMessage;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RoundMessage;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.ring.Key;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
+ * be relayed only for a retry or a consistent read, and pushed only while the relay is still in flight.
+ */
+final class Crossings {
+    /** Longer than a relay and a push round that overlap. */
+    private static final long RACE_NANOS = 2_000_000_000;
+
+    private static final int FURTHER_CANDIDATES = 3;
+
+    private final LongSupplier nowNanos;
+    private final Findings findings;
+    private final Map<Route, Crossed> crossed = new HashMap<>();
+    private final Map<Key, Integer> repeats = new HashMap<>();
+    private final Set<RequestId> ids = new HashSet<>();
+
+    private record Route(Key key, String to) {}
+
+    private static final class Crossed {
+        private CausalContext dots = CausalContext.EMPTY;
+        private long lastNanos;
+        private int repeats;
+    }
+
+    Crossings(LongSupplier nowNanos, Findings findings) {
+        this.nowNanos = nowNanos;
+        this.findings = findings;
+    }
+
+    void onWrite(WriteRequest request) {
+        RequestId id = request.id();
+        if (id != null && !ids.add(id)) {
+            repeats.merge(request.key(), 1, Integer::sum);
+        }
+        // A forwarding node asks the next owner after half of the timeout, which may be less than a round trip.
+        if (request.budgetMillis() < Cluster.BUDGET_MILLIS
+                && isWide(request.options().regions())) {
+            repeats.merge(request.key(), FURTHER_CANDIDATES, Integer::sum);
+        }
+    }
+
+    private static boolean isWide(@Nullable RegionQuorum quorum) {
+        return quorum != null && quorum != RegionQuorum.LOCAL;
+    }
+
+    void onRead(ReadRequest request) {
+        if (request.consistent() && isWide(request.regions())) {
+            repeats.merge(request.key(), 1, Integer::sum);
+        }
+    }
+
+    /** Checks a request that a node sends to another region. */
+    void onCrossing(String from, String to, Request request) {
+        if (request instanceof RelayMessage.Relay relay && !relay.key().isStrong()) {
+            Crossed known = repeated(from, new Route(relay.key(), to), relay.record());
+            if (known != null && ++known.repeats > repeats.getOrDefault(relay.key(), 0)) {
+                findings.problem(relay.key() + " was relayed from region " + from + " to " + to
+                        + " again without a new dot, at " + known.dots);
+            }
+        } else if (request instanceof RoundMessage.RoundRecords round) {
+            round.records().stream().filter(pushed -> !pushed.key().isStrong()).forEach(pushed -> {
+                Crossed known = repeated(from, new Route(pushed.key(), to), pushed.record());
+                if (known != null && nowNanos.getAsLong() - known.lastNanos > RACE_NANOS) {
+                    findings.problem(pushed.key() + " was pushed from region " + from + " to " + to
+                            + ", which has long had " + known.dots);
+                }
+            });
+        }
+    }
+
+    /** Records a crossing. Returns the earlier ones if it brings no new dot, and otherwise {@code null}. */
+    private @Nullable Crossed repeated(String from, Route route, byte[] record) {
+        CausalContext dots;
+        try {
+            dots = RecordCodec.decode(record).context();
+        } catch (MalformedRecordException malformed) {
+            findings.problem("region " + from + " sent a record of " + route.key + " that cannot be decoded");
+            return null;
+        }
+        Crossed known = crossed.computeIfAbsent(route, unused -> new Crossed());
+        if (known.dots.covers(dots)) {
+            return known;
+        }
+        known.dots = known.dots.union(dots);
+        known.lastNanos = nowNanos.getAsLong();
+        findings.count(CoverageEvent.CROSSING_COUNTED);
+        return null;
+    }
+}

@@ -1,0 +1,171 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.AckCheck;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.replication.region.RegionLag;
+import io.gramme.node.replication.region.RegionStatus;
+import io.gramme.node.store.causality.Actor;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks the reported lag against the stores. A node reports the time before which all of its writes are in another
+ * region, and the time from which writes would be missing if another region were lost now. An acknowledged write that is
+ * older must be there.
+ */
+final class HonestLag {
+    /** Allows for rounding, and for the corrections of a node's clock by its peers. */
+    private static final long SLACK_NANOS = 20_000_000;
+
+    /** Two clocks drift apart by at most one part in this many. */
+    private static final long DRIFT = 500;
+
+    private final Cluster cluster;
+    private final Findings findings;
+
+    /** By the coordinator's node index and the other region, the writes that no report has covered yet. */
+    private final Map<Route, Deque<Write>> ofNodes = new HashMap<>();
+
+    /** By the coordinator's region, the writes that no report on its loss has covered yet. */
+    private final Map<String, Deque<Write>> ofRegions = new HashMap<>();
+
+    private record Route(int node, String to) {}
+
+    /** @param nanos the time of the acknowledgement */
+    private record Write(Key key, Dot dot, long nanos) {}
+
+    HonestLag(Cluster cluster, Findings findings) {
+        this.cluster = cluster;
+        this.findings = findings;
+    }
+
+    void onAcknowledged(RunningNode node, Key key, Dot dot) {
+        Ring ring = node.ring();
+        Member coordinator = ring == null ? null : ring.member(Actor.nodeIndex(dot.actor()));
+        // A retry may return the dot of an attempt in another region.
+        if (ring == null
+                || coordinator == null
+                || !ring.isLocal(coordinator.index())
+                || !node.usedRegion().equals(node.region())) {
+            return;
+        }
+        Write write = new Write(key, dot, cluster.simulation().loop().nowNanos());
+        ofRegions.computeIfAbsent(node.region(), unused -> new ArrayDeque<>()).add(write);
+        for (String to : cluster.shape().geography().regions()) {
+            if (!to.equals(node.region())) {
+                ofNodes.computeIfAbsent(new Route(coordinator.index(), to), unused -> new ArrayDeque<>())
+                        .add(write);
+            }
+        }
+    }
+
+    /** Forgets all writes, because disks have lost what they had acknowledged. */
+    void onDataLost() {
+        ofNodes.clear();
+        ofRegions.clear();
+    }
+
+    /** Checks the current reports of all nodes. */
+    void look() {
+        for (RunningNode node : cluster.running()) {
+            Ring ring = node.ring();
+            RegionStatus status = node.node().regions();
+            for (Region other :
+                    ring == null ? List.<Region>of() : ring.regions().others()) {
+                RegionLag lag = status.ownLag(other.id());
+                // A filling region also awaits the writes of partitions that this node no longer owns.
+                if (lag != null && lag.completeUntilMillis() > 0 && other.isServing()) {
+                    onComplete(node, other.name(), trueNanos(node, lag.completeUntilMillis()));
+                }
+                status.missingSinceMillis(other.id())
+                        .ifPresent(millis -> onSafe(node, other.name(), trueNanos(node, millis)));
+            }
+        }
+    }
+
+    /** Returns the earliest true time at which a node's clock may have shown a past time. No clock may have stepped. */
+    long trueNanos(RunningNode node, long wallMillis) {
+        long ageNanos = (node.wallMillis() - wallMillis) * 1_000_000;
+        return cluster.simulation().loop().nowNanos() - ageNanos - ageNanos / DRIFT - SLACK_NANOS;
+    }
+
+    /** Checks a node's report that its writes from before a time are in a region. */
+    void onComplete(RunningNode node, String to, long untilNanos) {
+        Deque<Write> writes =
+                ofNodes.get(new Route(node.node().views(0).current().selfIndex(), to));
+        while (writes != null && !writes.isEmpty() && writes.element().nanos < untilNanos) {
+            Write write = writes.remove();
+            // A coordinator that has lost its copy in a crash, or the partition in a move, leaves the write to the
+            // owners.
+            KeyRecord own = Replicas.held(node, write.key);
+            if (own != null
+                    && own.context().covers(write.dot)
+                    && Replicas.owns(node, write.key)
+                    && isMissingIn(to, write)) {
+                findings.problem(node.machine() + " reports that region " + to + " has its writes until "
+                        + untilNanos / 1_000_000 + " ms, but it lacks " + text(write));
+            }
+            findings.count(CoverageEvent.LAG_VERIFIED);
+        }
+    }
+
+    /** Checks a node's report that the writes of a region from before a time would survive its loss. */
+    void onSafe(RunningNode node, String region, long untilNanos) {
+        Deque<Write> writes = ofRegions.get(region);
+        while (writes != null && !writes.isEmpty() && writes.element().nanos < untilNanos) {
+            Write write = writes.remove();
+            boolean missing = cluster.shape().geography().regions().stream()
+                    .filter(other -> !other.equals(region))
+                    .allMatch(other -> isMissingIn(other, write));
+            if (missing && cluster.runningIn(region).stream().anyMatch(holder -> isLive(holder, write))) {
+                findings.problem(node.machine() + " reports that the writes of region " + region + " until "
+                        + untilNanos / 1_000_000 + " ms would survive its loss, but only it has " + text(write));
+            }
+        }
+    }
+
+    /** A version that its own region no longer has was purged, and so it is gone everywhere. */
+    private static boolean isLive(RunningNode node, Write write) {
+        return Replicas.everyCopy(node, write.key).stream()
+                .anyMatch(copy -> copy.context().covers(write.dot));
+    }
+
+    /** A machine whose store is closed may have the write. */
+    private boolean isMissingIn(String region, Write write) {
+        for (int number : cluster.shape().geography().machinesIn(region)) {
+            SimNode<RunningNode> machine = cluster.machine(number);
+            boolean mayHave = machine.isRunning() ? mayHave(machine.process(), write) : machine.starts() > 0;
+            if (mayHave) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean mayHave(RunningNode node, Write write) {
+        RecordStore records = AckCheck.recordsOf(node, write.key);
+        return records == null
+                ? node.node().views(0).current().selfIndex() >= 0
+                : records.lookup(Space.LIVE, write.key) instanceof RecordStore.Broken
+                        || Replicas.hasSeen(node, write.key, write.dot);
+    }
+
+    private static String text(Write write) {
+        return write.dot + " of " + write.key + ", acknowledged at " + write.nanos / 1_000_000 + " ms";
+    }
+}

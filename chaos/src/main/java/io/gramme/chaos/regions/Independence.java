@@ -1,0 +1,126 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.transport.ForwardMessage;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.ReplicaMessage;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a region does not depend on the others. Until a fault occurs within it, its local requests get their
+ * quorums in less than a round trip to another region, and none of its members declares another one dead. Forwards and
+ * requests to replicas never leave a region.
+ */
+final class Independence {
+    /** Below the shortest round trip between regions. */
+    private static final long LOCAL_NANOS = 75_000_000;
+
+    private static final Set<RequestFailure.Reason> UNAVAILABLE = EnumSet.of(
+            RequestFailure.Reason.QUORUM_FAILED,
+            RequestFailure.Reason.QUORUM_TIMEOUT,
+            RequestFailure.Reason.PRIMARIES_UNAVAILABLE);
+
+    private final Cluster cluster;
+    private final Findings findings;
+    private final Set<String> disturbed = new HashSet<>();
+
+    Independence(Cluster cluster, Findings findings) {
+        this.cluster = cluster;
+        this.findings = findings;
+    }
+
+    /** Ends the checks of a region, because a fault within it may explain any delay. */
+    void onFaultIn(String region) {
+        disturbed.add(region);
+    }
+
+    /** Whether every local owner covers a context, so that a request with it needs no other region. */
+    boolean isCoveredLocally(RunningNode node, Key key, @Nullable CausalContext context) {
+        return context == null
+                || cluster.runningIn(node.region()).stream()
+                        .filter(owner -> Replicas.owns(owner, key))
+                        .map(owner -> Replicas.held(owner, key))
+                        .allMatch(record -> record != null && record.context().covers(context));
+    }
+
+    /** Returns the observer of a request that must be served by the node's own region. */
+    <R> Consumer<R> onLocal(RunningNode node, Object request) {
+        if (!isChecked(node)) {
+            return result -> {};
+        }
+        long began = cluster.simulation().loop().nowNanos();
+        return result -> {
+            long nanos = cluster.simulation().loop().nowNanos() - began;
+            if (!isChecked(node)) {
+                return;
+            }
+            findings.count(CoverageEvent.LOCAL_REQUEST_TIMED);
+            if (nanos > LOCAL_NANOS || (result instanceof RequestFailure failure && isUnavailable(failure))) {
+                findings.problem("the local " + request + " on " + node.machine() + " at " + began / 1_000_000
+                        + " ms took " + nanos / 1_000_000 + " ms without any fault in region " + node.region()
+                        + (result instanceof RequestFailure ? ", and returned " + result : ""));
+            }
+        };
+    }
+
+    /** The write queue of a simulated store is so small that one large value fills it. */
+    private static boolean isUnavailable(RequestFailure failure) {
+        boolean queueFull =
+                failure.failed().stream().anyMatch(node -> node.reason().equals(Refusal.Reason.OVERLOADED.text()));
+        return UNAVAILABLE.contains(failure.reason()) && !queueFull;
+    }
+
+    private boolean isChecked(RunningNode node) {
+        Ring ring = node.ring();
+        return !disturbed.contains(node.region())
+                && ring != null
+                && ring.members().byId(node.id()).filter(Member::activeInRing).isPresent()
+                && node.serves();
+    }
+
+    /** Checks the failure detectors of the regions without faults. */
+    void look() {
+        for (RunningNode node : cluster.running()) {
+            ClusterView view = node.node().views(0).current();
+            Ring ring = view.ring();
+            for (Member member : ring == null || !isChecked(node) ? List.<Member>of() : ring.localMembers()) {
+                if (member.activeInRing()
+                        && member.index() != view.selfIndex()
+                        && view.peer(member.index()).liveness() == Liveness.DEAD) {
+                    findings.problem(node.machine() + " considers " + member.name()
+                            + " dead without any fault in region " + node.region());
+                }
+            }
+        }
+    }
+
+    /** Checks a request that a node sends to another region. Old receipts of documents need a read of all owners. */
+    void onCrossing(String from, String to, Request request) {
+        boolean local = request instanceof ForwardMessage.Forward
+                || (request instanceof ReplicaMessage.ReplicaWrite write
+                        && !write.key().isStrong())
+                || (request instanceof ReplicaMessage.ReplicaRead read
+                        && !read.key().isStrong()
+                        && !DocumentClients.isDocument(read.key()));
+        if (local) {
+            findings.problem("a " + request.getClass().getSimpleName() + " went from region " + from + " to " + to);
+        }
+    }
+}

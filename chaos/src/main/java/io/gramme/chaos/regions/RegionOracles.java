@@ -1,0 +1,154 @@
+package io.gramme.chaos.regions;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RequestTap;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Passes a run's requests to the oracles for regions, and lets them inspect the nodes twice a second. */
+public final class RegionOracles implements RequestTap {
+    private static final long LOOK_NANOS = 500_000_000;
+
+    private final Cluster cluster;
+    private final Reaches reaches;
+    private final Conditions conditions;
+    private final Independence independence;
+    private final Acknowledgements acknowledgements;
+    private final HonestLag lag;
+    private final Crossings crossings;
+    private final Map<NodeId, String> regions = new HashMap<>();
+    private boolean faultless;
+
+    /**
+     * The conditions of a run that determine which guarantees apply.
+     *
+     * @param faultless whether there are no faults and no ring changes at all
+     * @param durable whether writes must be durable before they are acknowledged
+     * @param keepsDisks whether no single disk loses data that it has synced
+     * @param oneTime whether no clock is stepped, so that reported times can be compared with the true time
+     */
+    public record Conditions(boolean faultless, boolean durable, boolean keepsDisks, boolean oneTime) {}
+
+    public RegionOracles(Cluster cluster, Reaches reaches, Conditions conditions, Findings findings) {
+        this.cluster = cluster;
+        this.reaches = reaches;
+        this.conditions = conditions;
+        this.faultless = conditions.faultless;
+        this.independence = new Independence(cluster, findings);
+        this.acknowledgements = new Acknowledgements(cluster, reaches, conditions.durable, findings);
+        this.lag = new HonestLag(cluster, findings);
+        this.crossings = new Crossings(cluster.simulation().loop()::nowNanos, findings);
+    }
+
+    /** Starts the checks, which last until the end of the run. */
+    public void start() {
+        cluster.tapRequests(this);
+        look();
+    }
+
+    private void look() {
+        independence.look();
+        if (checksLag()) {
+            lag.look();
+        }
+        cluster.simulation().loop().schedule(LOOK_NANOS, "oracle", this::look);
+    }
+
+    private boolean checksLag() {
+        return conditions.durable && conditions.keepsDisks && conditions.oneTime;
+    }
+
+    /** Call before a machine of the region is stopped, slowed or disconnected from its neighbours. */
+    public void onFaultIn(String region) {
+        independence.onFaultIn(region);
+        faultless = false;
+    }
+
+    /** Call when a region has lost what its disks received in a period. */
+    public void onLoss(String region, long fromNanos, long untilNanos) {
+        reaches.onLoss(region, fromNanos, untilNanos);
+        lag.onDataLost();
+    }
+
+    /** Takes a survivor's report of the time from which the writes of the lost region may be missing. */
+    public void onLossReported(RunningNode survivor, Region lost) {
+        if (conditions.oneTime) {
+            survivor.node()
+                    .regions()
+                    .missingSinceMillis(lost.id())
+                    .ifPresent(millis -> reaches.onReportedSafe(lag.trueNanos(survivor, millis)));
+        }
+    }
+
+    @Override
+    public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
+        crossings.onWrite(request);
+        Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
+            if (result instanceof WriteResult.Written written && checksLag()) {
+                lag.onAcknowledged(node, request.key(), written.dot());
+            }
+        });
+        return isLocal(request.options().regions())
+                        && independence.isCoveredLocally(node, request.key(), request.context())
+                ? observer.andThen(independence.onLocal(node, "write of " + request.key()))
+                : observer;
+    }
+
+    @Override
+    public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
+        crossings.onRead(request);
+        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result);
+        return isLocal(request.regions()) && independence.isCoveredLocally(node, request.key(), request.readAfter())
+                ? observer.andThen(independence.onLocal(node, "read of " + request.key()))
+                : observer;
+    }
+
+    @Override
+    public Consumer<ListResult> onList(RunningNode node, ListRequest request) {
+        return independence.onLocal(node, "list");
+    }
+
+    private static boolean isLocal(@Nullable RegionQuorum quorum) {
+        return quorum == null || quorum == RegionQuorum.LOCAL;
+    }
+
+    @Override
+    public void onPeerRequest(int machine, NodeId peer, Request request) {
+        if (!regions.containsKey(peer)) {
+            cluster.running().forEach(node -> regions.put(node.id(), node.region()));
+        }
+        String from = cluster.shape().geography().regionOf(machine);
+        String to = regions.getOrDefault(peer, from);
+        if (!to.equals(from) && hasJoined(cluster.machine(machine))) {
+            independence.onCrossing(from, to, request);
+            if (faultless) {
+                crossings.onCrossing(from, to, request);
+            }
+        }
+    }
+
+    /** Until its region is opened, a node may have requests in flight that it began with another region's owners. */
+    private static boolean hasJoined(SimNode<RunningNode> machine) {
+        Ring ring = machine.isRunning() ? machine.process().ring() : null;
+        return ring != null
+                && ring.region().name().equals(machine.process().region())
+                && ring.region().state() != RegionState.FILLING;
+    }
+}

@@ -1,0 +1,340 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.regions.RegionOracles;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.cluster.topology.PlanEdit;
+import io.gramme.node.cluster.topology.PlanResult;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Member;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds, removes, destroys and restores regions, and changes their N. An operator repeats each command until the ring shows
+ * its result, so every change that a plan begins must be complete after healing.
+ */
+final class RegionOperator {
+    private static final long RETRY_NANOS = 2_500_000_000L;
+
+    /** The number of an operator's turns for which the nodes of a lost region return. */
+    private static final int RETURN_TURNS = 4;
+
+    private static final int MOST_REPLICAS = 5;
+    private static final int SAFE_REPLICAS = 3;
+
+    private final Cluster cluster;
+    private final SwarmPlan plan;
+    private final Parties parties;
+    private final List<Task> tasks = new ArrayList<>();
+    private final Map<Integer, SimFiles> backups = new TreeMap<>();
+    private Epoch backupEpoch = Epoch.NONE;
+    private long backupNanos;
+    private boolean healed;
+
+    /** The parts of the run that a change involves. */
+    record Parties(
+            Faults faults, Operators operators, StrongTraffic strong, RegionOracles oracles, CoverageCollector watch) {}
+
+    RegionOperator(Cluster cluster, SwarmPlan plan, Parties parties) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.parties = parties;
+    }
+
+    void apply(Step step) {
+        switch (step.action()) {
+            case REGION_BACKUP -> backUp(regionOf(step));
+            case REGION_RESTORE -> restore(regionOf(step));
+            case REPLICAS_CHANGE -> begin(new Resizing(step));
+            case REGION_ADDITION -> begin(new Addition(step));
+            case REGION_REMOVAL -> begin(new Removal(step));
+            case REGION_LOSS -> begin(new Loss(step));
+            default -> throw new IllegalArgumentException("not a change of a region: " + step);
+        }
+    }
+
+    /** From now on, all survivors of a loss can reach each other. */
+    void onHealed() {
+        healed = true;
+    }
+
+    /** Describes the changes that are not complete. */
+    List<String> unrest() {
+        return tasks.stream()
+                .map(task -> "still to do: " + task.step + ", last response " + task.lastAnswer())
+                .toList();
+    }
+
+    private String regionOf(Step step) {
+        return cluster.shape().geography().regionOf(step.machine());
+    }
+
+    private List<Integer> machinesIn(String region) {
+        return cluster.shape().geography().machinesIn(region);
+    }
+
+    private void backUp(String region) {
+        Ring ring = cluster.newestRing();
+        backupEpoch = ring == null ? Epoch.NONE : ring.epoch();
+        backupNanos = cluster.simulation().loop().nowNanos();
+        machinesIn(region)
+                .forEach(machine ->
+                        backups.put(machine, cluster.machine(machine).disk().image(Crash.syncedOnly())));
+    }
+
+    /** Restores the disks as {@code gramme snapshot restore} does, unless the ring has changed since the backup. */
+    private void restore(String region) {
+        Ring ring = cluster.newestRing();
+        if (ring == null
+                || !ring.epoch().equals(backupEpoch)
+                || ring.regions().byName(region).isEmpty()) {
+            return;
+        }
+        List<Integer> members =
+                machinesIn(region).stream().filter(parties.operators::isInRing).toList();
+        members.forEach(parties.faults::switchOff);
+        parties.oracles.onLoss(region, backupNanos, cluster.simulation().loop().nowNanos());
+        for (int machine : members) {
+            SimFiles disk = Objects.requireNonNull(backups.get(machine));
+            DiskFaultInjector.markAsRestored(disk);
+            cluster.machine(machine).insert(disk);
+        }
+        members.forEach(parties.faults::switchOn);
+        parties.watch.count(CoverageEvent.REGION_RESTORED);
+    }
+
+    private void begin(Task task) {
+        tasks.add(task);
+        repeat(task);
+    }
+
+    private void repeat(Task task) {
+        Ring ring = cluster.newestRing();
+        if (ring != null && task.turn(ring, ring.regions().byName(task.name).orElse(null))) {
+            tasks.remove(task);
+        } else {
+            cluster.simulation().loop().schedule(RETRY_NANOS, "operator", () -> repeat(task));
+        }
+    }
+
+    /** One change of one region. */
+    private abstract class Task {
+        final Step step;
+        final String name;
+        final Randomness random;
+
+        Task(Step step) {
+            this.step = step;
+            this.name = regionOf(step);
+            this.random = step.randomness();
+        }
+
+        /**
+         * Takes the next step, and returns whether the change is over.
+         *
+         * @param region {@code null} if the newest ring does not have it
+         */
+        abstract boolean turn(Ring ring, @Nullable Region region);
+
+        void commit(PlanEdit edit) {
+            RunningNode desk = parties.operators.desk(random);
+            if (desk != null) {
+                parties.operators.commit(desk, List.of(edit));
+            }
+        }
+
+        @Nullable
+        PlanResult lastAnswer() {
+            return parties.operators.lastAnswer();
+        }
+
+        boolean isBeingAdded() {
+            return tasks.stream().anyMatch(task -> task instanceof Addition && task.name.equals(name));
+        }
+
+        void switchOff() {
+            parties.oracles.onFaultIn(name);
+            machinesIn(name).forEach(parties.faults::switchOff);
+        }
+    }
+
+    private final class Resizing extends Task {
+        private int replicas;
+
+        Resizing(Step step) {
+            super(step);
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            boolean superseded = tasks.stream().skip(tasks.indexOf(this) + 1L).anyMatch(task -> task.name.equals(name));
+            if (region == null || region.state() == RegionState.LEAVING || superseded) {
+                return true;
+            }
+            if (replicas == 0) {
+                boolean losesDisk = plan.victim() >= 0 && machinesIn(name).contains(plan.victim());
+                int most = Math.max(
+                        SAFE_REPLICAS,
+                        Math.min(MOST_REPLICAS, ring.members().in(region.id()).size() + 1));
+                int[] choices = IntStream.rangeClosed(losesDisk ? SAFE_REPLICAS : 1, most)
+                        .filter(n -> n != region.replicas())
+                        .toArray();
+                replicas = choices.length == 0 ? region.replicas() : choices[random.nextInt(choices.length)];
+            }
+            if (region.replicas() == replicas) {
+                parties.watch.count(CoverageEvent.REPLICAS_CHANGED);
+                return true;
+            }
+            commit(new PlanEdit.Replicas(name, replicas));
+            return false;
+        }
+    }
+
+    private final class Addition extends Task {
+        private final int replicas;
+        private boolean committed;
+
+        Addition(Step step) {
+            super(step);
+            this.replicas = random.nextInt(4) == 0
+                    ? 1 + random.nextInt(SAFE_REPLICAS)
+                    : machinesIn(name).size();
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            if (region != null && region.isServing()) {
+                parties.watch.count(CoverageEvent.REGION_ADDED);
+                return true;
+            } else if (region != null) {
+                committed = true;
+                return region.state() == RegionState.LEAVING;
+            } else if (committed) {
+                // The nodes that know the newer ring may be down.
+                return parties.faults.isSwitchedOff(step.machine());
+            }
+            List<Integer> down = machinesIn(name).stream()
+                    .filter(machine -> cluster.machine(machine).starts() == 0
+                            || (healed && !cluster.machine(machine).isRunning()))
+                    .toList();
+            down.forEach(parties.faults::start);
+            if (down.isEmpty()) {
+                commit(new PlanEdit.AddRegion(name, replicas));
+            }
+            return false;
+        }
+    }
+
+    private final class Removal extends Task {
+        Removal(Step step) {
+            super(step);
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            if (region == null
+                    && !isBeingAdded()
+                    && ring.regions().nextId() > ring.regions().size()) {
+                parties.watch.count(CoverageEvent.REGION_REMOVED);
+                switchOff();
+                return true;
+            } else if (region != null && region.state() != RegionState.LEAVING) {
+                commit(new PlanEdit.RemoveRegion(name, false));
+            }
+            // The acceptors of strong keys cannot move, so their region stays.
+            return region != null
+                    && ring.hasStrongKeys()
+                    && ring.regions().home().id() == region.id();
+        }
+    }
+
+    private final class Loss extends Task {
+        private boolean destroyed;
+        private boolean recovers;
+        private @Nullable RunningNode recoveringDesk;
+        private int returnTurns;
+
+        Loss(Step step) {
+            super(step);
+            this.returnTurns = random.nextInt(2) * RETURN_TURNS;
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            if (!destroyed) {
+                if (region != null && hasSurvivor(ring)) {
+                    destroy(ring, region);
+                }
+                return false;
+            } else if (region != null) {
+                declareLost(ring, region);
+                return false;
+            } else if (returnTurns == RETURN_TURNS) {
+                parties.watch.count(CoverageEvent.REGION_RETURNED);
+                machinesIn(name).stream()
+                        .filter(machine -> cluster.machine(machine).starts() > 0)
+                        .forEach(parties.faults::switchOn);
+            }
+            if (returnTurns-- > 0) {
+                return false;
+            }
+            parties.watch.count(recovers ? CoverageEvent.REGION_RECOVERED : CoverageEvent.REGION_LOST);
+            switchOff();
+            return true;
+        }
+
+        /** Whether a node elsewhere knows this ring, and a serving region in it. */
+        private boolean hasSurvivor(Ring ring) {
+            return cluster.running().stream().anyMatch(node -> {
+                Ring its = node.ring();
+                return !node.region().equals(name)
+                        && its != null
+                        && its.epoch().equals(ring.epoch())
+                        && its.members().byId(node.id()).isPresent()
+                        && its.region().isServing();
+            });
+        }
+
+        private void destroy(Ring ring, Region region) {
+            destroyed = true;
+            parties.strong.onDisksLost(
+                    ring.atHome(),
+                    ring.members().in(region.id()).stream().map(Member::id).toList());
+            switchOff();
+            parties.oracles.onLoss(name, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        /** A recovery bypasses the voters, so it is run on one node, and only when all survivors can be reached. */
+        private void declareLost(Ring ring, Region region) {
+            List<Integer> voters = ring.group().nodes();
+            recovers = 2 * voters.stream().filter(ring.in(region.id())::isLocal).count() >= voters.size();
+            RunningNode desk = recoveringDesk != null && cluster.running().contains(recoveringDesk)
+                    ? recoveringDesk
+                    : parties.operators.desk(random);
+            if (desk == null || desk.region().equals(name) || (recovers && !healed)) {
+                return;
+            }
+            parties.oracles.onLossReported(desk, region);
+            if (recovers) {
+                recoveringDesk = desk;
+                parties.operators.recoverWithout(desk, name);
+            } else {
+                parties.operators.commit(desk, List.of(new PlanEdit.RemoveRegion(name, true)));
+            }
+        }
+    }
+}
