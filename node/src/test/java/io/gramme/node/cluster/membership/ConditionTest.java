@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 class ConditionTest {
     @Test
-    void everyFlagOfGossipIsAConditionButTheOneThatIsNoneOfPeoplesBusiness() {
+    void everyGossipFlagIsAConditionExceptTheInternalOnes() {
         assertThat(Arrays.stream(Condition.values()).map(Enum::name))
                 .containsExactlyElementsOf(Arrays.stream(MemberFlag.values())
-                        .filter(flag -> flag != MemberFlag.NO_VOTE)
+                        .filter(flag -> flag != MemberFlag.NO_VOTE && flag != MemberFlag.ZONE_HAS_REGION)
                         .map(Enum::name)
                         .toList());
     }

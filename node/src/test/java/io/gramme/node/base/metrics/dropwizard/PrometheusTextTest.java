@@ -137,6 +137,7 @@ class PrometheusTextTest {
     }
 
     private void recordAll() {
+        metrics.antiEntropy().regions().lag("us", 200, 1);
         metrics.standing(
                 () -> new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
         CoordinatorMetrics coordinator = metrics.coordinator();
