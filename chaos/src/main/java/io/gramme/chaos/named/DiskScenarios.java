@@ -74,7 +74,7 @@ final class DiskScenarios {
     /** Seconds after peers learn of a restart, all nodes lose power. Then a disk from before that restart returns. */
     static void restoredAfterAMassRestart(ScenarioFixture stage) throws IOException {
         int restored = stage.owner(0);
-        stage.put(restored, "v1").w(3).must();
+        long actor = stage.put(restored, "v1").w(3).must().dot().actor();
         SimFiles backup = stage.backup(restored);
         CausalContext shown = stage.put(restored, "v2").w(3).must().context();
         stage.kill(restored);
@@ -86,7 +86,13 @@ final class DiskScenarios {
         }
         stage.machine(restored).insert(backup);
         stage.heal();
+        // Until its records are checked, the node forwards writes of their keys to another owner.
+        stage.eventually("the records have been checked", Duration.ofMinutes(1), () -> !stage.holdsBack(restored));
         Written written = stage.put(restored, "restored").must();
+        stage.check(
+                Actor.nodeIndex(written.dot().actor()) == Actor.nodeIndex(actor),
+                "written by another node: %s",
+                written.dot());
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
         stage.get(stage.owner(1)).mustShow("restored", "v1", "v3");
