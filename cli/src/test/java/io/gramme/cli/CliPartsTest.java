@@ -181,7 +181,7 @@ class CliPartsTest {
         });
         assertThat(completer.candidates(List.of(), "lo")).containsExactly("local", "locate", "lock");
         assertThat(completer.candidates(List.of("local"), "st")).containsExactly("start", "status", "stop");
-        assertThat(completer.candidates(List.of("put", "b/k"), "--re")).containsExactly("--replace");
+        assertThat(completer.candidates(List.of("put", "b/k"), "--re")).containsExactly("--regions", "--replace");
         assertThat(completer.candidates(List.of("patch", "b/k"), "--me")).containsExactly("--merge", "--merge-file");
         assertThat(completer.candidates(List.of(), "archive")).isEmpty();
         assertThat(completer.candidates(List.of("get"), "b/"))
