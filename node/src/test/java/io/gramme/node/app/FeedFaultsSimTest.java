@@ -8,11 +8,16 @@ import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.transport.ReplicaMessage;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.feed.FeedCursor;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.replication.feed.FeedRequest;
+import io.gramme.node.replication.feed.FeedStart;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -129,6 +134,25 @@ class FeedFaultsSimTest {
         assertThat(consumer.events).isEmpty();
 
         scene.run(Duration.ofSeconds(3));
+        assertThat(consumer.events).containsExactly("k=1");
+    }
+
+    @Test
+    void anInitialCopyIncludesAWriteThatIsFsyncedButNotYetIndexed() throws Exception {
+        start(1);
+        scene.run(MOMENT);
+        node(0).spec
+                .files
+                .slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(500)));
+        Content value = Content.value(ValueBytes.of("1"), "text/plain", 0);
+        WriteRequest write = new WriteRequest(
+                KEY, Mutation.of(value, false), null, null, WriteRequest.Options.DEFAULT, 2_000, "write");
+        node(0).node.control().execute(() -> node(0).node.coordinator(0).execute(write, result -> {}));
+        scene.run(Duration.ofMillis(100));
+
+        consumer.open(node(0), FeedStart.Fresh.COPY).awaitCaughtUp();
+        scene.run(MOMENT);
+
         assertThat(consumer.events).containsExactly("k=1");
     }
 

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +43,9 @@ public final class NoticeService {
     /** The pause after a read that concerned no feed, so that idle feeds do not cause a read for every fsync. */
     private static final long IDLE_MILLIS = 10;
 
+    /** How long a request for the end of the log waits for the log writer. */
+    private static final long COMMIT_MILLIS = 1_500;
+
     private final Ports ports;
     private final Partitions partitions;
     private final long keepMillis;
@@ -49,7 +53,11 @@ public final class NoticeService {
     /** The waiting requests by place, in the order in which the places get their turn. */
     private final Map<LogPlace, List<Poll>> waiting = new LinkedHashMap<>();
 
+    /** The requests for the end of the log that have no reply yet. */
+    private final Set<Poll> awaitingCommits = new LinkedHashSet<>();
+
     private @Nullable ChangeLog log;
+    private boolean awaitsWriter;
     private int polls;
     private boolean reading;
     private boolean pausing;
@@ -135,14 +143,44 @@ public final class NoticeService {
         }
         Poll poll = new Poll(request, onReply);
         if (request.from().equals(Place.END)) {
-            poll.place = LogPlace.at(log.end().position());
-            onReply.accept(poll.replyWith(List.of(), poll.place.position(), poll.arrivedNanos));
+            replyWithEnd(poll);
             return;
         }
         polls++;
         poll.timer = ports.timers().schedule(request.waitMillis(), () -> onDue(poll));
         enqueue(poll);
         turn();
+    }
+
+    /** An initial copy skips the frames before the end, so its listing must find them in the index. */
+    private void replyWithEnd(Poll poll) {
+        polls++;
+        poll.place = LogPlace.at(log().end().position());
+        poll.timer = ports.timers().schedule(COMMIT_MILLIS, () -> {
+            awaitingCommits.remove(poll);
+            poll.finish(null);
+        });
+        awaitingCommits.add(poll);
+        awaitCommits();
+    }
+
+    /** Keeps at most one task in the log writer's queue. */
+    private void awaitCommits() {
+        if (awaitsWriter || awaitingCommits.isEmpty()) {
+            return;
+        }
+        awaitsWriter = true;
+        List<Poll> earlier = List.copyOf(awaitingCommits);
+        log().end()
+                .afterCommits(() -> ports.loop().execute(() -> {
+                    awaitsWriter = false;
+                    for (Poll poll : earlier) {
+                        if (awaitingCommits.remove(poll)) {
+                            poll.finish(poll.replyWith(List.of(), poll.place.position(), poll.arrivedNanos));
+                        }
+                    }
+                    awaitCommits();
+                }));
     }
 
     private ChangeLog log() {

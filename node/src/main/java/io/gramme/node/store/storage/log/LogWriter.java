@@ -41,7 +41,7 @@ public final class LogWriter {
     private final StorageMetrics metrics;
     private final List<Submission> waiting = new ArrayList<>();
     private final ActiveSegment active;
-    private final SyncedEnd syncedEnd = new SyncedEnd();
+    private final SyncedEnd syncedEnd;
     private DiskSpaceState room = DiskSpaceState.UNKNOWN;
     private Consumer<DiskSpaceState> onRoom = now -> {};
     private long roomCheckBytes = ROOM_CHECK_BYTES;
@@ -77,6 +77,7 @@ public final class LogWriter {
         this.settings = settings;
         this.files = ports.files();
         this.executor = ports.executor();
+        this.syncedEnd = new SyncedEnd(executor);
         this.timers = ports.timers();
         this.listener = ports.listener();
         this.fatal = ports.fatal();
