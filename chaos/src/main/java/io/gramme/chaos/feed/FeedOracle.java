@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -186,10 +187,22 @@ final class FeedOracle {
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / MILLI;
         boolean old = ageMillis + ageMillis / 500 + clocks.spreadMillis() + 2 >= conditions.ledgerKeepMillis();
-        if (conditions.oneTime() && !old && !isFromBeforeARecovery(consumer)) {
+        if (conditions.oneTime() && !old && !meetsAnotherTerm(saved)) {
             problem(consumer + " was refused at " + nowNanos() / MILLI + " ms with a cursor that is " + ageMillis
                     + " ms old: " + failure.detail());
         }
+    }
+
+    /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
+    private boolean meetsAnotherTerm(ConsumerState.@Nullable SavedCursor saved) {
+        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+        return cursor != null
+                && cluster.runningIn(conditions.region()).stream()
+                        .flatMap(node -> IntStream.range(0, node.loops().size())
+                                .mapToObj(shard ->
+                                        node.node().views(shard).current().ring()))
+                        .anyMatch(ring -> ring != null
+                                && ring.epoch().term() != cursor.epoch().term());
     }
 
     boolean isFromBeforeARecovery(FeedConsumer consumer) {

@@ -131,8 +131,10 @@ final class RegionSteps {
             add(at, Action.THIN_LINKS, anyMachine());
             add(at + (1 + random.nextInt(20_000)) * MILLI, Action.WIDE_LINKS, 0);
         }
-        // The scrub makes a long run slow.
-        if (random.nextInt(VERY_LONG_CUT_EVERY) == 0 && !plan.rots()) {
+        // The scrub, interval fsyncs and the consumers' oracle make a long run slow.
+        boolean idles =
+                !plan.rots() && !plan.isLazy() && steps.stream().noneMatch(step -> step.action() == Action.FOLLOW);
+        if (random.nextInt(VERY_LONG_CUT_EVERY) == 0 && idles) {
             addLongCut(VERY_LONG_CUT_NANOS);
         } else if (random.nextInt(LONG_CUT_EVERY) == 0 && !plan.rots()) {
             addLongCut(LONG_CUT_NANOS);
