@@ -4,6 +4,7 @@ import static io.gramme.node.app.RegionReplicas.ROUND_TRIP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
@@ -65,6 +66,26 @@ class RegionLagSimTest {
         int us = scene.ring(0).regions().byName("us").orElseThrow().id();
         int eu = scene.ring(0).regions().home().id();
         assertThat(scene.node(0).regions().lag(us, eu).millis()).isGreaterThan(20_000);
+    }
+
+    @Test
+    void aRoundWaitsForTheWriteWhoseRelayWasMissed() {
+        found("eu:3,us:3");
+        scene.spec(3)
+                .files
+                .slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
+        scene.cut("us");
+        // The keys are in different partitions, and cover the seconds in which eu is unreachable but not yet dead.
+        List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
+        for (String key : keys) {
+            replicas.put(3, key, "v");
+            scene.run(Duration.ofSeconds(1));
+        }
+
+        scene.heal();
+        replicas.untilAllCaughtUp();
+
+        assertThat(keys).allMatch(key -> replicas.holders(key, 0, 1, 2) >= 2);
     }
 
     @Test

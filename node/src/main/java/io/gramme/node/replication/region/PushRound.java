@@ -74,14 +74,22 @@ final class PushRound {
         FAILED
     }
 
-    /** @param onEnd called once, possibly within {@link #start} */
+    /** @param onEnd called once */
     PushRound(Parts parts, Terms terms, Consumer<Ending> onEnd) {
         this.parts = parts;
         this.terms = terms;
         this.onEnd = onEnd;
     }
 
+    /** A relay can be missed before its write reaches this node's tree, and the round must include that write. */
     void start() {
+        parts.contents.afterPendingWrites(this::compareRoots);
+    }
+
+    private void compareRoots() {
+        if (over) {
+            return;
+        }
         Sums root = parts.contents.root(terms.partition);
         if (root.counts()[0] == 0) {
             end(Ending.COMPLETE);

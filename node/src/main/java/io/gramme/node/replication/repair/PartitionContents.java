@@ -168,6 +168,11 @@ public final class PartitionContents {
         return keys;
     }
 
+    /** Runs a task once all earlier writes of this shard are durable, and thus in its trees and its index. */
+    public void afterPendingWrites(Runnable task) {
+        storage.force(task);
+    }
+
     public Prefetcher prefetcher() {
         return storage.prefetcher();
     }
