@@ -7,9 +7,9 @@ import java.util.TreeMap;
 
 /**
  * Divides the voters among the serving regions. The division depends only on the number of active members, and not on
- * their liveness, so a region that is cut off keeps its seats.
+ * their liveness, so a region that is cut off keeps its voters.
  *
- * <p>Of two regions, the home region has a majority by itself: three and two. Three or more regions take seats in turn,
+ * <p>Of two regions, the home region has a majority by itself: three and two. Three or more regions get voters in turn,
  * starting at home, so that a majority remains without any one of them.
  */
 final class VoterSeats {
