@@ -5,6 +5,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ final class LocalAddCommand implements Callable<Integer> {
 
     private String regionAmong(List<String> regions) {
         if (region != null) {
-            return LocalRegions.checkedName(region);
+            return RegionNames.checked(region);
         }
         if (regions.size() > 1) {
             throw new CommandFailure(

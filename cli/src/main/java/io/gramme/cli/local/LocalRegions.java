@@ -3,13 +3,12 @@ package io.gramme.cli.local;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 import io.gramme.common.text.Units;
-import io.gramme.ring.Region;
 import io.gramme.ring.Regions;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -42,19 +41,8 @@ final class LocalRegions {
         return new LocalRegions(file, CliDirectory.read(file).orElseGet(Properties::new));
     }
 
-    /** Returns a region name in lower case, or fails if it is invalid. */
-    static String checkedName(String given) {
-        String name = given.strip().toLowerCase(Locale.ROOT);
-        try {
-            Region.checkName(name);
-        } catch (IllegalArgumentException invalid) {
-            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
-        }
-        return name;
-    }
-
     static List<String> checkedNames(List<String> given) {
-        List<String> names = given.stream().map(LocalRegions::checkedName).toList();
+        List<String> names = given.stream().map(RegionNames::checked).toList();
         if (names.size() > Regions.MAX || Set.copyOf(names).size() < names.size()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,

@@ -3,6 +3,7 @@ package io.gramme.cli.local;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -44,7 +45,7 @@ final class LocalWanCommands {
         public Integer call() throws InterruptedException {
             LocalCluster cluster = local.existing();
             LocalRegions regions = regionsOf(cluster);
-            String name = LocalRegions.checkedName(region);
+            String name = RegionNames.checked(region);
             List<String> names = regions.names(cluster.nodes());
             if (!names.contains(name)) {
                 throw new CommandFailure(

@@ -3,6 +3,7 @@ package io.gramme.cli.setup;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 import io.gramme.cli.local.LocalPorts;
 import io.gramme.cli.local.ThisMachine;
 import io.gramme.cli.setup.ClusterInventory.Machine;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -78,7 +78,7 @@ public final class InitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
-        region = region == null ? null : regionName(region);
+        region = region == null ? null : RegionNames.checked(region);
         if (added != null) {
             return add(added);
         }
@@ -191,14 +191,6 @@ public final class InitCommand implements Callable<Integer> {
                     ExitCodes.USAGE, "'" + text + "' is not a valid zone; use letters, digits, '.', '_' and '-'");
         }
         return text;
-    }
-
-    private static String regionName(String text) {
-        if (!text.matches("[A-Za-z0-9][A-Za-z0-9-]{0,23}")) {
-            throw new CommandFailure(
-                    ExitCodes.USAGE, "'" + text + "' is not a valid region; use up to 24 letters, digits and '-'");
-        }
-        return text.toLowerCase(Locale.ROOT);
     }
 
     private static String onlyAddress() {

@@ -1,0 +1,20 @@
+package io.gramme.cli.command;
+
+import io.gramme.ring.Region;
+import java.util.Locale;
+
+/** Reads region names from the command line. */
+public final class RegionNames {
+    private RegionNames() {}
+
+    /** Returns a region name in lower case, or fails if it is invalid. */
+    public static String checked(String given) {
+        String name = given.strip().toLowerCase(Locale.ROOT);
+        try {
+            Region.checkName(name);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
+        }
+        return name;
+    }
+}
