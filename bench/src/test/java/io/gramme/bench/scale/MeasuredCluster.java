@@ -23,7 +23,7 @@ final class MeasuredCluster implements AutoCloseable {
     static final String BUCKET = "scale";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int MAX_QUIET_WAIT_SECONDS = 20;
-    private static final long QUIET_CPU_NANOS_PER_SECOND = 100_000_000;
+    private static final long QUIET_CPU_NANOS_PER_NODE_AND_SECOND = 35_000_000;
 
     final Run.Build build;
     final RealCluster nodes;
@@ -149,7 +149,8 @@ final class MeasuredCluster implements AutoCloseable {
         for (int i = 0; i < MAX_QUIET_WAIT_SECONDS; i++) {
             long before = cpuNanos();
             TimeUnit.SECONDS.sleep(1);
-            if (cpuNanos() - before < QUIET_CPU_NANOS_PER_SECOND) {
+            if (cpuNanos() - before
+                    < QUIET_CPU_NANOS_PER_NODE_AND_SECOND * nodes.nodes().size()) {
                 return;
             }
         }
