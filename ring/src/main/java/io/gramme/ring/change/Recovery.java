@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the old term. In that case, the members agree on the new ring.
  *
  * <p>Each of these rings also accepts that the history of strong keys may have been cut, by advancing {@link
- * FeatureLevel#strongSince}. Owners that wait for a majority then go on with what survives.
+ * FeatureLevel#strongSince}. Owners that wait for a majority then continue with the surviving data.
  */
 public final class Recovery {
     private static final int INDEX_STEP = 256;
