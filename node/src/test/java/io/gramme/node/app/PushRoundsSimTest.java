@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a region catches up after a cut. Nodes 0 to 2 are in eu, and 3 to 5 in us. */
@@ -31,9 +32,19 @@ class PushRoundsSimTest {
         replicas.untilAllCaughtUp();
     }
 
-    /** The scenario of dynomite#699, in which the writes of a split never arrived. */
     @Test
     void bothSidesConvergeAfterALongCutThatStoresNothingForTheOtherRegion() {
+        assertConvergenceAfter(Duration.ofMinutes(11));
+    }
+
+    @Test
+    @Tag("slow")
+    void bothSidesConvergeAfterACutOfSixHours() {
+        assertConvergenceAfter(Duration.ofHours(6));
+    }
+
+    /** The scenario of dynomite#699, in which the writes of a split never arrived. */
+    private void assertConvergenceAfter(Duration cut) {
         found("eu:3,us:3", Map.of("node.shards", "2"));
         scene.cut("us");
         List<String> keys = new ArrayList<>(replicas.putAll(0, "eu", 40, 100));
@@ -44,14 +55,14 @@ class PushRoundsSimTest {
         double stored = replicas.metric(0, "gramme_log_written_bytes_total");
         assertThat(stored).isPositive();
 
-        scene.run(Duration.ofMinutes(10));
+        scene.run(cut.minusMinutes(1));
 
         assertThat(replicas.metric(0, "gramme_log_written_bytes_total")).isEqualTo(stored);
         assertThat(IntStream.range(0, 6))
                 .allSatisfy(node -> assertThat(replicas.metric(node, "gramme_hints_pending"))
                         .isZero());
         assertThat(replicas.metric(0, "gramme_region_lag_seconds{region=\"us\"}"))
-                .isBetween(658.0, 670.0);
+                .isBetween(cut.toSeconds() - 2.0, cut.toSeconds() + 10.0);
         assertThat(replicas.metric(0, "gramme_region_relays_total{outcome=\"missed\"}"))
                 .isEqualTo(40);
 

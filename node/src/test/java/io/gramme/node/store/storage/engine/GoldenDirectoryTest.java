@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.DocumentNode;
 import io.gramme.node.api.http.SimHttp;
+import io.gramme.node.app.RegionScene;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
@@ -29,7 +30,8 @@ import org.junit.jupiter.api.Test;
 /**
  * A data directory of each format version that was ever released opens, and holds what it held. {@code
  * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
- * a node with strong keys, and {@code -Dgolden.documents=FILE} that of a node with documents.
+ * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents, and
+ * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
     private static final String VERSION_1 = "/golden/engine-format-1.zip";
@@ -38,6 +40,7 @@ class GoldenDirectoryTest {
     private static final String DOCUMENTS = "/golden/node-documents.zip";
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
+    private static final List<String> REGIONS = List.of("node-region-eu.zip", "node-region-us.zip");
     private static final Key ROOM = EngineOnDisk.key("room");
 
     /** It has runs, a replayed tail with a removal, a hint, and moved frames. */
@@ -166,6 +169,49 @@ class GoldenDirectoryTest {
         cluster.nodes().stepClock(0, Duration.ofHours(2));
         assertThat(Stream.of("folded", "deleted", "expiring").map(data::read))
                 .containsExactly("41", "1", "key-not-found");
+    }
+
+    private static RegionScene twoRegions() {
+        return RegionScene.found("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
+    }
+
+    /** Two nodes that were killed during a cut, each with a write that the other lacks. */
+    private static void writeRegions(Path directory) throws IOException {
+        RegionScene scene = twoRegions();
+        scene.http.admin(0).send("POST", "/v1/admin/cluster/strong", "");
+        scene.http.data(0).send("PUT", "/v1/buckets/orders", "{\"writeRegions\":\"each\"}");
+        scene.run(Duration.ofSeconds(5));
+        scene.http.data(1).send("PUT", "/v1/strong/b/name", "alice");
+        scene.cut("us");
+        scene.http.data(0).send("PUT", "/v1/kv/b/eu", "from eu");
+        scene.http.data(1).send("PUT", "/v1/kv/b/us", "from us");
+        scene.run(Duration.ofMinutes(1));
+        for (int node = 0; node < REGIONS.size(); node++) {
+            scene.nodes.kill(node);
+            write(scene.nodes.disk(node), directory.resolve(REGIONS.get(node)));
+        }
+    }
+
+    @Test
+    void opensTheDirectoriesOfTwoRegionsWhichThenCatchUp() throws IOException {
+        String write = System.getProperty("golden.regions");
+        if (write != null) {
+            writeRegions(Path.of(write));
+        }
+        RegionScene scene = twoRegions();
+        scene.run(Duration.ofMinutes(2));
+        for (int node = 0; node < REGIONS.size(); node++) {
+            scene.nodes.stop(node);
+            scene.nodes.replaceDisk(node, files("/golden/" + REGIONS.get(node)));
+        }
+        scene.http.startNodes(0, 1);
+        scene.run(Duration.ofSeconds(30));
+
+        assertThat(scene.http.data(0).get("/v1/kv/b/us").text()).isEqualTo("from us");
+        assertThat(scene.http.data(1).get("/v1/kv/b/eu").text()).isEqualTo("from eu");
+        assertThat(scene.http.data(1).get("/v1/strong/b/name").text()).isEqualTo("alice");
+        assertThat(scene.http.data(1).send("PUT", "/v1/kv/orders/1", "x").header("Gramme-Regions"))
+                .startsWith("2/2");
     }
 
     private static SimHttp startNodeOn(String directory) throws IOException {
