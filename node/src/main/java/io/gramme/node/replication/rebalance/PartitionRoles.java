@@ -10,7 +10,6 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +62,12 @@ final class PartitionRoles {
     }
 
     boolean any(Predicate<PartitionRole> condition) {
-        return Arrays.stream(roles).anyMatch(role -> role != null && condition.test(role));
+        for (PartitionRole role : roles) {
+            if (role != null && condition.test(role)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the ring in use, or {@code null} before the first one. */

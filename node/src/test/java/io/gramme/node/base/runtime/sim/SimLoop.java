@@ -18,7 +18,12 @@ public final class SimLoop {
             ? Long.compare(left.sequence, right.sequence)
             : Long.compare(left.timeNanos, right.timeNanos);
 
-    private final PriorityQueue<Event> queue = new PriorityQueue<>(ORDER);
+    private static final long SOON_NANOS = 2_000_000;
+
+    /** Most events are due at once. Their own small heap saves sifting them through thousands of timers. */
+    private final PriorityQueue<Event> soon = new PriorityQueue<>(ORDER);
+
+    private final PriorityQueue<Event> later = new PriorityQueue<>(ORDER);
     private final @Nullable Randomness jitter;
     private final int maxJitterNanos;
     private Observer observer = (timeNanos, sequence, name) -> {};
@@ -67,7 +72,7 @@ public final class SimLoop {
 
     /** Events that wait. Cancelled ones count until their time has come. */
     public int pending() {
-        return queue.size();
+        return soon.size() + later.size();
     }
 
     /** Told of each event just before it runs. */
@@ -83,7 +88,7 @@ public final class SimLoop {
     public Event schedule(long delayNanos, String name, Runnable task) {
         Invariants.check(delayNanos >= 0, "delay of %d ns for %s", delayNanos, name);
         Event event = new Event(nowNanos() + delayNanos, sequence++, name, task);
-        queue.add(event);
+        (delayNanos < SOON_NANOS ? soon : later).add(event);
         return event;
     }
 
@@ -128,10 +133,7 @@ public final class SimLoop {
 
     /** Runs the next event; {@code false} when there is none. */
     public boolean step() {
-        Event event = queue.poll();
-        while (event != null && event.cancelled) {
-            event = queue.poll();
-        }
+        Event event = nextQueue().poll();
         if (event == null) {
             return false;
         }
@@ -185,12 +187,20 @@ public final class SimLoop {
 
     /** When the next event is due, in nanoseconds since the start; {@link Long#MAX_VALUE} when none waits. */
     public long nextNanos() {
-        Event next = queue.peek();
-        while (next != null && next.cancelled) {
-            queue.poll();
-            next = queue.peek();
-        }
+        Event next = nextQueue().peek();
         return next == null ? Long.MAX_VALUE : next.timeNanos;
+    }
+
+    /** Drops the cancelled events before the next one, and returns its queue, or an empty queue. */
+    private PriorityQueue<Event> nextQueue() {
+        while (true) {
+            boolean isSoon = later.isEmpty() || (!soon.isEmpty() && ORDER.compare(soon.peek(), later.peek()) < 0);
+            PriorityQueue<Event> queue = isSoon ? soon : later;
+            if (queue.isEmpty() || !queue.element().cancelled) {
+                return queue;
+            }
+            queue.remove();
+        }
     }
 
     /** Sees events go by. */
