@@ -37,6 +37,29 @@ class RegionRingChangeSimTest {
     }
 
     @Test
+    void aReadOfEachRegionIncludesOneThatWasAddedSinceItsNodesRing() {
+        RegionScene scene = RegionScene.found("eu:3", ROUND_TRIP, SETTINGS);
+        int outdated = scene.start("eu");
+        int added = scene.start("us");
+        RingMessage.RingPull inVain =
+                new RingMessage.RingPull(Epoch.unpack(scene.ring(0).epoch().packed() + 100));
+        scene.nodes.intercept(
+                (node, message) -> node == outdated && message instanceof RingMessage.RingPull ? inVain : message);
+        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
+        scene.runUntil(
+                "us serves", () -> scene.ring(0).regions().others().get(0).isServing());
+        scene.run(Duration.ofSeconds(5));
+        RegionKeys.succeeds(scene.http.data(added).send("PUT", "/v1/kv/b/k", "value"));
+        assertThat(scene.ring(outdated).regions().isSeveral()).isFalse();
+        scene.nodes.intercept((node, message) -> message);
+
+        Response response = scene.http.data(outdated).get("/v1/kv/b/k?regions=each");
+
+        assertThat(response.text()).isEqualTo("value");
+        assertThat(response.header("Gramme-Regions")).startsWith("2/2");
+    }
+
+    @Test
     void aFetchOfTheRingAcrossACutDoesNotDelayOneWithinTheRegion() {
         RegionScene scene = RegionScene.found("eu:3,us:2", ROUND_TRIP, SETTINGS);
         List<Integer> fetching = new ArrayList<>();

@@ -2,8 +2,11 @@ package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -17,6 +20,7 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.ring.Epoch;
 import java.util.function.Consumer;
 
 /** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
@@ -42,7 +46,12 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         }
         int spare = spareOwners.choose(
                 route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
+        long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Consumer<QuorumRead> onRead = outcome -> {
+            if (Quorums.readRegions(request, bucket) != RegionQuorum.LOCAL && hasOutdatedRegions(route, outcome)) {
+                startAgain(request, newestRoute(route.partition()), deadlineNanos, onResult);
+                return;
+            }
             ReadResult result = resultOf(outcome, bucket);
             long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
             shard.ports
@@ -59,6 +68,30 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
         new ReadOperation(shard, route, query, onRead).start(spare);
+    }
+
+    /** Whether the local quorum was read under a newer ring, in which a region was added or changed its state. */
+    private boolean hasOutdatedRegions(Route route, QuorumRead outcome) {
+        return outcome instanceof QuorumRead.Merged read
+                && read.achieved().epoch().isAfter(route.epoch())
+                && newestRoute(route.partition()).ring().regions().all().stream()
+                        .anyMatch(region -> Epoch.unpack(region.since()).isAfter(route.epoch()));
+    }
+
+    private Route newestRoute(int partition) {
+        return Invariants.present(shard.route(partition), "a ring is never forgotten");
+    }
+
+    private void startAgain(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
+        RequestFailure closed = ServingCheck.refusal(route.ring());
+        if (closed == null) {
+            start(
+                    request.withBudget((int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)),
+                    route,
+                    onResult);
+        } else {
+            onResult.accept(closed);
+        }
     }
 
     private static long bytes(ReadResult.Found found) {
