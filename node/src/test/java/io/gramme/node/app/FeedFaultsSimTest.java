@@ -93,6 +93,25 @@ class FeedFaultsSimTest {
     }
 
     @Test
+    void anEventSurvivesAPowerFailureEvenIfWritesAreAcknowledgedBeforeTheirFsync() throws Exception {
+        start(3, "storage.sync", "interval", "storage.syncInterval", "10s");
+        scene.put(0, KEY, "1");
+        consumer.open(node(0), COPY);
+        scene.run(MOMENT);
+        assertThat(consumer.events).containsExactly("k=1");
+
+        for (int node = 0; node < 3; node++) {
+            scene.kill(node);
+        }
+        for (int node = 0; node < 3; node++) {
+            scene.nodes.set(node, scene.cluster.start(node(node).spec));
+        }
+        scene.run(Duration.ofSeconds(30));
+
+        assertThat(scene.get(0, KEY)).containsExactly("1");
+    }
+
+    @Test
     void aMemberThatIsDownAtTheStartIsFollowedFromItsLastAnnouncedPosition() throws Exception {
         start(3);
         putKeys(20);

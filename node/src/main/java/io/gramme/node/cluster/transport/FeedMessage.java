@@ -89,7 +89,7 @@ public sealed interface FeedMessage extends Message {
 
     record Held(boolean held) implements FeedMessage, Reply {}
 
-    /** Wraps a read whose usual reply the replica sends only once its record is as durable as an acknowledged write. */
+    /** Wraps a read whose usual reply the replica sends only once its record is fsynced. */
     record DurableRead(ReplicaRead read) implements FeedMessage, Request {
         @Override
         public int partition() {

@@ -57,6 +57,7 @@ public final class RecordStore {
     private final byte[] mergeBuffer = new byte[MERGE_BUFFER_BYTES];
 
     private final Storage storage;
+    private final SharedFsync fsync;
     private final ActorIdentity identity;
     private final SipHash treeKey;
     private final LedgerLookup ledger;
@@ -98,6 +99,7 @@ public final class RecordStore {
      */
     public RecordStore(Storage storage, ActorIdentity identity, SipHash treeKey, LedgerLookup ledger) {
         this.storage = storage;
+        this.fsync = new SharedFsync(storage);
         this.identity = identity;
         this.treeKey = treeKey;
         this.ledger = ledger;
@@ -258,10 +260,18 @@ public final class RecordStore {
         return record.versionHash(treeKey);
     }
 
-    /** Runs a task, possibly at once, when the key's newest live record is as durable as an acknowledged write. */
+    /** Runs a task, possibly at once, when the key's newest live record is fsynced, even with {@code sync: interval}. */
     public void whenDurable(Key key, Runnable task) {
-        if (storage.settled(Space.LIVE, key, durability -> task.run()) != null) {
-            task.run();
+        OnDurable onSettled = durability -> {
+            if (durability.isDurable()) {
+                task.run();
+            } else {
+                fsync.await(task);
+            }
+        };
+        Durability reached = storage.settled(Space.LIVE, key, onSettled);
+        if (reached != null) {
+            onSettled.onDurable(reached);
         }
     }
 

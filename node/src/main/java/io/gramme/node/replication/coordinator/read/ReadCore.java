@@ -55,7 +55,7 @@ public final class ReadCore {
      * @param consistent R owners must store the merged record before the coordinator responds
      * @param readAfter a context that the merged record must cover, or {@code null}
      * @param digests whether digests can be compared; if not, every node is queried for the full record
-     * @param durable an owner responds only once its record is as durable as an acknowledged write
+     * @param durable an owner responds only once its record is fsynced, and a repair counts only if it is
      * @param impatient once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
      *     them, because the caller can ask other regions
      * @param included a record from other regions that joins the result and its read repair, or {@code null}

@@ -34,6 +34,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
@@ -287,7 +288,7 @@ public final class ReadOperation implements RequestTimer.Timed {
                 @Override
                 public void onReply(Reply reply) {
                     asked.answered(shard.nowNanos());
-                    boolean held = reply instanceof WriteAck ack && ack.status().isStored();
+                    boolean held = reply instanceof WriteAck ack && ack.status().isStored() && counts(ack.durable());
                     repaired(repair.node(), held);
                 }
 
@@ -323,10 +324,18 @@ public final class ReadOperation implements RequestTimer.Timed {
                         Storage.WriteKind.RELIEF,
                         Cause.REPAIR,
                         repair.merged(),
-                        durability -> repaired(repair.node(), true));
-        if (received.refusal() != null || received.reached() != null) {
-            repaired(repair.node(), received.refusal() == null);
+                        durability -> repaired(repair.node(), counts(durability.isDurable())));
+        Durability reached = received.reached();
+        if (received.refusal() != null) {
+            repaired(repair.node(), false);
+        } else if (reached != null) {
+            repaired(repair.node(), counts(reached.isDurable()));
         }
+    }
+
+    /** With {@code sync: interval}, a durable read that needs a repair fails. Its retry fsyncs the repaired copy. */
+    private boolean counts(boolean fsynced) {
+        return fsynced || !query.options().durable();
     }
 
     private void repaired(int node, boolean held) {
