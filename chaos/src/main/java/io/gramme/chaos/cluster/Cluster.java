@@ -5,6 +5,7 @@ import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -105,6 +106,11 @@ public final class Cluster {
         @Override
         public void onPeerRequest(int machine, NodeId peer, Request request) {
             requests.onPeerRequest(machine, peer, request);
+        }
+
+        @Override
+        public void onPeerReply(Request request, Reply reply) {
+            requests.onPeerReply(request, reply);
         }
 
         @Override

@@ -100,9 +100,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
     }
 
     private NodeTransport tapped(NodeTransport transport) {
-        return shape.hasRegions()
-                ? new TappedTransport(transport, (peer, request) -> requests.onPeerRequest(machine, peer, request))
-                : transport;
+        return shape.hasRegions() ? new TappedTransport(transport, machine, requests) : transport;
     }
 
     /** Scales the store down, including the reserve for deletes and repair, so that a disk can be nearly full. */

@@ -5,20 +5,22 @@ import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
+import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.service.RequestHandler;
 import io.gramme.ring.NodeId;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Passes every request that a node sends to a known peer to a tap. Unlike a codec, it knows the recipient. */
 final class TappedTransport implements NodeTransport {
     private final NodeTransport real;
-    private final BiConsumer<NodeId, Request> tap;
+    private final int machine;
+    private final RequestTap tap;
 
-    TappedTransport(NodeTransport real, BiConsumer<NodeId, Request> tap) {
+    TappedTransport(NodeTransport real, int machine, RequestTap tap) {
         this.real = real;
+        this.machine = machine;
         this.tap = tap;
     }
 
@@ -76,8 +78,13 @@ final class TappedTransport implements NodeTransport {
 
         @Override
         public void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome) {
-            tap.accept(peer, message);
-            transport.request(peer, message, budgetMillis, onOutcome);
+            tap.onPeerRequest(machine, peer, message);
+            transport.request(peer, message, budgetMillis, outcome -> {
+                if (outcome instanceof Reply reply) {
+                    tap.onPeerReply(message, reply);
+                }
+                onOutcome.onOutcome(outcome);
+            });
         }
 
         @Override
@@ -87,7 +94,7 @@ final class TappedTransport implements NodeTransport {
 
         @Override
         public void send(NodeId peer, Request message) {
-            tap.accept(peer, message);
+            tap.onPeerRequest(machine, peer, message);
             transport.send(peer, message);
         }
 

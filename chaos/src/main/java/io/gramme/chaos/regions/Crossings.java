@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.RelayMessage;
+import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
- * be relayed only for a retry or a consistent read, and pushed only while the relay is still in flight.
+ * be relayed only for a retry, for a consistent read or after a refusal, and pushed only while the relay is still in
+ * flight.
  */
 final class Crossings {
     /** Longer than a relay and a push round that overlap. */
@@ -68,6 +70,15 @@ final class Crossings {
     void onRead(ReadRequest request) {
         if (request.consistent() && isWide(request.regions())) {
             repeats.merge(request.key(), 1, Integer::sum);
+        }
+    }
+
+    /** Even without faults, large values can fill the small write queues of the simulated stores. */
+    void onReply(Request request, Reply reply) {
+        if (request instanceof RelayMessage.Relay relay
+                && reply instanceof RelayMessage.Relayed relayed
+                && !relayed.stored()) {
+            repeats.merge(relay.key(), 1, Integer::sum);
         }
     }
 

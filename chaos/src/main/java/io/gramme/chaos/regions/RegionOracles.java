@@ -6,6 +6,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -35,6 +36,7 @@ public final class RegionOracles implements RequestTap {
     private final Crossings crossings;
     private final Map<NodeId, String> regions = new HashMap<>();
     private boolean faultless;
+    private int losses;
 
     /**
      * The conditions of a run that determine which guarantees apply.
@@ -85,6 +87,7 @@ public final class RegionOracles implements RequestTap {
     public void onLoss(String region, long fromNanos, long untilNanos) {
         reaches.onLoss(region, fromNanos, untilNanos);
         lag.onDataLost();
+        losses++;
     }
 
     /** Takes a survivor's report of the time from which the writes of the lost region may be missing. */
@@ -100,8 +103,10 @@ public final class RegionOracles implements RequestTap {
     @Override
     public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
         crossings.onWrite(request);
+        int lossesBefore = losses;
         Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
-            if (result instanceof WriteResult.Written written && checksLag()) {
+            // A region may lose its disks while its acknowledgement is in flight.
+            if (result instanceof WriteResult.Written written && checksLag() && losses == lossesBefore) {
                 lag.onAcknowledged(node, request.key(), written.dot());
             }
         });
@@ -142,6 +147,11 @@ public final class RegionOracles implements RequestTap {
                 crossings.onCrossing(from, to, request);
             }
         }
+    }
+
+    @Override
+    public void onPeerReply(Request request, Reply reply) {
+        crossings.onReply(request, reply);
     }
 
     /** Until its region is opened, a node may have requests in flight that it began with another region's owners. */

@@ -41,8 +41,7 @@ final class Faults {
         this.cluster = cluster;
         this.network = cluster.simulation().network();
         this.longestDelay = plan.longestDelay();
-        // A proposer reads its record again in each round, on the event loop, and relies on the cache to keep it.
-        this.leastCachePages = plan.hasStrongKeys() ? 32 : 2;
+        this.leastCachePages = leastCachePages(plan);
         this.delaysFills = plan.data() == SwarmPlan.Data.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), watch);
         this.regionLinks = new RegionLinks(cluster);
@@ -213,6 +212,16 @@ final class Faults {
 
     DiskFaultInjector disks() {
         return disks;
+    }
+
+    /**
+     * Requests rely on the cache to keep their prefetched records. A proposer reads its record again in each round, and
+     * a feed prefetches many keys of a crowded plan at once.
+     */
+    private static int leastCachePages(SwarmPlan plan) {
+        boolean copiesCrowd = plan.data() == SwarmPlan.Data.CROWDED
+                && plan.steps().stream().anyMatch(step -> step.action() == Action.FOLLOW);
+        return plan.hasStrongKeys() || copiesCrowd ? 32 : 2;
     }
 
     /** A disk with slow fsyncs, slow reads through a small page cache, or both. */
