@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.RoundMessage.LagRequest;
 import io.gramme.node.cluster.transport.RoundMessage.RoundRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Offer;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import io.gramme.ring.Region;
@@ -154,6 +155,19 @@ class RegionTransitionsSimTest {
         scene.http.launch(5);
         scene.cluster.runUntil("us is gone", this::isGone);
         assertThat(replicas.holders("only", 0, 1, 2)).isEqualTo(3);
+    }
+
+    @Test
+    void theNodesOfARemovedRegionSendNoRecordsAfterwards() {
+        found("eu:3,us:3", Map.of());
+        replicas.putAll(3, "k", 20, 10);
+        scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), false));
+        scene.cluster.runUntil("us is gone", this::isGone);
+        scene.crossings.reset();
+
+        scene.run(Duration.ofMinutes(1));
+
+        assertThat(scene.crossings.count(Offer.class, ReplicaWrite.class)).isZero();
     }
 
     @Test

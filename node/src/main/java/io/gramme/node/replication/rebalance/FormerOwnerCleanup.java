@@ -113,7 +113,21 @@ final class FormerOwnerCleanup {
         roles.redirect(kept);
     }
 
+    /**
+     * Purges do not consult a node that has left the ring, so its records could revive purged keys. The members of a
+     * removed region leave as owners, after their push rounds.
+     */
+    private boolean hasDeparted() {
+        return members.owners()
+                .ring()
+                .members()
+                .hasDeparted(ports.views().current().self());
+    }
+
     private boolean isDue(int partition, PartitionRole role) {
+        if (role.state() == State.HANDOFF_PENDING) {
+            return !hasDeparted();
+        }
         return role.isUnsettled()
                 || role.state() == State.DROPPING
                 || (role.state() == State.HANDED_OFF && isOver(partition, role));
