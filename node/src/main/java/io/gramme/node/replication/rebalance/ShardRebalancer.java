@@ -41,6 +41,9 @@ public final class ShardRebalancer {
     private final LiveMembers members;
     private final FormerOwnerCleanup cleanup;
     private final Map<Integer, PartitionTransfer> transfers = new TreeMap<>();
+    /** The comparisons outside any move. */
+    private final List<TransferVerification> fetches = new ArrayList<>();
+
     private @Nullable TransferStore store;
     private long arrivedBytes;
     private long reportedMillis = -REPORT_MILLIS;
@@ -83,6 +86,8 @@ public final class ShardRebalancer {
     /** Stops copying, cleaning up, serving and measuring before the store closes. */
     public void stop() {
         stopped = true;
+        transfers.values().forEach(PartitionTransfer::abandon);
+        fetches.forEach(TransferVerification::abandon);
     }
 
     /** Counts a write that missed the target replica set. Returns {@code false} if it must be rejected. */
@@ -136,7 +141,8 @@ public final class ShardRebalancer {
             onEnd.accept(false, false);
             return;
         }
-        TransferVerification.start(source, ports, open, wanted, result -> {
+        fetches.removeIf(TransferVerification::isOver);
+        fetches.add(TransferVerification.start(source, ports, open, wanted, result -> {
             if (result instanceof TransferVerification.Repaired repaired) {
                 onEnd.accept(repaired.complete(), repaired.votes());
             } else if (result instanceof TransferVerification.Clean clean) {
@@ -144,7 +150,7 @@ public final class ShardRebalancer {
             } else {
                 onEnd.accept(false, false);
             }
-        });
+        }));
     }
 
     PartitionRoles roles() {

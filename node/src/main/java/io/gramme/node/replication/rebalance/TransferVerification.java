@@ -109,6 +109,10 @@ final class TransferVerification {
         return check;
     }
 
+    boolean isOver() {
+        return over;
+    }
+
     void abandon() {
         over = true;
     }
