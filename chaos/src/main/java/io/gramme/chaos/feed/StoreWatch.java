@@ -9,6 +9,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Durability;
+import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -82,7 +83,10 @@ final class StoreWatch {
         CausalContext union = CausalContext.EMPTY;
         for (RunningNode node : cluster.running()) {
             RecordStore records = AckCheck.recordsOf(node, key);
-            KeyRecord purged = records == null ? null : records.purged(key);
+            // The store of a stopping node is closed, and has no readable entry.
+            KeyRecord purged = records != null && records.storage().header(Space.LEDGER, key) instanceof HeaderFound
+                    ? records.purged(key)
+                    : null;
             union = purged == null ? union : union.union(purged.context());
             for (KeyRecord copy : Replicas.everyCopy(node, key)) {
                 union = union.union(copy.context());

@@ -163,7 +163,9 @@ final class KeyHistory {
      */
     private void checkNotLate(LogicalWrite write, Sibling sibling, Object where) {
         long settled = write.settledNanos();
-        if (writes.size() - writes.indexOf(write) > KeyRecord.MAX_RETIRED) {
+        boolean duplicate = write.tries().stream()
+                .anyMatch(one -> one.dot() != null && !sibling.dot().equals(one.dot()));
+        if (!duplicate || writes.size() - writes.indexOf(write) > KeyRecord.MAX_RETIRED) {
             return;
         }
         for (SeenDot dot : dots.values()) {
