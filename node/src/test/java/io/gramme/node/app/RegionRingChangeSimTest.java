@@ -62,6 +62,7 @@ class RegionRingChangeSimTest {
     @Test
     void aFetchOfTheRingAcrossACutDoesNotDelayOneWithinTheRegion() {
         RegionScene scene = RegionScene.found("eu:3,us:2", ROUND_TRIP, SETTINGS);
+        int notInTheRing = scene.start("us");
         List<Integer> fetching = new ArrayList<>();
         scene.nodes.intercept((node, message) -> {
             if (message instanceof RingMessage.RingPull) {
@@ -72,13 +73,15 @@ class RegionRingChangeSimTest {
         scene.cut("us");
         Epoch newer = scene.ring(0).epoch().next();
 
-        for (int holder : new int[] {3, 4, 1}) {
+        List<Integer> fetchesSoFar = new ArrayList<>();
+        for (int holder : new int[] {3, 4, notInTheRing, 1}) {
             scene.node(0)
                     .views(0)
                     .wantRing(newer, scene.node(holder).membership().self());
             scene.run(Duration.ofMillis(10));
+            fetchesSoFar.add(fetching.size());
         }
 
-        assertThat(fetching).as("one fetch from each region").containsExactly(0, 0);
+        assertThat(fetchesSoFar).as("one fetch from each region").containsExactly(1, 1, 1, 2);
     }
 }

@@ -59,14 +59,15 @@ final class RingPulls {
         }
     }
 
+    /** A node that this ring does not list may belong to a region that has just been added. */
     private boolean isRemote(NodeId peer) {
         KnownRing known = keeper.known();
         return known != null
                 && known.ring()
                         .members()
                         .byId(peer)
-                        .filter(member -> !known.ring().isLocal(member.index()))
-                        .isPresent();
+                        .filter(member -> known.ring().isLocal(member.index()))
+                        .isEmpty();
     }
 
     /** Applies a delta that a peer sent in response to a stale epoch. */
