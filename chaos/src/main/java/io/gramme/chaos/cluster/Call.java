@@ -1,5 +1,6 @@
 package io.gramme.chaos.cluster;
 
+import io.gramme.node.base.runtime.sim.SimLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,23 +10,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Call<R> {
     private final String machine;
+    private final SimLoop time;
     private final long beganNanos;
+    private final long runnableBefore;
     private final int budgetMillis;
     private @Nullable R result;
-    private long endedNanos;
+    private long runnableAfter;
     private int results;
     private boolean lost;
 
-    Call(String machine, long beganNanos, int budgetMillis) {
+    Call(String machine, SimLoop time, int budgetMillis) {
         this.machine = machine;
-        this.beganNanos = beganNanos;
+        this.time = time;
+        this.beganNanos = time.nowNanos();
+        this.runnableBefore = time.runnableNanos();
         this.budgetMillis = budgetMillis;
     }
 
-    void end(R ended, long nowNanos) {
+    void end(R ended) {
         results++;
         result = ended;
-        endedNanos = nowNanos;
+        runnableAfter = time.runnableNanos();
     }
 
     /** Records that no result will arrive, because the connection broke or the client cancelled. */
@@ -61,9 +66,9 @@ public final class Call<R> {
         return beganNanos;
     }
 
-    /** The virtual time at which the result arrived. */
-    public long endedNanos() {
-        return endedNanos;
+    /** The time for which the node could run until the result arrived, or until now. */
+    public long elapsedNanos() {
+        return (isOver() ? runnableAfter : time.runnableNanos()) - runnableBefore;
     }
 
     public int budgetMillis() {

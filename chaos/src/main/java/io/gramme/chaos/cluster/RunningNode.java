@@ -169,10 +169,10 @@ public final class RunningNode {
     }
 
     private <R> Call<R> call(int budgetMillis, Consumer<Consumer<R>> request, Consumer<R> then) {
-        Call<R> call = new Call<>(machine, time.nowNanos(), budgetMillis);
+        Call<R> call = new Call<>(machine, time, budgetMillis);
         loops.get(0)
                 .execute(() -> request.accept(result -> {
-                    call.end(result, time.nowNanos());
+                    call.end(result);
                     then.accept(result);
                 }));
         return call;

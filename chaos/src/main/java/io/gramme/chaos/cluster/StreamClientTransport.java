@@ -93,9 +93,9 @@ public final class StreamClientTransport implements ClientTransport {
             return direct.read(machine, request, then);
         }
         StreamRequestCheck ask = StreamRequestCheck.of(request, tokens(node, ring));
-        Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), time.nowNanos(), request.budgetMillis());
+        Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
         ask(machine, ask, call, (result, wallMillis) -> {
-            call.end((ReadResult) result, time.nowNanos());
+            call.end((ReadResult) result);
             then.accept((ReadResult) result, wallMillis);
         });
         return call;
@@ -110,9 +110,9 @@ public final class StreamClientTransport implements ClientTransport {
         }
         RequestId id = request.id();
         StreamRequestCheck ask = StreamRequestCheck.of(request, id == null ? null : names.get(id), tokens(node, ring));
-        Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), time.nowNanos(), request.budgetMillis());
+        Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
         ask(machine, ask, call, (result, wallMillis) -> {
-            call.end((WriteResult) result, time.nowNanos());
+            call.end((WriteResult) result);
             then.accept((WriteResult) result);
         });
         return call;

@@ -145,7 +145,7 @@ final class HonestLag {
                 .anyMatch(copy -> copy.context().covers(write.dot));
     }
 
-    /** A machine whose store is closed may have the write. */
+    /** A machine whose store is closed, or whose node is still starting, may have the write. */
     private boolean isMissingIn(String region, Write write) {
         for (int number : cluster.shape().geography().machinesIn(region)) {
             SimNode<RunningNode> machine = cluster.machine(number);
@@ -160,7 +160,7 @@ final class HonestLag {
     private static boolean mayHave(RunningNode node, Write write) {
         RecordStore records = AckCheck.recordsOf(node, write.key);
         return records == null
-                ? node.node().views(0).current().selfIndex() >= 0
+                ? node.ring() == null || node.node().views(0).current().selfIndex() >= 0
                 : records.lookup(Space.LIVE, write.key) instanceof RecordStore.Broken
                         || Replicas.hasSeen(node, write.key, write.dot);
     }

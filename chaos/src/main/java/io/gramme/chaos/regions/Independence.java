@@ -66,8 +66,9 @@ final class Independence {
             return result -> {};
         }
         long began = cluster.simulation().loop().nowNanos();
+        long runnableBefore = cluster.simulation().loop().runnableNanos();
         return result -> {
-            long nanos = cluster.simulation().loop().nowNanos() - began;
+            long nanos = cluster.simulation().loop().runnableNanos() - runnableBefore;
             if (!isChecked(node)) {
                 return;
             }

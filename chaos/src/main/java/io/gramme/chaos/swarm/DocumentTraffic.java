@@ -12,6 +12,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -129,6 +130,12 @@ final class DocumentTraffic {
                 && plan.purges()
                 && plan.hasOneTime()
                 && random.fork("rest").nextInt(5) == 0;
+    }
+
+    /** With several regions, folds judge the age of receipts by a time that advances once a minute. */
+    Duration receiptLifetime() {
+        return Duration.ofMillis(PatchReceipts.KEEP_MILLIS)
+                .plusMinutes(cluster.shape().hasRegions() ? 1 : 0);
     }
 
     /** Checks that the documents, whose receipts are all old by now, were purged or keep little metadata. */

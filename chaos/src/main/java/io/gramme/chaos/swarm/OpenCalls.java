@@ -35,22 +35,19 @@ final class OpenCalls {
                 calls.remove();
                 continue;
             }
-            long deadline = call.beganNanos() + call.budgetMillis() * 1_000_000L * 101 / 100 + BUDGET_SLACK_NANOS;
+            boolean late = call.elapsedNanos() > call.budgetMillis() * 1_000_000L * 101 / 100 + BUDGET_SLACK_NANOS;
             SimNode<RunningNode> machine = cluster.machine(entry.getValue());
             boolean undisturbed = faults.disturbedNanos(entry.getValue()) < call.beganNanos()
                     && machine.upSinceNanos() < call.beganNanos()
                     && machine.isRunning();
-            long ended = call.isOver()
-                    ? call.endedNanos()
-                    : cluster.simulation().loop().nowNanos();
-            if (undisturbed && ended > deadline) {
+            if (undisturbed && late) {
                 oracle.problem("a request to " + call.machine() + " with a timeout of " + call.budgetMillis()
-                        + " ms took " + (ended - call.beganNanos()) / 1_000_000 + " ms or more");
+                        + " ms took " + call.elapsedNanos() / 1_000_000 + " ms or more");
             }
             if (call.results() > 1) {
                 oracle.problem("a request to " + call.machine() + " received " + call.results() + " responses");
             }
-            if (call.isOver() || ended > deadline) {
+            if (call.isOver() || late) {
                 calls.remove();
             }
         }

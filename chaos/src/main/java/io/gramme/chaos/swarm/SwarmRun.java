@@ -23,7 +23,6 @@ import io.gramme.history.HistoryWriter;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -169,7 +168,7 @@ final class SwarmRun {
         phase = "leaving the documents idle";
         documents.checkHealed();
         if (documents.awaitsShrinking()) {
-            cluster.run(Duration.ofMillis(PatchReceipts.KEEP_MILLIS));
+            cluster.run(documents.receiptLifetime());
             converge();
             documents.checkShrunk();
         }

@@ -29,6 +29,7 @@ public final class SimLoop {
     private Observer observer = (timeNanos, sequence, name) -> {};
     private long nowNanos;
     private long spentNanos;
+    private long skippedNanos;
     private long sequence;
     private long steps;
     private long turns;
@@ -53,6 +54,11 @@ public final class SimLoop {
     /** Nanoseconds since the start, with what the running event has spent. */
     public long nowNanos() {
         return nowNanos + spentNanos;
+    }
+
+    /** The time without what was spent outside events, such as an oracle's reads of a slow disk, when no node can run. */
+    public long runnableNanos() {
+        return nowNanos() - skippedNanos;
     }
 
     /** When the running event began, which is the time it is for everybody else. */
@@ -99,6 +105,7 @@ public final class SimLoop {
             spentNanos += nanos;
         } else {
             nowNanos += nanos;
+            skippedNanos += nanos;
         }
     }
 
