@@ -79,6 +79,11 @@ public interface Storage {
      */
     void force(Runnable onForced);
 
+    /** Whether the node has stopped and closed the store, which must not be scanned then. */
+    default boolean isClosed() {
+        return false;
+    }
+
     /** During a durability callback, the fsync that triggered it; {@code null} if there was none. */
     default @Nullable Fsync fsync() {
         return null;

@@ -75,7 +75,10 @@ public final class Scanner {
     @Nullable
     public ScanPage scan(Scan scan) {
         ShardStore store = shard.store();
-        if (store == null || !isOwner(scan.partition()) || !shard.trust().canVoteNotFound(scan.partition())) {
+        if (store == null
+                || store.records().storage().isClosed()
+                || !isOwner(scan.partition())
+                || !shard.trust().canVoteNotFound(scan.partition())) {
             return null;
         }
         PageBuilder stretch = new PageBuilder(scan);

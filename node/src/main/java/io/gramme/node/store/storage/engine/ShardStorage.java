@@ -166,7 +166,8 @@ final class ShardStorage implements Storage, Trees {
         names = shardNames;
     }
 
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return closed;
     }
 
