@@ -62,12 +62,13 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
     }
 
     @Override
-    public @Nullable State after(State state, StrongAction action) {
+    public @Nullable State after(State before, StrongAction action) {
         StrongCall call = action.call();
         StrongReply reply = action.reply();
         if (reply != null && isReadOnly(action)) {
-            return observed(state, call, reply);
+            return observed(before, call, reply);
         }
+        State state = withExpectedVersion(before, call);
         if (call.kind() == Kind.GET || isRefused(state, call)) {
             return reply == null ? state : null;
         }
@@ -82,6 +83,12 @@ public final class StrongModel implements Model<StrongModel.State, StrongAction>
             return changed;
         }
         return reply.version() > state.highest() ? State.absent(reply.version(), changed.fence()) : null;
+    }
+
+    /** A history has only the token of a lock that was read, so a condition may be first to reveal a renewal's version. */
+    private static State withExpectedVersion(State state, StrongCall call) {
+        State revealed = state.locked() && call.expected() > 0 ? state.withVersion(call.expected()) : null;
+        return revealed == null ? state : revealed;
     }
 
     /** Checks the response to a read or a refusal. */

@@ -183,6 +183,17 @@ class StrongModelTest {
     }
 
     @Test
+    void aLockCanBeBrokenAtTheVersionOfARenewalWithoutAResponse() {
+        accepts(acquire("a", 100), applied(10));
+        rejects(delete().ifVersion(20), applied(30));
+        unknown(renew(10, 200));
+        accepts(get(), held("a", 10));
+        rejects(delete().ifVersion(5), applied(30));
+        rejects(delete().ifVersion(20), applied(15));
+        accepts(delete().ifVersion(20), applied(30));
+    }
+
+    @Test
     void aLockIsFreeAfterAReleaseOrBreak() {
         accepts(acquire("a", 100), applied(10));
         accepts(release(10), applied(0));

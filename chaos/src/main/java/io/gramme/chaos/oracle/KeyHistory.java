@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The history of one key: all attempted writes and all observed dots. */
@@ -242,7 +243,18 @@ final class KeyHistory {
 
     private Collection<Dot> namesOf(SeenDot dot) {
         LogicalWrite write = dot.write();
-        return write == null ? List.of(dot.dot()) : names.getOrDefault(write, Set.of(dot.dot()));
+        return write == null ? attemptsOf(dot.sibling()) : names.getOrDefault(write, Set.of(dot.dot()));
+    }
+
+    /** A node gives a forwarded write an id if it has none, and only that id connects the attempts of a delete. */
+    private List<Dot> attemptsOf(Sibling version) {
+        RequestTag tag = version.request();
+        return tag == null
+                ? List.of(version.dot())
+                : Stream.concat(Stream.of(version), dots.values().stream().map(SeenDot::sibling))
+                        .filter(other -> tag.equals(other.request()))
+                        .map(Sibling::dot)
+                        .toList();
     }
 
     /** Whether a possibly applied write had a context that covers any dot of this version. */
