@@ -161,6 +161,7 @@ final class RecoveryPhase {
         }
         operator.note(loss, "restarted " + names(restarted) + (restored.isEmpty() ? "" : " from snapshots"));
         cluster.run(DETECTION);
+        restarted.forEach(node -> strong.onRestarted(operator.ring(), numberOf(node), node));
         check.onLoss(operator.members());
     }
 

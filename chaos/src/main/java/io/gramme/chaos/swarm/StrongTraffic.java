@@ -112,6 +112,16 @@ final class StrongTraffic {
         majorityLost |= enabled && audit.cutWithoutMajority(ring, indices);
     }
 
+    /** A restart can reveal earlier bit rot in the log, which costs the node its votes as a restore does. */
+    void onRestarted(Ring ring, int machine, RunningNode before) {
+        if (plan.rots()
+                && machine == plan.victim()
+                && cluster.machine(machine).isRunning()
+                && cluster.node(machine).generation() > before.generation()) {
+            onDisksLost(ring, List.of(before.id()));
+        }
+    }
+
     /** Whether some partition has lost a majority of its disks, so that an operator may have to accept the loss. */
     boolean hasLostAMajority() {
         return majorityLost;
