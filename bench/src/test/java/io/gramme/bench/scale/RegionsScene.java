@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** The command {@code bench/run regions}: local latency, lag and wide-area traffic of two regions. */
 final class RegionsScene {
     static final String DEFAULTS =
-            "workloads=latency,traffic,catch-up keys=100000 value-bytes=1000 round-trip=200 rate=600 warm=60 rounds=5 seconds=10";
+            "workloads=latency,traffic,catch-up keys=100000 value-bytes=1000 round-trip=200 rate=600 warm=120 rounds=8 cuts=3 seconds=5";
 
     private static final int EACH_RATE = 50;
 
@@ -38,8 +38,8 @@ final class RegionsScene {
         for (Run.Build build : run.builds) {
             RegionsScene scene = new RegionsScene(run, build);
             scene.warmUp();
-            for (int round = 0; workloads.contains("latency") && round < run.number("rounds"); round++) {
-                scene.latency(round);
+            if (workloads.contains("latency")) {
+                scene.latency();
             }
             if (workloads.contains("traffic")) {
                 scene.traffic();
@@ -51,33 +51,48 @@ final class RegionsScene {
         }
     }
 
-    private void warmUp() throws InterruptedException {
+    /** Delayed relays and paced requests take other paths, which the JIT compilers must also have seen. */
+    private void warmUp() throws IOException, InterruptedException {
         keys.fill(WriteOptions.defaults());
-        keys.saturate(keys.uniform(50), run.number("warm"));
         KeyRange.pace(everywhere.uniform(0), EACH_RATE, 2);
+        regions.link(roundTrip, false);
+        keys.saturate(keys.uniform(50), run.number("warm"));
+        turn(roundTrip, false);
+        turn(0, false);
     }
 
-    /** The baseline and the delayed link go first alternately. The cut is last, because catching up follows it. */
-    private void latency(int round) throws IOException, InterruptedException {
-        Turn first = turn(round % 2 == 0 ? 0 : roundTrip, false);
-        Turn second = turn(round % 2 == 0 ? roundTrip : 0, false);
-        Turn baseline = round % 2 == 0 ? first : second;
-        report("no delay", baseline, baseline);
-        report(roundTrip + " ms", round % 2 == 0 ? second : first, baseline);
-        lag();
-        report("cut", turn(roundTrip, true), baseline);
+    /** The cuts come last, so that catching up cannot disturb the other comparison. */
+    private void latency() throws IOException, InterruptedException {
+        for (int round = 0; round < run.number("rounds"); round++) {
+            boolean baselineFirst = round % 2 == 0;
+            Turn first = turn(baselineFirst ? 0 : roundTrip, false);
+            Turn second = turn(baselineFirst ? roundTrip : 0, false);
+            Turn baseline = baselineFirst ? first : second;
+            report("no delay", baseline, baseline);
+            report(roundTrip + " ms", baselineFirst ? second : first, baseline);
+        }
+        for (int round = 0; round < run.number("cuts"); round++) {
+            lag();
+            Turn baseline = turn(0, false);
+            report("cut", turn(roundTrip, true), baseline);
+        }
     }
 
+    /**
+     * Requests arrive at random. Both regions share the cores, so at even intervals the delay would decide whether
+     * every relay or none competes with a later request.
+     */
     private Turn turn(int roundTripMillis, boolean cut) throws IOException, InterruptedException {
         settle(roundTripMillis);
-        regions.link(roundTripMillis, cut);
-        int rate = Math.max(1, run.number("rate") / 2);
-        Load reads = Load.atRate(rate, keys.uniform(100)).start();
-        Phase writes;
-        try (reads) {
-            writes = KeyRange.pace(keys.uniform(0), rate, run.number("seconds"));
+        if (cut) {
+            regions.link(roundTripMillis, true);
         }
-        return new Turn(reads.phase(), writes);
+        int rate = Math.max(1, run.number("rate") / 2);
+        try (Load reads = Load.atMeanRate(rate, keys.uniform(100)).start();
+                Load writes = Load.atMeanRate(rate, keys.uniform(0)).start()) {
+            TimeUnit.SECONDS.sleep(run.number("seconds"));
+            return new Turn(reads.phase(), writes.phase());
+        }
     }
 
     private void settle(int roundTripMillis) throws IOException, InterruptedException {

@@ -4,8 +4,11 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a workload in the background, either at a fixed rate or with a fixed number of operations in flight, and records
@@ -31,26 +34,37 @@ public final class Load implements AutoCloseable {
     private volatile Phase sample = new Phase("sample");
     private volatile boolean closed;
 
-    /** @param perSecond the rate, or 0 for a closed loop */
-    private Load(Workload workload, int perSecond, int maxInFlight) {
+    /** @param intervalNanos returns the time from one operation to the next; {@code null} for a closed loop */
+    private Load(Workload workload, @Nullable DoubleSupplier intervalNanos, int maxInFlight) {
         this.workload = workload;
         this.maxInFlight = maxInFlight;
         this.permits = new Semaphore(maxInFlight);
-        this.pacer = new Thread(perSecond == 0 ? this::runClosedLoop : () -> runAtRate(perSecond), "load");
+        this.pacer = new Thread(intervalNanos == null ? this::runClosedLoop : () -> runAtRate(intervalNanos), "load");
         pacer.setDaemon(true);
     }
 
     /** Creates a load whose operations start on schedule even if earlier ones are slow (no coordinated omission). */
     public static Load atRate(int perSecond, Workload workload) {
+        double nanos = meanIntervalNanos(perSecond);
+        return new Load(workload, () -> nanos, MAX_IN_FLIGHT);
+    }
+
+    /** Like {@link #atRate}, but with the random intervals of independent clients (Poisson arrivals). */
+    public static Load atMeanRate(int perSecond, Workload workload) {
+        double nanos = meanIntervalNanos(perSecond);
+        return new Load(workload, () -> nanos * ThreadLocalRandom.current().nextExponential(), MAX_IN_FLIGHT);
+    }
+
+    private static double meanIntervalNanos(int perSecond) {
         if (perSecond < 1) {
             throw new IllegalArgumentException("the rate must be at least 1 per second, not " + perSecond);
         }
-        return new Load(workload, perSecond, MAX_IN_FLIGHT);
+        return 1e9 / perSecond;
     }
 
     /** Creates a load that starts an operation whenever one ends, so that it cannot overload a slow machine. */
     public static Load closedLoop(int concurrency, Workload workload) {
-        return new Load(workload, 0, concurrency);
+        return new Load(workload, null, concurrency);
     }
 
     public Load start() {
@@ -86,10 +100,10 @@ public final class Load implements AutoCloseable {
         return maxInFlight - permits.availablePermits();
     }
 
-    private void runAtRate(int perSecond) {
+    private void runAtRate(DoubleSupplier intervalNanos) {
         long start = System.nanoTime();
-        for (long i = 0; !closed; i++) {
-            long due = start + i * 1_000_000_000L / perSecond;
+        for (double offset = 0; !closed; offset += intervalNanos.getAsDouble()) {
+            long due = start + (long) offset;
             for (long ahead = due - System.nanoTime(); ahead > 0; ahead = due - System.nanoTime()) {
                 LockSupport.parkNanos(ahead);
             }
