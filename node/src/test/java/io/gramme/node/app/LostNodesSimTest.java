@@ -125,6 +125,24 @@ class LostNodesSimTest {
     }
 
     @Test
+    void retiredDataOutlivesItsRetentionWhileTheOwnersAreSuspected() throws Exception {
+        LostNodesScene scene = new LostNodesScene(
+                5,
+                Map.of("repair.cleanupAfter", "1m", "gossip.suspicionMultiplier", "20", "gossip.probeInterval", "3s"));
+        scene.writeAll(3);
+        scene.grow(4);
+        scene.awaitHandoff();
+        for (int number = 2; number <= 4; number++) {
+            scene.node(number).kill();
+        }
+        List<String> retired = scene.retiredStates();
+
+        scene.cluster.run(Duration.ofMinutes(2));
+
+        assertThat(scene.retiredStates()).isNotEmpty().isEqualTo(retired);
+    }
+
+    @Test
     void aRestoredNodeDoesNotWaitForADeadOwnerThatIsBeingReplaced() throws Exception {
         LostNodesScene scene = filled(6);
         scene.grow(4);

@@ -27,6 +27,11 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return isMajority(partition, this::isUp);
     }
 
+    /** Like {@link #hasMajority}, without suspected owners. An isolated node takes long to declare its peers dead. */
+    public boolean hasUnsuspectedMajority(int partition) {
+        return isMajority(partition, node -> isUp(node) && view.peer(node).liveness() != Liveness.SUSPECT);
+    }
+
     /** Whether so many owners are given up that the partition will not have a majority until it has moved. */
     public boolean isDepleted(int partition) {
         return !isMajority(partition, node -> !isGivenUp(node));

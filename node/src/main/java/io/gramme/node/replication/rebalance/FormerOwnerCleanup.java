@@ -140,7 +140,7 @@ final class FormerOwnerCleanup {
     private boolean isOver(int partition, PartitionRole role) {
         long age = ports.clock().wallMillis() - role.sinceMillis();
         boolean due = age >= ports.cleanupMillis() || roles.standing(partition).target();
-        return due && members.owners().hasMajority(partition);
+        return due && members.owners().hasUnsuspectedMajority(partition);
     }
 
     private void work(TransferStore store, int partition, State state) {
@@ -195,7 +195,10 @@ final class FormerOwnerCleanup {
     /** Pushes the retired records to every live owner, and to at least a majority of the replica set. */
     private void push(TransferStore store, int partition) {
         Set<Integer> have = pushed.computeIfAbsent(partition, p -> new HashSet<>());
-        List<RemoteOwner> live = members.ownersOf(partition);
+        // The epoch barrier is not renewed after the last move, so it may still list an owner that has died.
+        List<RemoteOwner> live = members.ownersOf(partition).stream()
+                .filter(owner -> members.owners().isUp(owner.node()))
+                .toList();
         RemoteOwner next = firstWithout(live, have);
         if (next != null) {
             working = partition;
