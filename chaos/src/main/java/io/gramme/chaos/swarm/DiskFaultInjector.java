@@ -136,6 +136,7 @@ final class DiskFaultInjector {
     void beforeStart(int machine) {
         if (strongKeys && clones.get(machine)) {
             SimFiles marked = cluster.machine(machine).disk().image(Crash.everything());
+            marked.capacity(Long.MAX_VALUE);
             markAsRestored(marked);
             cluster.machine(machine).insert(marked);
         }
