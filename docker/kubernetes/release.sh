@@ -39,11 +39,15 @@ roll() { # HELM OPTIONS...
   for id in $(founder_ids); do [[ $before != *$id* ]] || fail "a pod was not replaced"; done
 }
 
-install() { # CHART
-  uninstall
-  # The default requests would not fit five pods on a small machine.
-  quietly helm install shop "$1" --namespace shop --create-namespace --set image.repository=localhost/gramme-check/gramme \
+install_release() { # NAME CHART HELM OPTIONS...
+  # The default requests would not fit six pods on a small machine.
+  quietly helm install "$@" --namespace shop --create-namespace --set image.repository=localhost/gramme-check/gramme \
     --set resources.requests.cpu=200m,resources.requests.memory=512Mi
+}
+
+install() { # CHART HELM OPTIONS...
+  uninstall
+  install_release shop "$@"
   await_rollout
   secret ca.crt | base64 -d >"$work/ca.crt"
   gramme token create cart-service --allow read,write >"$work/token" 2>"$work/output" || fail "$(cat "$work/output")"

@@ -182,3 +182,34 @@ scene_upgrade() {
   under_load "upgrade from the chart and image of $OLD_RELEASE" roll
   verify_certificate
 }
+
+in_us() { kubectl exec shop-us-gramme-0 -- gramme "$@"; }
+waiting_nodes() { [ "$(gramme cluster status 2>&1 | grep -c '^shop-us-gramme-.*not joined')" = "$1" ]; }
+
+add_region() {
+  install_release shop-us "$CHART" --set region.name=us,region.domain=shop-us-gramme-nodes.shop.svc.cluster.local \
+    --set region.join.clusterName=shop-gramme,region.join.secretName=shop-gramme \
+    --set 'region.join.seeds={shop-gramme-0.shop-gramme-nodes.shop.svc.cluster.local:7072}'
+  await 600 waiting_nodes 3
+  quietly in_us plan region add us --commit
+  quietly kubectl rollout status statefulset/shop-us-gramme --timeout 15m
+}
+
+remove_region() {
+  quietly gramme plan region remove us --commit
+  quietly helm uninstall shop-us
+  await 300 is_healthy
+}
+
+# Both releases are in one Kubernetes cluster, whose DNS stands in for the names that the regions share.
+scene_regions() {
+  local token
+  install "$CHART" --set region.name=eu,region.domain=shop-gramme-nodes.shop.svc.cluster.local
+  token=$(cat "$work/token")
+  quietly gramme put --token "$token" regions/eu before
+  under_load "adding a second region" add_region
+  [ "$(in_us get --token "$token" regions/eu)" = before ] || fail "the new region lacks an earlier write"
+  quietly in_us put --token "$token" regions/us after
+  under_load "removing that region" remove_region
+  [ "$(gramme get --token "$token" regions/us)" = after ] || fail "a write of the removed region is missing"
+}
