@@ -35,7 +35,7 @@ public interface Prefetcher {
     enum Part {
         /** Only the index entry. */
         HEADER,
-        /** The index entry and the record. */
+        /** The index entry and the record, or the key's hint if it has no live record. */
         RECORD
     }
 

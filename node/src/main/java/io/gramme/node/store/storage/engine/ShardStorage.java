@@ -172,8 +172,12 @@ final class ShardStorage implements Storage, Trees {
     }
 
     private @Nullable FileRange uncached(Key key, Prefetcher.Part part) {
+        return uncached(Space.LIVE, key, part);
+    }
+
+    private @Nullable FileRange uncached(Space space, Key key, Prefetcher.Part part) {
         GroupStore group = groups[Groups.ofPartition(partitions.of(key.hash()))];
-        byte[] indexKey = IndexKey.of(partitions, Space.LIVE, key);
+        byte[] indexKey = IndexKey.of(partitions, space, key);
         if (group == null || group.pending(indexKey) != null) {
             return null;
         }
@@ -181,7 +185,11 @@ final class ShardStorage implements Storage, Trees {
         if (page != null || part == Prefetcher.Part.HEADER) {
             return page;
         }
-        return group.lookup(indexKey) instanceof IndexLookup.Hit hit ? reads.uncached(hit.entry()) : null;
+        if (group.lookup(indexKey) instanceof IndexLookup.Hit hit) {
+            return reads.uncached(hit.entry());
+        }
+        // A fallback node has no live record, and its requests read the hint instead.
+        return space == Space.LIVE ? uncached(Space.HINT, key, part) : null;
     }
 
     /** Closes the index. Every later read is reported as unreadable. */

@@ -9,6 +9,8 @@ import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -97,6 +99,22 @@ class PrefetchTest {
         }
 
         assertThat(done).containsExactly(VALUE);
+    }
+
+    @Test
+    void prefetchesTheHintOfAKeyWithoutALiveRecord() {
+        Key hinted = key("hinted");
+        disk.put(Space.HINT, hinted, new byte[5_000], durability -> {});
+        disk.loops.settle();
+        disk.files.pageCache().evictAll();
+
+        prefetcher.whenCached(hinted, Part.RECORD, 0, () -> done.add("hint"));
+        finishReads();
+
+        long before = time.nanos;
+        assertThat(done).containsExactly("hint");
+        assertThat(disk.engine.storage(0).read(Space.HINT, hinted)).isInstanceOf(Storage.Found.class);
+        assertThat(time.nanos).isEqualTo(before);
     }
 
     @Test
