@@ -8,8 +8,8 @@ import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.storage.SharedFsync;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,10 +28,8 @@ public final class PromiseStore {
     private static final int HOME_VERSION = 2;
 
     private final Entry[] entries;
-    private final CellWriter cell;
+    private final SharedFsync fsync;
     private final SerialExecutor control;
-    private List<Runnable> waiting = new ArrayList<>();
-    private boolean writing;
 
     /**
      * A partition's promise.
@@ -49,7 +47,7 @@ public final class PromiseStore {
     /** @param saved the result of {@link #read} */
     public PromiseStore(List<Entry> saved, CellWriter cell, SerialExecutor control) {
         this.entries = saved.toArray(new Entry[0]);
-        this.cell = cell;
+        this.fsync = new SharedFsync(onDurable -> cell.write(encode(entries), onDurable));
         this.control = control;
     }
 
@@ -117,22 +115,7 @@ public final class PromiseStore {
                 entries.clone(),
                 (partition, entry, onDurable) -> control.execute(() -> {
                     entries[partition] = entry;
-                    waiting.add(() -> loop.execute(onDurable));
-                    write();
+                    fsync.await(() -> loop.execute(onDurable));
                 }));
-    }
-
-    private void write() {
-        if (writing || waiting.isEmpty()) {
-            return;
-        }
-        List<Runnable> included = waiting;
-        waiting = new ArrayList<>();
-        writing = true;
-        cell.write(encode(entries), () -> {
-            writing = false;
-            included.forEach(Runnable::run);
-            write();
-        });
     }
 }

@@ -99,7 +99,7 @@ public final class RecordStore {
      */
     public RecordStore(Storage storage, ActorIdentity identity, SipHash treeKey, LedgerLookup ledger) {
         this.storage = storage;
-        this.fsync = new SharedFsync(storage);
+        this.fsync = new SharedFsync(storage::force);
         this.identity = identity;
         this.treeKey = treeKey;
         this.ledger = ledger;

@@ -2,22 +2,23 @@ package io.gramme.node.store.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * Lets many tasks share one {@link Storage#force}: those that arrive during an fsync wait for the next. Confined to the
- * shard's event loop.
+ * Lets many tasks share one fsync: those that arrive during an fsync wait for the next. Confined to one event loop.
  */
-final class SharedFsync {
-    private final Storage storage;
+public final class SharedFsync {
+    private final Consumer<Runnable> fsync;
     private List<Runnable> waiting = new ArrayList<>();
     private boolean inFlight;
 
-    SharedFsync(Storage storage) {
-        this.storage = storage;
+    /** @param fsync makes all earlier changes durable, and then runs its argument on the event loop */
+    public SharedFsync(Consumer<Runnable> fsync) {
+        this.fsync = fsync;
     }
 
-    /** Runs the task once all earlier writes are fsynced. */
-    void await(Runnable task) {
+    /** Runs the task once all earlier changes are durable. */
+    public void await(Runnable task) {
         waiting.add(task);
         start();
     }
@@ -29,7 +30,7 @@ final class SharedFsync {
         List<Runnable> covered = waiting;
         waiting = new ArrayList<>();
         inFlight = true;
-        storage.force(() -> {
+        fsync.accept(() -> {
             covered.forEach(Runnable::run);
             inFlight = false;
             start();
