@@ -24,6 +24,9 @@ final class Faults {
     /** Two seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
     private static final long OVERDRAFT_BYTES = 2 * 8 * PlanGenerator.CROWDED_THROTTLE;
 
+    /** A smaller page cache cannot hold one batch of prefetches, so the event loop has to read them again. */
+    private static final int PREFETCH_BATCH_PAGES = 8;
+
     private final Cluster cluster;
     private final SimNetwork network;
     private final Duration longestDelay;
@@ -33,6 +36,7 @@ final class Faults {
     private final long[] disturbedNanos;
     private final BitSet stopAsked = new BitSet();
     private final BitSet paused = new BitSet();
+    private final BitSet thrashing = new BitSet();
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> refusedStarts = new TreeMap<>();
     private boolean delaysFills;
@@ -48,9 +52,12 @@ final class Faults {
         this.disturbedNanos = new long[cluster.machines().size()];
     }
 
-    /** The time at which a machine was last stopped, started, resumed or had its clock changed; infinite if paused. */
+    /**
+     * The time at which a machine was last stopped, started, resumed or had its clock changed; infinite while it is
+     * paused or its page cache is thrashing.
+     */
     long disturbedNanos(int machine) {
-        return paused.get(machine) ? Long.MAX_VALUE : disturbedNanos[machine];
+        return paused.get(machine) || thrashing.get(machine) ? Long.MAX_VALUE : disturbedNanos[machine];
     }
 
     /** The error of each machine whose last start failed. */
@@ -82,8 +89,8 @@ final class Faults {
             case ROUGH_LINKS -> roughen(machine.name(), random);
             case SLOW_LINKS -> linkBothWays(machine.name(), slow(random));
             case HEALTHY_LINKS -> healthyLinks();
-            case SLOW_DISK -> machine.disk(slowDisk(random));
-            case FAST_DISK -> machine.disk(DiskSpeed.FAST);
+            case SLOW_DISK -> setDisk(step.machine(), slowDisk(random));
+            case FAST_DISK -> setDisk(step.machine(), DiskSpeed.FAST);
             case FULL_DISK -> machine.disk().capacity(used(machine) + random.nextInt(200_000));
             case ROOMY_DISK -> machine.disk().capacity(Long.MAX_VALUE);
             case FSYNC_ERROR, SHORT_APPEND -> machine.disk().inject(diskFault(step.action(), random));
@@ -224,6 +231,14 @@ final class Faults {
         return plan.hasStrongKeys() || copiesCrowd ? 32 : 2;
     }
 
+    private void setDisk(int number, DiskSpeed speed) {
+        if (thrashing.get(number)) {
+            disturbedNanos[number] = cluster.simulation().loop().nowNanos();
+        }
+        thrashing.set(number, speed.cachedPages() > 0 && speed.cachedPages() < PREFETCH_BATCH_PAGES);
+        cluster.machine(number).disk(speed);
+    }
+
     /** A disk with slow fsyncs, slow reads through a small page cache, or both. */
     private DiskSpeed slowDisk(Randomness random) {
         DiskSpeed slowFsyncs = new DiskSpeed(Duration.ofMillis(1 + random.nextInt(400)), 1);
@@ -329,7 +344,7 @@ final class Faults {
             SimNode<RunningNode> machine = cluster.machine(i);
             machine.clock().drift(0);
             machine.clock().setWallRight();
-            machine.disk(DiskSpeed.FAST);
+            setDisk(i, DiskSpeed.FAST);
             machine.disk().inject(new ScriptedFaults());
             machine.disk().capacity(Long.MAX_VALUE);
             resume(i);
