@@ -159,19 +159,22 @@ public final class LogicalWrite {
     }
 
     /**
-     * The time at which all attempts have timed out. That is never unless a majority of the owners acknowledged the write
-     * in each region that received an attempt, because a late attempt looks for the others only in its own.
+     * The time at which all attempts have timed out, and a majority of the owners has acknowledged the write in each
+     * region that received an attempt, because a late attempt looks for the others only in its own. That may be never.
      */
     long settledNanos() {
-        boolean known = !tries.isEmpty()
-                && tries.stream()
-                        .allMatch(late -> tries.stream().anyMatch(one -> one.reach.hasMajorityIn(late.region)));
-        return known
-                ? tries.stream()
-                        .mapToLong(one -> one.beganNanos + one.budgetNanos)
-                        .max()
-                        .orElseThrow()
-                : Long.MAX_VALUE;
+        return tries.stream()
+                .mapToLong(one -> Math.max(one.beganNanos + one.budgetNanos, firstMajorityNanos(one.region)))
+                .max()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private long firstMajorityNanos(String region) {
+        return tries.stream()
+                .filter(one -> one.reach.hasMajorityIn(region))
+                .mapToLong(Try::ackedNanos)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     boolean contextCovers(Dot dot) {
