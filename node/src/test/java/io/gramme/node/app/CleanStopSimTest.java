@@ -7,7 +7,10 @@ import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.purge.PurgeLedger;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.FeatureLevel;
+import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +43,20 @@ class CleanStopSimTest {
         scene.run(Duration.ofSeconds(15));
 
         assertThat(events).containsExactly("closed", "listed");
+    }
+
+    /** An acceptor of strong keys asks the ledger when its promise becomes durable, which may be after the stop. */
+    @Test
+    void thePurgeLedgerDoesNotScanAClosedStore() throws Exception {
+        PurgeScene scene = PurgeScene.three(1);
+        RecordStore records = scene.records(0);
+        scene.nodes.get(0).node.stop(() -> {});
+        scene.run(Duration.ofSeconds(15));
+        PurgeLedger ledger =
+                new PurgeLedger(records.storage(), scene.ring().shape().partitions(), scene.nodes.get(0).clock, 0);
+
+        assertThat(records.storage().isClosed()).isTrue();
+        assertThat(ledger.entry(Key.of("b", "k"))).isNull();
     }
 
     @Test

@@ -92,9 +92,12 @@ public final class PurgeLedger implements LedgerLookup {
                 && found.header().versionHash() == versionHash;
     }
 
-    /** Whether a partition has no entries. */
+    /** Whether a partition is known to have no entries. */
     boolean isEmpty(int partition) {
         if (!known.get(partition)) {
+            if (storage.isClosed()) {
+                return false;
+            }
             known.set(partition);
             try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
                 some.set(partition, cursor.next() || cursor.interruption() != null);
