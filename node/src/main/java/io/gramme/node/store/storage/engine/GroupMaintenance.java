@@ -195,6 +195,10 @@ final class GroupMaintenance {
     }
 
     private void installFlushed(GroupState flushed) {
+        if (stopped) {
+            // The index may be closed, and would then list no runs.
+            return;
+        }
         spilled = false;
         installed = flushed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> context.onLoop(group.number, this::onFlushed));

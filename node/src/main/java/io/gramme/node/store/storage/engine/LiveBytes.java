@@ -36,6 +36,10 @@ final class LiveBytes {
         }
     }
 
+    boolean isEmpty() {
+        return Arrays.stream(bytes).noneMatch(count -> count > 0);
+    }
+
     long of(int segment) {
         int at = segment - base;
         return at >= 0 && at < bytes.length ? bytes[at] : 0;

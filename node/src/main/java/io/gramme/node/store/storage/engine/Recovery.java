@@ -99,6 +99,12 @@ final class Recovery {
     }
 
     private GroupStore openGroup(GroupState state) throws IOException {
+        if (state.runs().isEmpty() && !state.live().isEmpty()) {
+            // Releases up to 0.3.0 could write this during a clean stop, such as the one for an upgrade.
+            String reason = "the manifest lists live data but no runs";
+            ports.events().onIndexDamage(state.group(), new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
+            return emptyGroup(state.group());
+        }
         IndexGroup index = IndexGroup.open(
                 ports.runStores().apply(Groups.directory(state.group())), settings.merge(), state.runs());
         List<IndexDamage> damages = index.unreadableRuns();
