@@ -141,6 +141,23 @@ class FeedFaultsSimTest {
         assertThat(consumer.last().behindMillis()).isLessThan(5_000);
     }
 
+    /** The SDK leaves a node that reports most members as silent. */
+    @Test
+    void reportsMembersAsSilentWhileTheirNoticesWaitForAMajority() throws Exception {
+        start(3);
+        consumer.open(node(0), NOW).awaitCaughtUp();
+        scene.cluster.net.lag(node(0).spec.at.host(), Duration.ofMillis(100));
+        scene.run(MOMENT);
+        scene.put(1, KEY, "1");
+        scene.run(Duration.ofMillis(150));
+
+        scene.cut(0);
+        scene.run(Duration.ofSeconds(30));
+
+        assertThat(consumer.events).isEmpty();
+        assertThat(consumer.last().silent()).containsExactlyInAnyOrder("n2", "n3");
+    }
+
     @Test
     void deliversNoStateThatOnlyOneOwnerHasOnDisk() throws Exception {
         start(3);

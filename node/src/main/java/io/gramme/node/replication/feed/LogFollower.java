@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.FeedMessage.Notices;
 import io.gramme.node.cluster.transport.FeedMessage.Place;
@@ -25,6 +26,7 @@ final class LogFollower {
     private @Nullable Goal goal;
 
     private boolean answered;
+    private boolean passing;
     private int failures;
     private boolean stopped;
 
@@ -50,8 +52,12 @@ final class LogFollower {
         return passedNanos;
     }
 
+    /** While its notices wait for their reads, the member is not polled, so the failure detector must tell. */
     boolean isSilent() {
-        return failures > 0;
+        ClusterView view = ports.shard().views().current();
+        boolean unreachable =
+                member.index() != view.selfIndex() && !view.peer(member.index()).reachable();
+        return failures > 0 || (passing && unreachable);
     }
 
     void stop() {
@@ -76,11 +82,13 @@ final class LogFollower {
             Map<Subject, Notice> newest = new LinkedHashMap<>();
             // Compaction can move a ledger entry behind a later value, whose notice it must not replace.
             reply.notices().forEach(notice -> newest.put(new Subject(notice.key(), notice.context() == null), notice));
+            passing = true;
             feed.reads().pass(member.id(), newest.values(), () -> onPassed(reply, sentNanos));
         }
     }
 
     private void onPassed(Notices reply, long sentNanos) {
+        passing = false;
         place = reply.next();
         long endNanos = Math.min(ports.nowNanos(), sentNanos + reply.endAfterMillis() * 1_000_000L);
         if (goal == null || goal.generation != place.generation() || place.position() >= reply.end()) {
