@@ -42,6 +42,7 @@ final class RecoveryPhase {
     private static final int REPORTED = 6;
 
     private final Cluster cluster;
+    private final Faults faults;
     private final Randomness random;
     private final RecoveryOperator operator;
     private final SurvivorCheck check;
@@ -49,8 +50,9 @@ final class RecoveryPhase {
     private final Map<Key, CausalContext> deletable = new LinkedHashMap<>();
     private int keys;
 
-    RecoveryPhase(Cluster cluster, Randomness random, StrongTraffic strong) {
+    RecoveryPhase(Cluster cluster, Faults faults, Randomness random, StrongTraffic strong) {
         this.cluster = cluster;
+        this.faults = faults;
         this.strong = strong;
         this.random = random;
         this.operator = new RecoveryOperator(cluster, random.fork("operator"));
@@ -205,11 +207,21 @@ final class RecoveryPhase {
         }
     }
 
-    private List<String> verify() throws IOException {
-        long end = cluster.simulation().loop().nowNanos() + RECOVERY.toNanos();
+    private void recoverWithin(Duration limit) throws IOException {
+        long end = cluster.simulation().loop().nowNanos() + limit.toNanos();
         while (!operator.unfinished().isEmpty() && cluster.simulation().loop().nowNanos() < end) {
             operator.recoverStep(strong.hasLostAMajority());
             cluster.run(OPERATOR_TURN);
+        }
+    }
+
+    private List<String> verify() throws IOException {
+        recoverWithin(RECOVERY.dividedBy(2));
+        if (!operator.unfinished().isEmpty()) {
+            // An unreadable index blocks moves until the next start rebuilds it, as the node advises.
+            faults.restartDamaged();
+            cluster.run(OPERATOR_TURN);
+            recoverWithin(RECOVERY.dividedBy(2));
         }
         List<String> problems = await("the recovery has not ended", Duration.ZERO, operator::unfinished);
         if (problems.isEmpty()) {

@@ -192,7 +192,7 @@ final class SwarmRun {
     private void recover() {
         phase = "recovering from the loss of nodes";
         try {
-            new RecoveryPhase(cluster, simulation.fork("recovery"), strong)
+            new RecoveryPhase(cluster, faults, simulation.fork("recovery"), strong)
                     .run()
                     .forEach(oracle::problem);
             feeds.checkRecovered();
