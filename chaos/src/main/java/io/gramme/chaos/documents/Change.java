@@ -111,7 +111,9 @@ final class Change {
     /** Whether some coordinator may have had the fact when it applied this change. */
     boolean mayHaveSeen(Fact fact) {
         if (base == null) {
-            return isOpen() || attempts > 1 || fact.change.beganNanos <= endedNanos;
+            // A paused node may apply and acknowledge a change after its client has given up.
+            long lastNanos = reaches.stream().mapToLong(Reach::nanos).reduce(endedNanos, Math::max);
+            return isOpen() || attempts > 1 || fact.change.beganNanos <= lastNanos;
         }
         // A context also covers values that a concurrent write hides.
         boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.beganNanos <= base.endedNanos();
