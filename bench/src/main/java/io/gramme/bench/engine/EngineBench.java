@@ -15,15 +15,10 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
-import org.mapdb.BTreeMap;
-import org.mapdb.DB;
-import org.mapdb.DBMaker;
-import org.mapdb.Serializer;
 
 /**
  * Benchmarks the storage engine in one process on one disk: durable puts, gets from flushed sorted runs, restart with
- * log replay, heap per key and write amplification. The baselines are a plain append+fsync loop and MapDB's
- * transactional B-tree.
+ * log replay, heap per key and write amplification. The baseline is a plain append+fsync loop.
  *
  * <p>{@code ./bench/run engine [directory] [shards] [keys in thousands ...]}
  */
@@ -55,11 +50,6 @@ public final class EngineBench {
                 OUTSTANDING);
         double plain = bench.plainLoop();
         System.out.printf(Locale.ROOT, "plain append+fsync loop, %d per batch: %,.0f puts/s%n", OUTSTANDING, plain);
-        System.out.printf(
-                Locale.ROOT,
-                "MapDB B-tree with transactions, %d per commit: %,.0f puts/s%n",
-                OUTSTANDING,
-                bench.mapDb());
         System.out.println("| keys | puts/s | ratio to plain | p50 ms | p99 ms | gets/s | sorted runs | restart s |"
                 + " heap B/key | write amp |");
         System.out.println("|---|---|---|---|---|---|---|---|---|---|");
@@ -183,28 +173,6 @@ public final class EngineBench {
                 file.force(false);
             }
             return rounds * (long) OUTSTANDING * 1e9 / (System.nanoTime() - start);
-        }
-    }
-
-    private double mapDb() throws IOException {
-        clear();
-        Files.createDirectories(directory);
-        int rounds = 100;
-        try (DB db = DBMaker.fileDB(directory.resolve("mapdb").toFile())
-                .fileMmapEnable()
-                .transactionEnable()
-                .make()) {
-            BTreeMap<byte[], byte[]> map = db.treeMap("map", Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
-                    .create();
-            long start = System.nanoTime();
-            long number = 0;
-            for (int i = 0; i < rounds; i++) {
-                for (int j = 0; j < OUTSTANDING; j++) {
-                    map.put(EngineUnderTest.key(number++).name(), new byte[VALUE_BYTES]);
-                }
-                db.commit();
-            }
-            return number * 1e9 / (System.nanoTime() - start);
         }
     }
 
