@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,10 +18,15 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 class ReleasedPropertiesTest {
     private static final Path RELEASED = Path.of("../../build/released/starter.jar");
 
+    /** Declares the properties that are read directly from the environment, without a record. */
+    private static final Path ADDITIONAL =
+            Path.of("src/main/resources/META-INF/additional-spring-configuration-metadata.json");
+
     @Test
     void everyPropertyIsKept() throws IOException {
-        Set<String> today = new TreeSet<>();
+        Set<String> today = propertyNames(Files.readAllBytes(ADDITIONAL));
         add("gramme", GrammeProperties.class, today);
+        add("gramme", GrammeRegionProperties.class, today);
         assertThat(released()).hasSizeGreaterThan(15).allMatch(today::contains);
     }
 
@@ -35,15 +41,19 @@ class ReleasedPropertiesTest {
     }
 
     private static Set<String> released() throws IOException {
-        Set<String> released = new TreeSet<>();
         try (JarFile jar = new JarFile(RELEASED.toFile());
                 InputStream metadata =
                         jar.getInputStream(jar.getEntry("META-INF/spring-configuration-metadata.json"))) {
-            new ObjectMapper()
-                    .readTree(metadata)
-                    .path("properties")
-                    .forEach(property -> released.add(property.path("name").asText()));
+            return propertyNames(metadata.readAllBytes());
         }
-        return released;
+    }
+
+    private static Set<String> propertyNames(byte[] metadata) throws IOException {
+        Set<String> names = new TreeSet<>();
+        new ObjectMapper()
+                .readTree(metadata)
+                .path("properties")
+                .forEach(property -> names.add(property.path("name").asText()));
+        return names;
     }
 }
