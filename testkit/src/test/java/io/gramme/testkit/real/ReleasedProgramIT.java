@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 @WithGramme
 class ReleasedProgramIT {
     private static final Path RELEASED = Path.of("../build/released");
-    private static final List<String> PROGRAMS = List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/");
+    private static final List<String> PROGRAMS =
+            List.of("program-0.1.0/", "program-0.2.0/", "program-0.3.0/", "program-0.4.0/");
 
     @Test
     void runsUnchanged(RealCluster cluster) throws Exception {
@@ -50,6 +51,7 @@ class ReleasedProgramIT {
     }
 
     private static void run(ClassLoader loader, RealCluster cluster) throws Exception {
+        cluster.enableDocuments("documents");
         // Each program expects its buckets to be empty.
         for (String name : new String[] {"old-program", "later-program"}) {
             Bucket<String, String> bucket = cluster.client().bucket(name, Codec.utf8(), Codec.utf8());
