@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ public final class MeasuredNode implements AutoCloseable {
     private static final String OPTIONS = "-Xms512m -Xmx512m -XX:+UseG1GC -XX:MaxGCPauseMillis=20";
 
     private final Process process;
+    private final Map<Path, Long> threadNanos = new HashMap<>();
     private final Path folder;
     private final int port;
 
@@ -86,17 +89,27 @@ public final class MeasuredNode implements AutoCloseable {
 
     /** Returns the CPU time of all threads except the JIT compilers, whose work is a one-time cost. */
     long cpuNanos() throws IOException {
-        long sum = 0;
         try (DirectoryStream<Path> tasks =
                 Files.newDirectoryStream(Path.of("/proc", Long.toString(process.pid()), "task"))) {
             for (Path task : tasks) {
-                if (!Files.readString(task.resolve("comm")).contains("Compiler")) {
-                    String spent = Files.readString(task.resolve("schedstat"));
-                    sum += Long.parseLong(spent.substring(0, spent.indexOf(' ')));
-                }
+                sample(task);
             }
         }
-        return sum;
+        return threadNanos.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private void sample(Path task) throws IOException {
+        try {
+            if (!Files.readString(task.resolve("comm")).contains("Compiler")) {
+                String spent = Files.readString(task.resolve("schedstat"));
+                threadNanos.put(task, Long.parseLong(spent.substring(0, spent.indexOf(' '))));
+            }
+        } catch (IOException unreadable) {
+            // A thread that has ended since the listing keeps its previous sample.
+            if (Files.exists(task)) {
+                throw unreadable;
+            }
+        }
     }
 
     @Override
