@@ -16,11 +16,14 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /** The properties that applications could set at the last release are there today. */
 class ReleasedPropertiesTest {
-    private static final Path RELEASED = Path.of("../../build/released/starter.jar");
+    /** The repository, as seen from both modules that run this test: the starter and the example for Boot 4. */
+    private static final Path ROOT = Path.of("../..");
+
+    private static final Path RELEASED = ROOT.resolve("build/released/starter.jar");
 
     /** Declares the properties that are read directly from the environment, without a record. */
-    private static final Path ADDITIONAL =
-            Path.of("src/main/resources/META-INF/additional-spring-configuration-metadata.json");
+    private static final Path ADDITIONAL = ROOT.resolve(
+            "client/spring-boot-starter/src/main/resources/META-INF/additional-spring-configuration-metadata.json");
 
     @Test
     void everyPropertyIsKept() throws IOException {
