@@ -15,9 +15,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
     /** The highest level that this build supports. */
-    public static final int NEWEST = 4;
+    public static final int NEWEST = 5;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.4.0");
+    public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.5.0");
 
     /** The lowest level at which strong keys can be enabled. */
     public static final int STRONG_KEYS = 4;

@@ -33,7 +33,7 @@ class FeatureLevelTest {
     @Test
     void whoIsTooOldIsToldTheFirstReleaseThatWillDo() {
         assertThat(FeatureLevel.SPOKEN.number()).isEqualTo(FeatureLevel.NEWEST);
-        assertThat(FeatureLevel.SPOKEN.refusal(1)).endsWith("start release 0.4.0 or a newer one");
+        assertThat(FeatureLevel.SPOKEN.refusal(1)).endsWith("start release 0.5.0 or a newer one");
     }
 
     @Test
