@@ -2,6 +2,7 @@ package io.gramme.chaos.cluster;
 
 import io.gramme.ring.Region;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -9,20 +10,23 @@ import java.util.stream.IntStream;
  * The regions of a simulated cluster's machines, and the distances between them.
  *
  * @param machines the region of each machine, by number; any further machine is in the first one's region
- * @param roundTripsMillis between the first and second, the first and third, and the second and third region
+ * @param roundTripsMillis for each region, to each earlier one: 2-1, 3-1, 3-2, 4-1 and so on
  */
 public record Geography(List<String> machines, List<Integer> roundTripsMillis) {
     /** A cluster whose nodes name no region. */
     public static final Geography NONE = new Geography(List.of(), List.of());
 
-    private static final List<Integer> USUAL_ROUND_TRIPS = List.of(100, 100, 100);
+    /** The number of pairs among five regions. */
+    public static final int MAX_PAIRS = 10;
+
+    private static final List<Integer> USUAL_ROUND_TRIPS = Collections.nCopies(MAX_PAIRS, 100);
 
     public Geography {
         machines = List.copyOf(machines);
         roundTripsMillis = List.copyOf(roundTripsMillis);
     }
 
-    /** Places machines in at most three regions that are 100 ms of round trip apart. */
+    /** Places machines in at most five regions that are 100 ms of round trip apart. */
     public static Geography of(List<String> machines) {
         return new Geography(machines, USUAL_ROUND_TRIPS);
     }
@@ -50,9 +54,11 @@ public record Geography(List<String> machines, List<Integer> roundTripsMillis) {
     Duration oneWay(int from, int to) {
         int one = regions().indexOf(regionOf(from));
         int other = regions().indexOf(regionOf(to));
+        int later = Math.max(one, other);
         return one == other
                 ? Duration.ZERO
-                : Duration.ofMillis(roundTripsMillis.get(one + other - 1)).dividedBy(2);
+                : Duration.ofMillis(roundTripsMillis.get(later * (later - 1) / 2 + Math.min(one, other)))
+                        .dividedBy(2);
     }
 
     /** The part that is fixed at bootstrap. */

@@ -118,10 +118,22 @@ public final class RunningNode {
         StreamService open = streams;
         if (open == null) {
             open = new StreamService(
-                    node, launched.ports(), Invariants.present(ring(), "a node without a ring has no data port"));
+                    this, launched.ports(), Invariants.present(ring(), "a node without a ring has no data port"));
             streams = open;
         }
         return open;
+    }
+
+    /** Reports a request from a client stream to the tap, and returns the observer of its result. */
+    Consumer<Object> observe(Object request) {
+        if (request instanceof WriteRequest write) {
+            Consumer<WriteResult> observer = tap.onWrite(this, write);
+            return result -> observer.accept((WriteResult) result);
+        } else if (request instanceof ReadRequest read) {
+            Consumer<ReadResult> observer = tap.onRead(this, read);
+            return result -> observer.accept((ReadResult) result);
+        }
+        return result -> {};
     }
 
     /** Sends a write to this node. The result arrives asynchronously, or never. */

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
@@ -22,6 +23,7 @@ import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         StringBuilder target = target(key, request.budgetMillis());
         number(target, "r", request.r());
         number(target, "pr", request.pr());
+        regions(target, request.regions());
         if (request.consistent()) {
             target.append("&consistent");
         }
@@ -56,6 +59,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         StringBuilder target = target(key, request.budgetMillis());
         number(target, "w", options.w());
         number(target, "pw", options.pw());
+        regions(target, options.regions());
         if (options.preconditions().rejectSiblings()) {
             target.append("&siblings=reject");
         }
@@ -100,6 +104,12 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     private static void number(StringBuilder target, String name, @Nullable Integer value) {
         if (value != null) {
             target.append('&').append(name).append('=').append(value);
+        }
+    }
+
+    private static void regions(StringBuilder target, @Nullable RegionQuorum quorum) {
+        if (quorum != null) {
+            target.append("&regions=").append(quorum.name().toLowerCase(Locale.ROOT));
         }
     }
 
@@ -171,6 +181,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                     && sent.key().equals(came.key())
                     && Objects.equals(sent.r(), came.r())
                     && Objects.equals(sent.pr(), came.pr())
+                    && sent.regions() == came.regions()
                     && sent.consistent() == came.consistent()
                     && sent.budgetMillis() == came.budgetMillis()
                     && isSame(sent.readAfter(), came.readAfter());

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamService {
     private static final int TIMEOUT_MILLIS = 2_000;
 
+    private final RunningNode running;
     private final NodePorts ports;
     private final Streams streams;
     private final Map<String, ObservedRequest> heard = new HashMap<>();
@@ -48,7 +49,9 @@ final class StreamService {
      */
     record ObservedRequest(Object request, Object result, long wallMillis) {}
 
-    StreamService(Node node, NodePorts ports, Ring ring) {
+    StreamService(RunningNode running, NodePorts ports, Ring ring) {
+        Node node = running.node();
+        this.running = running;
         this.ports = ports;
         LoopPorts loop = ports.shards().get(0);
         List<byte[]> keys = node.contextKeys(ring.shape().cluster());
@@ -92,7 +95,9 @@ final class StreamService {
 
         @Override
         public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+            Consumer<Object> observer = running.observe(request);
             real.execute(request, result -> {
+                observer.accept(result);
                 heard.put(
                         request.requestId(),
                         new ObservedRequest(request, result, ports.clock().wallMillis()));

@@ -3,6 +3,7 @@ package io.gramme.chaos.run;
 import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.named.NamedScenarios;
 import io.gramme.chaos.sim.Scenario;
+import io.gramme.chaos.swarm.Bias;
 import io.gramme.chaos.swarm.RecoveryScenario;
 import io.gramme.chaos.swarm.SwarmScenario;
 import java.util.ArrayList;
@@ -19,12 +20,9 @@ public final class Scenarios {
         BootstrappedDisks founded = new BootstrappedDisks();
         List<Scenario> all = new ArrayList<>(NamedScenarios.all(founded));
         all.add(NamedScenarios.together(founded));
-        all.add(new SwarmScenario(founded, false));
-        all.add(new SwarmScenario(founded, true));
-        all.add(SwarmScenario.strong(founded));
-        all.add(SwarmScenario.documents(founded));
-        all.add(SwarmScenario.feed(founded));
-        all.add(SwarmScenario.regions(founded));
+        for (Bias bias : Bias.values()) {
+            all.add(new SwarmScenario(founded, bias));
+        }
         all.add(new RecoveryScenario(founded));
         for (Scenario scenario : all) {
             scenarios.put(scenario.name(), scenario);

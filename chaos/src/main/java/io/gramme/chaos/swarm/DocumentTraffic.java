@@ -13,7 +13,6 @@ import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.document.PatchReceipts;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;
@@ -25,6 +24,7 @@ import java.util.function.Supplier;
 /** The documents of a run, through all its phases. Does nothing if the plan has none. */
 final class DocumentTraffic {
     private static final int REPLICAS = 3;
+    private static final int DOCUMENTS_LEVEL = 4;
     private static final int PROBES = 10;
 
     /** Each owner may have a share of each counter, and so may one earlier process. */
@@ -78,7 +78,7 @@ final class DocumentTraffic {
     private boolean createBucket() {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            if (node.serves() && ring != null && ring.level().number() == FeatureLevel.NEWEST) {
+            if (node.serves() && ring != null && ring.level().number() >= DOCUMENTS_LEVEL) {
                 DocumentClients.createBucket(node);
                 return true;
             }

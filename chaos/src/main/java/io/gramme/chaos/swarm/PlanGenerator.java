@@ -36,6 +36,8 @@ final class PlanGenerator {
 
     private final long seed;
     private final int operations;
+    private final Bias workload;
+    private final @Nullable RegionLayout layout;
     private final Randomness random;
     private final Randomness rings;
     private final Map<Action, Integer> clientWeights = new EnumMap<>(Action.class);
@@ -46,12 +48,8 @@ final class PlanGenerator {
     private int victim;
     private int ringChangeEvery;
     private boolean undisturbed;
-    private boolean forStrongKeys;
-    private boolean forDocuments;
-    private int purgingSeedsInTwenty = 8;
     private RetentionPeriods ages = RetentionPeriods.AGELESS;
     private @Nullable Tempo tempo;
-    private @Nullable RegionLayout layout;
     private long now;
 
     /**
@@ -63,55 +61,29 @@ final class PlanGenerator {
      */
     private record Tempo(long paceNanos, int faultsPerThousand, int stretch) {}
 
-    PlanGenerator(long seed, int operations) {
+    /** @param layout the regions, which imply a slower pace and fewer partitions, or {@code null} */
+    PlanGenerator(long seed, int operations, Bias workload, @Nullable RegionLayout layout) {
+        this.workload = workload;
+        this.layout = layout;
         this.seed = seed;
         this.operations = operations;
         this.random = new SeededRandomness(seed).fork("plan");
         this.rings = random.fork("rings");
-        this.machines = SIZES[random.nextInt(SIZES.length)];
+        int size = SIZES[random.nextInt(SIZES.length)];
+        this.machines = layout == null ? size : layout.founded().size();
+        this.spares = layout == null ? 0 : layout.added().size();
     }
 
     /** A long run: five machines, three requests a minute, and a fault of up to several minutes every five or six. */
     static PlanGenerator ofHours(long seed, int hours) {
-        PlanGenerator drawing = new PlanGenerator(seed, hours * REQUESTS_AN_HOUR);
+        PlanGenerator drawing = new PlanGenerator(seed, hours * REQUESTS_AN_HOUR, Bias.NONE, null);
         drawing.tempo = new Tempo(20_000 * MILLI, 60, 20);
         drawing.machines = 5;
         return drawing;
     }
 
-    /** For the scenario of strong keys: disk faults in every other seed, and no crowd of plain keys. */
-    static PlanGenerator forStrongKeys(long seed, int operations) {
-        PlanGenerator drawing = new PlanGenerator(seed, operations);
-        drawing.forStrongKeys = true;
-        return drawing;
-    }
-
-    /** For the scenario of documents: purge rounds in four of five seeds, and no collections of plain keys. */
-    static PlanGenerator forDocuments(long seed, int operations) {
-        PlanGenerator drawing = new PlanGenerator(seed, operations);
-        drawing.forDocuments = true;
-        drawing.purgingSeedsInTwenty = 16;
-        return drawing;
-    }
-
-    /** For the scenario of change feeds: purge rounds in three of five seeds. */
-    static PlanGenerator forFeeds(long seed, int operations) {
-        PlanGenerator drawing = new PlanGenerator(seed, operations);
-        drawing.purgingSeedsInTwenty = 12;
-        return drawing;
-    }
-
-    /** For the scenario of regions: a slower pace, fewer partitions, and no crowd of plain keys. */
-    static PlanGenerator forRegions(long seed, int operations, RegionLayout layout) {
-        PlanGenerator drawing = new PlanGenerator(seed, operations);
-        drawing.layout = layout;
-        drawing.machines = layout.founded().size();
-        drawing.spares = layout.added().size();
-        return drawing;
-    }
-
     SwarmPlan plan() {
-        victim = random.nextInt(forStrongKeys ? 2 : 4) == 0 ? random.nextInt(machines) : -1;
+        victim = random.nextInt(workload == Bias.STRONG ? 2 : 4) == 0 ? random.nextInt(machines) : -1;
         int crippled = machines > 3 && random.nextInt(4) == 0 ? random.nextInt(machines) : -1;
         int keys = 1 + random.nextInt(random.nextInt(2) == 0 ? 4 : 16);
         int valueBytes = random.nextInt(4) == 0 ? 2_000 : 20;
@@ -140,8 +112,9 @@ final class PlanGenerator {
             crippled = -1;
         }
         drawSteps(tempo == null ? slower(drawn) : tempo);
-        shape = tempo == null && !undisturbed && (layout == null || layout.isFoundedPlain()) ? upgraded(shape) : shape;
-        SwarmPlan.Data data = tempo == null && !forDocuments ? addCollections(shape) : SwarmPlan.Data.PLAIN;
+        shape = tempo == null && !undisturbed ? upgraded(shape) : shape;
+        SwarmPlan.Data data =
+                tempo == null && workload != Bias.DOCUMENTS ? addCollections(shape) : SwarmPlan.Data.PLAIN;
         shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
         steps.sort(null);
         boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
@@ -153,22 +126,26 @@ final class PlanGenerator {
         return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, false, losesNodes);
     }
 
-    /** One seed in eight starts on an older release and performs a rolling upgrade under load. */
+    /**
+     * One seed in five performs a rolling upgrade under load. Half of those start on the first release, unless they are
+     * founded with regions. The others start on the previous release, and use all its features.
+     */
     private ClusterShape upgraded(ClusterShape shape) {
         Randomness releases = random.fork("releases");
-        if (releases.nextInt(8) > 0) {
+        if (releases.nextInt(5) > 0) {
             return shape;
         }
+        boolean fromFirst = releases.nextInt(2) == 0 && (layout == null || layout.isFoundedPlain());
         for (int machine = 0; machine < machines + spares; machine++) {
             add((long) (releases.nextDouble() * 0.7 * now), Action.NEW_RELEASE, machine);
         }
         for (int i = 0; i < RAISES; i++) {
             add((long) (releases.nextDouble() * now), Action.RAISE_LEVEL, 0);
         }
-        return shape.speaking(1);
+        return shape.speaking(fromFirst ? 1 : FeatureLevel.NEWEST - 1);
     }
 
-    /** Half of the seeds use collections. One in ten is also crowded, and so is every other rolling upgrade. */
+    /** Half of the seeds use collections. One in ten is also crowded, and so is every other upgrade from level 1. */
     private SwarmPlan.Data addCollections(ClusterShape shape) {
         Randomness draws = random.fork("collections");
         int draw = draws.nextInt(20);
@@ -184,7 +161,7 @@ final class PlanGenerator {
         if (draws.nextInt(2) == 0) {
             add((long) (draws.nextDouble() * 0.4 * now), Action.CONSUME_QUEUE, draws.nextInt(machines));
         }
-        if (undisturbed || forStrongKeys || layout != null || (draw >= 2 && shape.speaks() == FeatureLevel.NEWEST)) {
+        if (undisturbed || workload == Bias.STRONG || layout != null || (draw >= 2 && shape.speaks() > 1)) {
             return SwarmPlan.Data.COLLECTIONS;
         }
         for (int i = 0; i < REFILLS; i++) {
@@ -269,7 +246,7 @@ final class PlanGenerator {
     private void choosePurges() {
         Randomness purges = random.fork("purges");
         int draw = purges.nextInt(20);
-        if (draw < purgingSeedsInTwenty) {
+        if (draw < (workload == Bias.DOCUMENTS ? 16 : workload == Bias.FEED ? 12 : 8)) {
             Duration after = Duration.ofSeconds(1 + purges.nextInt(8));
             boolean forgets = draw < 3 && tempo == null;
             ages = ages.purging(after, forgets ? SwarmPlan.SHORT_MEMORY : SwarmPlan.LONG_MEMORY);

@@ -17,7 +17,7 @@ public final class RecoveryScenario implements HistoryScenario {
 
     /** @param founded the shared cache of bootstrapped disks */
     public RecoveryScenario(BootstrappedDisks founded) {
-        this.swarm = new SwarmScenario(founded, false);
+        this.swarm = new SwarmScenario(founded, Bias.NONE);
     }
 
     @Override
@@ -28,7 +28,7 @@ public final class RecoveryScenario implements HistoryScenario {
     @Override
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
         int few = Math.min(operations, MAX_OPERATIONS);
-        SwarmPlan plan = seed % 2 == 0 ? SwarmPlan.drawStrong(seed, few) : SwarmPlan.draw(seed, few);
-        return swarm.run(plan.losingNodes(), trace, history, null);
+        SwarmPlan plan = SwarmPlan.draw(seed, few, seed % 2 == 0 ? Bias.STRONG : Bias.NONE);
+        return swarm.run(plan.shape().hasRegions() ? plan : plan.losingNodes(), trace, history, null);
     }
 }

@@ -23,11 +23,25 @@ record RegionLayout(
 
     /** The initial members of each region. The first region is the home region. Small regions keep a run cheap. */
     private static final int[][] SIZES = {
-        {3}, {4}, {3, 3}, {3, 3}, {3, 3}, {3, 2}, {3, 1}, {4, 3}, {3, 4}, {3, 2, 1}, {3, 3, 1}, {3, 2, 2}, {3, 1, 1}
+        {3},
+        {4},
+        {3, 3},
+        {3, 3},
+        {3, 3},
+        {3, 2},
+        {3, 1},
+        {4, 3},
+        {3, 4},
+        {3, 2, 1},
+        {3, 3, 1},
+        {3, 2, 2},
+        {3, 1, 1},
+        {3, 1, 1, 1},
+        {3, 1, 1, 1, 1}
     };
 
-    private static final List<String> NAMES = List.of("ap", "eu", "us");
-    private static final int MOST_REGIONS = 3;
+    private static final List<String> NAMES = List.of("ap", "eu", "sa", "us", "za");
+    private static final int MOST_REGIONS = 5;
     private static final int QUORUM_NODES = 3;
 
     /** The faults of a run. The fewer there are, the more guarantees can be checked. */
@@ -109,7 +123,7 @@ record RegionLayout(
         return new Geography(
                 machines,
                 Stream.generate(() -> 80 + random.nextInt(121))
-                        .limit(MOST_REGIONS)
+                        .limit(Geography.MAX_PAIRS)
                         .toList());
     }
 }

@@ -70,9 +70,6 @@ final class RegionSteps {
             addLinkFaults();
         }
         steps.sort(null);
-        if (plan.with(steps).lastingRegions().isEmpty()) {
-            steps.removeIf(step -> step.action() == Action.FOLLOW);
-        }
         return plan.with(steps);
     }
 
@@ -131,9 +128,8 @@ final class RegionSteps {
             add(at, Action.THIN_LINKS, anyMachine());
             add(at + (1 + random.nextInt(20_000)) * MILLI, Action.WIDE_LINKS, 0);
         }
-        // The scrub, interval fsyncs and the consumers' oracle make a long run slow.
-        boolean idles =
-                !plan.rots() && !plan.isLazy() && steps.stream().noneMatch(step -> step.action() == Action.FOLLOW);
+        // The scrub and interval fsyncs make a long run slow.
+        boolean idles = !plan.rots() && !plan.isLazy();
         if (random.nextInt(VERY_LONG_CUT_EVERY) == 0 && idles) {
             addLongCut(VERY_LONG_CUT_NANOS);
         } else if (random.nextInt(LONG_CUT_EVERY) == 0 && !plan.rots()) {

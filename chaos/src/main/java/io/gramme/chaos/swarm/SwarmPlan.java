@@ -3,6 +3,8 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.cluster.RetentionPeriods;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
@@ -54,34 +56,28 @@ public record SwarmPlan(
 
     /** Generates a plan with the given number of client operations, interleaved with faults. */
     public static SwarmPlan draw(long seed, int operations) {
-        return FeedSteps.sometimesBeside(mixed(new PlanGenerator(seed, operations).plan()));
+        return draw(seed, operations, Bias.NONE);
     }
 
-    /** Like {@link #draw}, but always with consumers of change feeds and with small segments. */
-    public static SwarmPlan drawFeed(long seed, int operations) {
-        return FeedSteps.always(mixed(PlanGenerator.forFeeds(seed, operations).plan()));
+    /** Generates a plan that favours one feature. A plan with regions has two fifths of the operations. */
+    public static SwarmPlan draw(long seed, int operations, Bias bias) {
+        Randomness random = new SeededRandomness(seed).fork("features");
+        Bias workload = bias.drawWorkload(random.fork("workload"));
+        RegionLayout layout = bias.drawRegions(random.fork("regions")) ? RegionLayout.draw(seed) : null;
+        int scaled = layout == null ? operations : (2 * operations + 4) / 5;
+        SwarmPlan plan = new PlanGenerator(seed, scaled, workload, layout).plan();
+        plan = workload == Bias.STRONG ? StrongSteps.mostly(plan) : StrongSteps.sometimesBeside(plan);
+        plan = layout == null ? plan : RegionSteps.add(plan, layout);
+        plan = workload == Bias.DOCUMENTS ? DocumentSteps.mostly(plan) : DocumentSteps.sometimesBeside(plan);
+        if (plan.allowsConsumers()) {
+            plan = workload == Bias.FEED ? FeedSteps.always(plan) : FeedSteps.sometimesBeside(plan);
+        }
+        return bias.drawStreams(random.fork("streams")) ? plan.overStreams() : plan;
     }
 
-    /** Like {@link #draw}, but with one to three regions and their faults. It has two fifths of the operations. */
-    public static SwarmPlan drawRegions(long seed, int operations) {
-        RegionLayout layout = RegionLayout.draw(seed);
-        SwarmPlan plain =
-                PlanGenerator.forRegions(seed, (2 * operations + 4) / 5, layout).plan();
-        return RegionSteps.add(FeedSteps.sometimesBeside(mixed(plain)), layout);
-    }
-
-    private static SwarmPlan mixed(SwarmPlan plain) {
-        return DocumentSteps.sometimesBeside(StrongSteps.sometimesBeside(plain));
-    }
-
-    /** Like {@link #draw}, but most operations are on documents. */
-    public static SwarmPlan drawDocuments(long seed, int operations) {
-        return DocumentSteps.mostly(PlanGenerator.forDocuments(seed, operations).plan());
-    }
-
-    /** Like {@link #draw}, but most operations are on strong keys. */
-    public static SwarmPlan drawStrong(long seed, int operations) {
-        return StrongSteps.mostly(PlanGenerator.forStrongKeys(seed, operations).plan());
+    /** Consumers need a region that lasts, and their oracle is too slow for a cut of an hour. */
+    private boolean allowsConsumers() {
+        return !lastingRegions().isEmpty() && steps.stream().allMatch(step -> step.atNanos() < LONG_MEMORY.toNanos());
     }
 
     /**

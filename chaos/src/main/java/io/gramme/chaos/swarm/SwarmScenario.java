@@ -10,29 +10,13 @@ import io.gramme.chaos.sim.Verdict;
 import io.gramme.history.HistoryWriter;
 import io.gramme.node.app.NodeMetrics;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Runs complete nodes under a random mix of faults. Thread-safe. */
 public final class SwarmScenario implements HistoryScenario {
-    /** The scenario's name on the command line. */
-    public static final String NAME = "swarm";
-    /** The name of the variant in which half of the clients use client streams. */
-    public static final String STREAMS = "streams";
-
-    /** The name of the variant in which most operations are on strong keys. */
-    public static final String STRONG = "strong";
-
-    /** The name of the variant in which most operations are on documents. */
-    public static final String DOCUMENTS = "documents";
-
-    /** The name of the variant in which every seed has consumers of change feeds. */
-    public static final String FEED = "feed";
-
-    /** The name of the variant with one to three regions. */
-    public static final String REGIONS = "regions";
+    /** The default scenario's name on the command line. */
+    public static final String NAME = Bias.NONE.scenario();
 
     private static final int MOST_SHRINKING_RUNS = 400;
     private static final List<CoverageEvent> RING_FIGURES = List.of(
@@ -46,71 +30,18 @@ public final class SwarmScenario implements HistoryScenario {
 
     private final BootstrappedDisks founded;
 
-    private final String name;
+    private final Bias bias;
     private final CoverageCounts reached;
 
     public SwarmScenario() {
-        this(new BootstrappedDisks(), false);
+        this(new BootstrappedDisks(), Bias.NONE);
     }
 
-    /**
-     * @param founded the shared cache of bootstrapped disks
-     * @param streams whether half of the clients use client streams; a seed runs the same steps either way
-     */
-    public SwarmScenario(BootstrappedDisks founded, boolean streams) {
-        this(founded, streams ? STREAMS : NAME, optional(streams));
-    }
-
-    /** Some events of strong keys, documents and feeds are regular only in their own scenarios. */
-    private static Set<CoverageEvent> optional(boolean streams) {
-        Set<CoverageEvent> optional =
-                EnumSet.of(CoverageEvent.RESTORE_UNMARKED, CoverageEvent.STRONG_MAJORITIES_SURVIVED);
-        optional.addAll(EnumSet.range(CoverageEvent.RECEIPT_AGED, CoverageEvent.PATCH_COPY_STRAYED));
-        optional.addAll(EnumSet.range(CoverageEvent.COPY_RESUMED, CoverageEvent.FEED_COUNTED));
-        optional.addAll(CoverageEvent.ofRegions());
-        if (!streams) {
-            optional.addAll(List.of(CoverageEvent.STREAM_ANSWERED, CoverageEvent.STREAM_CALL_LOST));
-        }
-        return optional;
-    }
-
-    private SwarmScenario(BootstrappedDisks founded, String name, Set<CoverageEvent> optional) {
+    /** @param founded the shared cache of bootstrapped disks */
+    public SwarmScenario(BootstrappedDisks founded, Bias bias) {
         this.founded = founded;
-        this.name = name;
-        this.reached = new CoverageCounts(optional);
-    }
-
-    /** Returns the variant for strong keys, which requires only their coverage events. */
-    public static SwarmScenario strong(BootstrappedDisks founded) {
-        return new SwarmScenario(founded, STRONG, EnumSet.complementOf(CoverageEvent.ofStrongKeys()));
-    }
-
-    /** Returns the variant for documents, which requires only their coverage events. */
-    public static SwarmScenario documents(BootstrappedDisks founded) {
-        Set<CoverageEvent> optional = EnumSet.complementOf(CoverageEvent.ofDocuments());
-        optional.add(CoverageEvent.PATCH_COPY_STRAYED);
-        return new SwarmScenario(founded, DOCUMENTS, optional);
-    }
-
-    /** Returns the variant for change feeds, which requires only their coverage events. */
-    public static SwarmScenario feed(BootstrappedDisks founded) {
-        return new SwarmScenario(founded, FEED, EnumSet.complementOf(CoverageEvent.ofFeeds()));
-    }
-
-    /** Returns the variant for regions, which requires only their coverage events. */
-    public static SwarmScenario regions(BootstrappedDisks founded) {
-        return new SwarmScenario(founded, REGIONS, EnumSet.complementOf(CoverageEvent.ofRegions()));
-    }
-
-    private SwarmPlan draw(long seed, int operations) {
-        return switch (name) {
-            case STRONG -> SwarmPlan.drawStrong(seed, operations);
-            case DOCUMENTS -> SwarmPlan.drawDocuments(seed, operations);
-            case FEED -> SwarmPlan.drawFeed(seed, operations);
-            case REGIONS -> SwarmPlan.drawRegions(seed, operations);
-            case STREAMS -> SwarmPlan.draw(seed, operations).overStreams();
-            default -> SwarmPlan.draw(seed, operations);
-        };
+        this.bias = bias;
+        this.reached = new CoverageCounts(bias.optionalEvents());
     }
 
     @Override
@@ -120,18 +51,18 @@ public final class SwarmScenario implements HistoryScenario {
 
     @Override
     public String name() {
-        return name;
+        return bias.scenario();
     }
 
     @Override
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return run(draw(seed, operations), trace, history, null);
+        return run(SwarmPlan.draw(seed, operations, bias), trace, history, null);
     }
 
     @Override
     public List<String> shrink(long seed, int operations) {
         Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).isGreen(), MOST_SHRINKING_RUNS);
-        SwarmPlan smallest = shrinker.shrink(draw(seed, operations));
+        SwarmPlan smallest = shrinker.shrink(SwarmPlan.draw(seed, operations, bias));
         List<String> lines = new ArrayList<>();
         lines.add(smallest.shape() + ", " + smallest.steps().size() + " steps are left:");
         smallest.steps().forEach(step -> lines.add("  " + step));

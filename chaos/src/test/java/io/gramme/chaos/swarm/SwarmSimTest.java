@@ -33,18 +33,17 @@ class SwarmSimTest {
 
     private static final BootstrappedDisks DISKS = new BootstrappedDisks();
 
-    private final SwarmScenario swarm = new SwarmScenario(DISKS, false);
-    private final SwarmScenario streams = new SwarmScenario(DISKS, true);
+    private final SwarmScenario swarm = new SwarmScenario(DISKS, Bias.NONE);
 
     @Test
     void violatesNoInvariantOnTheFirstSeeds() {
-        assertSeedsPass(1, LAST_QUICK_SEED);
+        assertSeedsPass(swarm, 1, LAST_QUICK_SEED);
     }
 
     @Test
     @Tag("slow")
     void violatesNoInvariantOnFurtherSeeds() {
-        assertSeedsPass(LAST_QUICK_SEED + 1, LAST_SLOW_SEED);
+        assertSeedsPass(swarm, LAST_QUICK_SEED + 1, LAST_SLOW_SEED);
     }
 
     @Test
@@ -55,46 +54,47 @@ class SwarmSimTest {
 
     @Test
     void strongKeysAreLinearizableOnTheFirstSeeds() {
-        assertSeedsPass(SwarmScenario.strong(DISKS), 1, LAST_QUICK_STRONG_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_STRONG_SEED);
     }
 
     @Test
     @Tag("slow")
     void strongKeysAreLinearizableOnFurtherSeeds() {
-        assertSeedsPass(SwarmScenario.strong(DISKS), LAST_QUICK_STRONG_SEED + 1, LAST_SLOW_STRONG_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), LAST_QUICK_STRONG_SEED + 1, LAST_SLOW_STRONG_SEED);
     }
 
     @Test
     void documentsKeepEachChangeOnceOnTheFirstSeeds() {
-        assertSeedsPass(SwarmScenario.documents(DISKS), 1, LAST_QUICK_DOCUMENT_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, LAST_QUICK_DOCUMENT_SEED);
     }
 
     @Test
     @Tag("slow")
     void documentsKeepEachChangeOnceOnFurtherSeeds() {
-        assertSeedsPass(SwarmScenario.documents(DISKS), LAST_QUICK_DOCUMENT_SEED + 1, LAST_SLOW_DOCUMENT_SEED);
+        assertSeedsPass(
+                new SwarmScenario(DISKS, Bias.DOCUMENTS), LAST_QUICK_DOCUMENT_SEED + 1, LAST_SLOW_DOCUMENT_SEED);
     }
 
     @Test
     void consumersEndWithACopyOfTheStoreOnTheFirstSeeds() {
-        assertSeedsPass(SwarmScenario.feed(DISKS), 1, LAST_QUICK_FEED_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, LAST_QUICK_FEED_SEED);
     }
 
     @Test
     @Tag("slow")
     void consumersEndWithACopyOfTheStoreOnFurtherSeeds() {
-        assertSeedsPass(SwarmScenario.feed(DISKS), LAST_QUICK_FEED_SEED + 1, LAST_SLOW_FEED_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), LAST_QUICK_FEED_SEED + 1, LAST_SLOW_FEED_SEED);
     }
 
     @Test
     void regionsKeepTheirGuaranteesOnTheFirstSeeds() {
-        assertSeedsPass(SwarmScenario.regions(DISKS), 1, LAST_QUICK_REGION_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, LAST_QUICK_REGION_SEED);
     }
 
     @Test
     @Tag("slow")
     void regionsKeepTheirGuaranteesOnFurtherSeeds() {
-        assertSeedsPass(SwarmScenario.regions(DISKS), LAST_QUICK_REGION_SEED + 1, LAST_SLOW_REGION_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), LAST_QUICK_REGION_SEED + 1, LAST_SLOW_REGION_SEED);
     }
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {
@@ -112,16 +112,6 @@ class SwarmSimTest {
         assertThat(new SwarmScenario().run(5, 100, Trace.hashOnly()).traceHash())
                 .isEqualTo(first);
         assertThat(swarm.run(6, 100, Trace.hashOnly()).traceHash()).isNotEqualTo(first);
-    }
-
-    /** With an even seed, half of the clients use client streams. */
-    private void assertSeedsPass(long first, long last) {
-        assertThat(LongStream.rangeClosed(first, last)
-                        .parallel()
-                        .mapToObj(seed -> failure(seed % 2 == 0 ? streams : swarm, seed))
-                        .filter(Objects::nonNull)
-                        .toList())
-                .isEmpty();
     }
 
     /** Runs one seed. Returns the command that reproduces it and its violations, or {@code null} if it passed. */

@@ -1,0 +1,73 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.runtime.Randomness;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** The feature that a scenario favours. Every bias still draws from all features and faults. */
+public enum Bias {
+    /** The default swarm, which can generate every plan that the other biases can. */
+    NONE,
+    /** Half of the clients use client streams in every seed. */
+    STREAMS,
+    /** Most operations are on strong keys. Every other seed has disk faults. */
+    STRONG,
+    /** Most operations are on documents. Four seeds in five purge. */
+    DOCUMENTS,
+    /** Several consumers follow change feeds, and segments are small. Three seeds in five purge. */
+    FEED,
+    /** Every seed has several regions, or may add one or change its N. */
+    REGIONS;
+
+    /** The scenario's name on the command line. */
+    public String scenario() {
+        return this == NONE ? "swarm" : name().toLowerCase(Locale.ROOT);
+    }
+
+    private boolean favoursAWorkload() {
+        return this == STRONG || this == DOCUMENTS || this == FEED;
+    }
+
+    /** Draws the workload that dominates one seed; {@link #NONE} for an even mix. */
+    Bias drawWorkload(Randomness random) {
+        if (favoursAWorkload()) {
+            return this;
+        }
+        return switch (random.nextInt(12)) {
+            case 0 -> STRONG;
+            case 1 -> DOCUMENTS;
+            case 2 -> FEED;
+            default -> NONE;
+        };
+    }
+
+    boolean drawRegions(Randomness random) {
+        return this == REGIONS || random.nextInt(5) < (favoursAWorkload() ? 1 : 2);
+    }
+
+    boolean drawStreams(Randomness random) {
+        return this == STREAMS || random.nextInt(4) == 0;
+    }
+
+    /** The coverage events that may be rare with this bias. */
+    Set<CoverageEvent> optionalEvents() {
+        Set<CoverageEvent> optional = switch (this) {
+            case STRONG -> EnumSet.complementOf(CoverageEvent.ofStrongKeys());
+            case DOCUMENTS -> EnumSet.complementOf(CoverageEvent.ofDocuments());
+            case FEED -> EnumSet.complementOf(CoverageEvent.ofFeeds());
+            case REGIONS -> EnumSet.complementOf(CoverageEvent.ofRegions());
+            case NONE, STREAMS ->
+                EnumSet.of(
+                        CoverageEvent.RESTORE_UNMARKED,
+                        CoverageEvent.STRONG_MAJORITIES_SURVIVED,
+                        CoverageEvent.CURSOR_TOO_OLD,
+                        CoverageEvent.STALE_KEY_DISCARDED,
+                        CoverageEvent.REGION_RECOVERED,
+                        CoverageEvent.REGION_RESTORED);
+        };
+        optional.add(CoverageEvent.PATCH_COPY_STRAYED);
+        return optional;
+    }
+}
