@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates, lists and deletes cluster snapshots, which have one part on each node's disk.",
             "gramme snapshot restore PART DIR turns a part into a data directory for starting a node.",
+            "gramme snapshot mark-restored DIR marks a data directory that was rolled back by a volume snapshot.",
             "gramme snapshot export PART... > FILE exports the data of all parts for gramme import."
         })
 public final class SnapshotCommand {

@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code config check|print [--show-origin]} validates or prints the effective configuration.
  *   <li>{@code health} checks whether the node is ready.
  *   <li>{@code snapshot restore|export} turns snapshots into a data directory or into lines for an import.
+ *   <li>{@code snapshot mark-restored} marks a data directory that was rolled back by other means.
  * </ul>
  *
  * <p>Exit codes: 0 after a requested stop, 1 if the node could not start or had to stop, 2 for a usage error.
@@ -53,6 +54,7 @@ public final class Main {
                    gramme config check|print [--show-origin] [-c gramme.yaml] [--section.key VALUE ...]
                    gramme health [-c gramme.yaml] [--section.key VALUE ...]
                    gramme snapshot restore SNAPSHOT DIRECTORY
+                   gramme snapshot mark-restored DIRECTORY
                    gramme snapshot export SNAPSHOT... > FILE
             settings: docs/reference/configuration.md""";
 

@@ -63,6 +63,7 @@ record NodeDisk(
         byte[] lagReports,
         List<PromiseStore.Entry> promises) {
     static final String META = "meta";
+    static final String LOCK = META + "/LOCK";
 
     private static final long LEAST_FREE_BYTES = 1 << 20;
 
@@ -144,7 +145,7 @@ record NodeDisk(
         if (difference != null) {
             throw new IOException(difference + ": correct the file and start again");
         }
-        AutoCloseable lock = files.lock(META + "/LOCK");
+        AutoCloseable lock = files.lock(LOCK);
         try {
             return open(config, ports, new Opening(hooks, lock, ring));
         } catch (IOException | RuntimeException fault) {

@@ -15,8 +15,14 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +32,8 @@ import java.util.stream.Collectors;
 /**
  * Offline snapshot commands. {@code snapshot restore SNAPSHOT DIRECTORY} turns an empty directory into a node's data
  * directory, verifying every byte. {@code snapshot export SNAPSHOT...} writes the contents of a cluster snapshot's
- * parts as lines for an import.
+ * parts as lines for an import. {@code snapshot mark-restored DIRECTORY} marks a data directory that was rolled back by
+ * other means.
  */
 final class SnapshotCommand {
     private static final int OK = 0;
@@ -42,6 +49,11 @@ final class SnapshotCommand {
         if (command.equals("restore") && arguments.size() == 3) {
             return restore(path(arguments.get(1)), path(arguments.get(2)), out, errors);
         }
+        if (command.equals("mark-restored")
+                && arguments.size() == 2
+                && !arguments.get(1).startsWith("-")) {
+            return markRestored(path(arguments.get(1)), out, errors);
+        }
         if (command.equals("export") && arguments.size() > 1) {
             List<Path> folders = arguments.subList(1, arguments.size()).stream()
                     .map(SnapshotCommand::path)
@@ -49,6 +61,7 @@ final class SnapshotCommand {
             return export(folders, clock, out, errors);
         }
         errors.println("usage: gramme snapshot restore SNAPSHOT DIRECTORY");
+        errors.println("       gramme snapshot mark-restored DIRECTORY");
         errors.println("       gramme snapshot export SNAPSHOT... > FILE");
         return USAGE;
     }
@@ -81,6 +94,42 @@ final class SnapshotCommand {
         }
         out.println(target + " is restored; " + place.nextStep());
         return OK;
+    }
+
+    private static int markRestored(Path directory, PrintStream out, PrintStream errors) {
+        Path identity = directory.resolve(NodeDisk.META).resolve(NodeDisk.Cell.IDENTITY.file());
+        if (Files.notExists(identity) || !Files.isDirectory(directory)) {
+            errors.println("gramme: " + directory + " is not a data directory, because it has no "
+                    + directory.relativize(identity) + "; pass the path in node.dataDir");
+            return FAILED;
+        }
+        try {
+            if (isInUse(directory)) {
+                errors.println("gramme: a node is running on " + directory + "; stop it first");
+                return FAILED;
+            }
+            Restore.mark(new NioFiles(directory));
+            // The node must be able to read a marker that root has written.
+            Files.getFileAttributeView(
+                            directory.resolve(Restore.MARK), FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(identity));
+        } catch (IOException fault) {
+            errors.println("gramme: " + directory + " could not be marked: " + FileErrors.words(fault));
+            return FAILED;
+        }
+        out.println(directory + " is marked as restored; mark every other rolled-back directory, then start the nodes");
+        return OK;
+    }
+
+    /** Tests the node's lock without creating its file, which could then belong to the wrong user. */
+    private static boolean isInUse(Path directory) throws IOException {
+        try (FileChannel lock = FileChannel.open(directory.resolve(NodeDisk.LOCK), StandardOpenOption.WRITE)) {
+            return lock.tryLock() == null;
+        } catch (OverlappingFileLockException heldByThisProcess) {
+            return true;
+        } catch (NoSuchFileException neverStarted) {
+            return false;
+        }
     }
 
     private static void tellWhatItIs(NioFiles from, NioFiles to, PrintStream errors) throws IOException {

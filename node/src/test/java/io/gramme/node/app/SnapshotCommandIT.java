@@ -229,6 +229,42 @@ class SnapshotCommandIT {
     }
 
     @Test
+    void marksAStoppedDirectoryForItsOwner(@TempDir Path directory) throws IOException {
+        assertThat(run("restore", FOLDERS.get(0), directory.toString())).isZero();
+        Path mark = directory.resolve("RESTORED");
+        byte[] afterRestore = Files.readAllBytes(mark);
+        Files.delete(mark);
+        Path identity = directory.resolve("meta/identity");
+        if (Files.getAttribute(identity, "unix:uid").equals(0)) {
+            Files.setAttribute(identity, "unix:uid", 4711);
+        }
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(run("mark-restored", directory.toString())).isZero();
+            assertThat(mark).hasBinaryContent(afterRestore);
+            assertThat(Files.getOwner(mark)).isEqualTo(Files.getOwner(identity));
+        }
+    }
+
+    @Test
+    void refusesToMarkARunningNodeASnapshotOrAnotherDirectory(@TempDir Path other) {
+        Path snapshot = Path.of(FOLDERS.get(0));
+        Map.of(
+                        snapshot.getParent().getParent(),
+                        "stop it first",
+                        snapshot,
+                        "this directory is a snapshot",
+                        other,
+                        "is not a data directory")
+                .forEach((directory, cause) -> {
+                    errors.reset();
+                    assertThat(run("mark-restored", directory.toString())).isEqualTo(1);
+                    assertThat(errors.toString()).contains(cause);
+                    assertThat(directory.resolve("RESTORED")).doesNotExist();
+                });
+    }
+
+    @Test
     void whatIsNoSnapshotIsNamed(@TempDir Path directory) {
         assertThat(export(List.of(directory.toString()))).isEqualTo(1);
         assertThat(errors.toString()).contains(directory + " is not a snapshot part");

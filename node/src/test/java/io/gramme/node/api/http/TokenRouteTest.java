@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
-import io.gramme.node.base.runtime.DurableCell;
+import io.gramme.node.store.storage.engine.Restore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -329,7 +329,7 @@ class TokenRouteTest {
     void auditsARestoreFromASnapshot() throws IOException {
         createRoot();
         cluster.nodes().stop(1);
-        new DurableCell(cluster.nodes().disk(1), "", "RESTORED").write(new byte[] {1});
+        Restore.mark(cluster.nodes().disk(1));
         cluster.startNodes(1);
         cluster.await(
                 "it is told",

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 public final class Restore {
     /** The marker file, which exists from the restore until the node has handled it. */
-    static final String MARK = "RESTORED";
+    public static final String MARK = "RESTORED";
 
     private static final byte UNFINISHED = 0;
     private static final byte FINISHED = 1;
@@ -49,6 +49,17 @@ public final class Restore {
         }
         to.forceDirectory("");
         mark.write(new byte[] {FINISHED});
+    }
+
+    /**
+     * Marks a data directory that was rolled back by other means, such as a volume snapshot. No node may be using it.
+     *
+     * @throws IOException if the directory is a snapshot or an unfinished restore
+     */
+    public static void mark(Files files) throws IOException {
+        if (!isRestored(files)) {
+            new DurableCell(files, "", MARK).write(new byte[] {FINISHED});
+        }
     }
 
     /**
