@@ -4,6 +4,7 @@ import io.gramme.node.base.background.BackgroundBudget;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
@@ -35,7 +36,7 @@ public final class Inspection {
 
     /** Whether the node trusts its copy of a partition, which it does not for a while after a restore or damage. */
     public boolean trusts(int partition) {
-        return node.shards.get(division.of(partition)).trust().canVoteNotFound(partition);
+        return node.shards.get(division.of(partition)).trust().allows(partition, ReplicaUse.REPORT_ABSENCE);
     }
 
     /** Whether the node counts in the quorums of a partition's strong keys. */

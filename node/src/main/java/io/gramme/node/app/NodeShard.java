@@ -297,7 +297,8 @@ final class NodeShard {
      * receive cluster views and stop in reverse order. Call before anything runs.
      */
     void assemble(ShardRebalancer moves) {
-        coordinator.trust(ShardAdapters.readTrust(trust, moves));
+        trust.unsettledIf(moves::isUnsettled);
+        coordinator.trust(trust);
         takesLive = key -> moves.takesRecords(partitions.of(key.hash()));
         strong = new ShardStrong(
                 coordinator,
@@ -344,7 +345,6 @@ final class NodeShard {
         purge.open(
                 new ShardPurge.Store(store.records(), store.trees(), store.tidy(), strong()::mayPurge),
                 moves::isUnsettled,
-                trust::canVoteNotFound,
                 own);
     }
 
@@ -435,7 +435,7 @@ final class NodeShard {
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
         mine.takesLive(takesLive);
-        mine.holdsBack(key -> trust.holdsBack(partitions.of(key.hash())));
+        mine.trust(trust, partitions);
         mine.onDiscarded(versions -> {
             for (int i = 0; i < versions; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();
@@ -460,7 +460,7 @@ final class NodeShard {
                 durable);
         return new ShardHandoff(
                 new Hints.Ports(ports.clock(), loop.timers(), ports.metrics().handoff(), repair.exchanges()::markDue),
-                new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust::holdsBack),
+                new HintDelivery.Ports(ports.clock(), loop.timers(), transport, views, budget(), trust),
                 settings);
     }
 

@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.coordinator.shard.TargetMisses;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.rebalance.PurgeHorizons;
@@ -22,21 +21,6 @@ final class ShardAdapters {
             @Override
             public void note(int partition, Consumer<Boolean> onNoted) {
                 onNoted.accept(moves.noteMissed(partition));
-            }
-        };
-    }
-
-    /** An owner that is still reinstating its retired records must not report them as missing. */
-    static ReadTrust readTrust(ReadTrust disk, ShardRebalancer moves) {
-        return new ReadTrust() {
-            @Override
-            public boolean canVote(int partition) {
-                return disk.canVote(partition);
-            }
-
-            @Override
-            public boolean canVoteNotFound(int partition) {
-                return disk.canVoteNotFound(partition) && !moves.isUnsettled(partition);
             }
         };
     }

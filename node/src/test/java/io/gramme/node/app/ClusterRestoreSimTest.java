@@ -8,6 +8,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.engine.Engine;
 import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.node.store.storage.engine.SnapshotCompanion;
@@ -232,7 +233,8 @@ class ClusterRestoreSimTest {
         Process restored = restart(nodes, List.of(disk), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
         assertThat(restored.node.identity().current().generation()).isPositive();
-        assertThat(restored.node.shards.get(0).trust().canVote(0)).isFalse();
+        assertThat(restored.node.shards.get(0).trust().allows(0, ReplicaUse.SERVE_RECORD))
+                .isFalse();
     }
 
     /** It knows after its restart, too, that the others went on without it. */

@@ -103,7 +103,7 @@ public final class PurgeScene {
         write(at, key, new Mutation.Delete(now(at), true), null);
     }
 
-    private void write(int at, Key key, Mutation mutation, @Nullable CausalContext context) {
+    void write(int at, Key key, Mutation mutation, @Nullable CausalContext context) {
         WriteRequest request =
                 new WriteRequest(key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write");
         List<WriteResult> results = new ArrayList<>();

@@ -21,6 +21,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Trees;
@@ -159,7 +160,7 @@ class RepairSimTest {
         cluster.run(Duration.ofSeconds(20));
         assertThat(node.node.identity().current().generation()).isEqualTo(1);
         assertThat(trust.untrusted()).as("one owner is out of reach").hasSize(16);
-        assertThat(trust.canVote(3)).isFalse();
+        assertThat(trust.allows(3, ReplicaUse.SERVE_RECORD)).isFalse();
         // What it holds is no vote, neither where another node asks nor where it asks itself.
         for (Process asked : List.of(nodes.get(1), node)) {
             assertThat(read(cluster, asked, keys.get(0), 3)).isNotInstanceOf(ReadResult.Found.class);
@@ -173,7 +174,7 @@ class RepairSimTest {
         assertThat(after.untrusted()).as("doubts outlive the process").hasSize(16);
         cluster.net.heal();
         cluster.runUntil("trusted", () -> after.untrusted().isEmpty());
-        assertThat(after.canVote(3)).isTrue();
+        assertThat(after.allows(3, ReplicaUse.SERVE_RECORD)).isTrue();
         assertThat(keys).allMatch(key -> holds(again, key));
     }
 
@@ -197,7 +198,7 @@ class RepairSimTest {
             node.node.control().execute(() -> node.node.membership().onDamage());
         }
         cluster.run(Duration.ofMillis(500));
-        assertThat(nodes).anyMatch(node -> !node.node.shards.get(0).trust().canVote(3));
+        assertThat(nodes).anyMatch(node -> !node.node.shards.get(0).trust().allows(3, ReplicaUse.SERVE_RECORD));
         cluster.runUntil(
                 "all trusted",
                 () -> nodes.stream()

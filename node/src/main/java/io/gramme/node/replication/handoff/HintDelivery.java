@@ -21,6 +21,8 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaTrust;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -32,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,7 @@ public final class HintDelivery {
     /**
      * The dependencies of a shard's hint delivery. All are confined to the shard's event loop.
      *
-     * @param holdsBack whether a partition's hints must wait because they may predate purges
+     * @param trust decides whether a partition's hints must wait because they may predate purges
      */
     public record Ports(
             Clock clock,
@@ -86,7 +87,7 @@ public final class HintDelivery {
             Transport transport,
             ClusterViews views,
             Background background,
-            IntPredicate holdsBack) {}
+            ReplicaTrust trust) {}
 
     public HintDelivery(Hints hints, Ports ports, HandoffSettings settings) {
         this.hints = hints;
@@ -188,7 +189,8 @@ public final class HintDelivery {
             target.rest(now() + REST_NANOS);
             return 0;
         }
-        if (!hints.counts().keeps(target.node, partition) || ports.holdsBack().test(partition)) {
+        if (!hints.counts().keeps(target.node, partition)
+                || !ports.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
             target.nextPartition();
             return 0;
         }

@@ -2,13 +2,17 @@ package io.gramme.node.replication.purge;
 
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
+import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +53,7 @@ public final class LedgerCopy {
     }
 
     /**
-     * Copies one partition's entries, and removes the local versions that they cover.
+     * Copies one partition's entries and purge horizon, and removes the local versions that the entries cover.
      *
      * @param onEnd called once unless the node stops, possibly within this call, with whether all entries are fsynced
      *     here; if not, the copy must be restarted
@@ -84,7 +88,7 @@ public final class LedgerCopy {
                     if (!(reply instanceof Page page)) {
                         job.onEnd.accept(false);
                     } else if (after == null && page.items().isEmpty()) {
-                        job.onEnd.accept(true);
+                        copyHorizon(job);
                     } else {
                         awaitBudget(job, page);
                     }
@@ -108,10 +112,30 @@ public final class LedgerCopy {
             last = item.key();
         }
         if (page.last() || last == null) {
-            records.storage().force(() -> unlessStopped(() -> job.onEnd.accept(true)));
+            records.storage().force(() -> unlessStopped(() -> copyHorizon(job)));
         } else {
             request(job, last);
         }
+    }
+
+    /** The horizon comes last, so that it covers the entries that the owner has dropped during the copy. */
+    private void copyHorizon(Job job) {
+        Ring ring = Invariants.present(ports.views().current().ring(), "a ring is never forgotten");
+        TreeSumsRequest request = new TreeSumsRequest(job.partition, ring.epoch(), TreeSumsRequest.PURGE_HORIZON);
+        peers.ask(
+                ring,
+                job.owner,
+                request,
+                reply -> unlessStopped(() -> {
+                    if (reply instanceof TreeSums sums) {
+                        long horizon = sums.sums().length < Long.BYTES
+                                ? 0
+                                : ByteBuffer.wrap(sums.sums()).getLong();
+                        adoptHorizon(job.partition, horizon, () -> job.onEnd.accept(true));
+                    } else {
+                        job.onEnd.accept(false);
+                    }
+                }));
     }
 
     private void unlessStopped(Runnable step) {

@@ -20,6 +20,7 @@ import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -50,27 +51,20 @@ final class PurgeReplica {
     private final Clock clock;
     private final PurgeLedger ledger;
     private final IntPredicate unsettled;
-    private final PurgeHistory past;
+    private final PurgeHorizon horizons;
     private final Folds folds;
     private RecordStore records;
     private Runnable onFolded = () -> {};
     private BiPredicate<Key, StoredRecord> mayPurgeStrong = (key, stored) -> false;
 
-    /**
-     * Evidence of purges that are no longer in the ledger.
-     *
-     * @param trusted whether this node may report a record of a partition as unknown
-     */
-    record PurgeHistory(PurgeHorizon horizon, IntPredicate trusted) {}
-
     /** @param unsettled whether this node has data of a partition, in any key space, that its owners may lack */
     PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled) {
-        this(clock, ledger, records, unsettled, new PurgeHistory(PurgeHorizon.NONE, partition -> true));
+        this(clock, ledger, records, unsettled, PurgeHorizon.NONE);
     }
 
-    /** @param past determines which records may have been purged */
-    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled, PurgeHistory past) {
-        this.past = past;
+    /** @param horizons determine which records may have been purged */
+    PurgeReplica(Clock clock, PurgeLedger ledger, RecordStore records, IntPredicate unsettled, PurgeHorizon horizons) {
+        this.horizons = horizons;
         this.unsettled = unsettled;
         this.clock = clock;
         this.folds = new Folds(clock);
@@ -105,7 +99,7 @@ final class PurgeReplica {
     private Holding judge(PurgeItem item) {
         Storage storage = records.storage();
         Storage.HeaderOutcome outcome = storage.header(Space.LIVE, item.key());
-        if (outcome instanceof Unreadable) {
+        if (outcome instanceof Unreadable || !records.allows(item.key(), ReplicaUse.CONFIRM_PURGE)) {
             return Holding.NOT_NOW;
         }
         Holding ofFold = folds.judge(records, item);
@@ -276,7 +270,7 @@ final class PurgeReplica {
     }
 
     long horizon(int partition) {
-        return past.horizon().newest(partition);
+        return horizons.newest(partition);
     }
 
     private PurgeCheckResult recall(int partition, PurgeCheckItem item) {
@@ -286,23 +280,31 @@ final class PurgeReplica {
         }
         boolean here = outcome instanceof HeaderFound;
         if (outcome instanceof HeaderFound found && found.header().versionHash() == item.versionHash()) {
-            return PurgeCheckResult.KNOWN;
+            return known(item);
         }
         if (here && item.key().isStrong()) {
             // Positions decide which of the two records stays.
-            return PurgeCheckResult.KNOWN;
+            return known(item);
         }
         if (here && item.dots().length == 0) {
             return PurgeCheckResult.OTHER;
         }
         if (here && records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held) {
             if (covers(held.stored().record(), item)) {
-                return PurgeCheckResult.KNOWN;
+                return known(item);
             }
         } else if (here) {
             return PurgeCheckResult.NOT_NOW;
         }
         return unknown(partition, item);
+    }
+
+    /**
+     * A copy that is itself from a backup abstains, because it may hold the same purged record. It does not refuse, so
+     * the check also ends if all owners were restored.
+     */
+    private PurgeCheckResult known(PurgeCheckItem item) {
+        return records.allows(item.key(), ReplicaUse.WITNESS) ? PurgeCheckResult.KNOWN : PurgeCheckResult.NEW;
     }
 
     private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
@@ -312,9 +314,9 @@ final class PurgeReplica {
             return PurgeCheckResult.PURGED;
         }
         // A strong key's record that was never chosen can have a later timestamp than the tombstone that outranked it.
-        long horizon = past.horizon().newest(partition);
-        boolean mayBePurged =
-                past.trusted().test(partition) && (item.key().isStrong() ? horizon > 0 : item.hlc() <= horizon);
+        long horizon = horizons.newest(partition);
+        boolean mayBePurged = records.allows(item.key(), ReplicaUse.REPORT_ABSENCE)
+                && (item.key().isStrong() ? horizon > 0 : item.hlc() <= horizon);
         return mayBePurged ? PurgeCheckResult.BEHIND_HORIZON : PurgeCheckResult.NEW;
     }
 

@@ -72,7 +72,6 @@ public final class PurgeService {
      * The dependencies of the service. All are confined to the shard's event loop.
      *
      * @param contents a fingerprint of a partition's live keys, which changes whenever they do
-     * @param trusted whether this node may report a record of a partition as unknown
      * @param tidy makes the store reclaim the space of removed records now; callable from any thread
      * @param unsettled whether this node has data of a partition, in any key space, that its owners may lack
      */
@@ -83,7 +82,7 @@ public final class PurgeService {
             ClusterViews views,
             IntToLongFunction contents,
             IntPredicate unsettled,
-            IntPredicate trusted,
+
             Background background,
             PurgeHorizon horizon,
             Runnable tidy,
@@ -100,12 +99,7 @@ public final class PurgeService {
         this.ledger = ledger;
         this.records = records;
         this.partitions = partitions.clone();
-        this.replica = new PurgeReplica(
-                ports.clock(),
-                ledger,
-                records,
-                ports.unsettled(),
-                new PurgeReplica.PurgeHistory(ports.horizon(), ports.trusted()));
+        this.replica = new PurgeReplica(ports.clock(), ledger, records, ports.unsettled(), ports.horizon());
         replica.onFolded(ports.metrics()::folded);
         replica.foldAt(this::foldMillis);
         this.peers = ports.peers();

@@ -89,10 +89,9 @@ public final class ShardPurge {
      * Sets or replaces the shard's records. The first call starts purging.
      *
      * @param unsettled whether this node has data of a partition that its owners may lack
-     * @param trusted whether this node may report a record of a partition as unknown
      * @param own this shard's partitions, ascending
      */
-    public void open(Store store, IntPredicate unsettled, IntPredicate trusted, int[] own) {
+    public void open(Store store, IntPredicate unsettled, int[] own) {
         if (service != null) {
             service.actAs(store.records());
             return;
@@ -104,7 +103,6 @@ public final class ShardPurge {
                 ports.views(),
                 partition -> rootOf(store.trees().tree(partition)),
                 unsettled,
-                trusted,
                 ports.background(),
                 ports.horizon(),
                 store.tidy(),

@@ -2,6 +2,7 @@ package io.gramme.node.replication.rebalance;
 
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.rebalance.PartitionRole.State;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Ring;
@@ -151,7 +152,7 @@ final class FormerOwnerCleanup {
             case REINSTATING -> LocalSweep.Kind.REINSTATE;
             default -> null;
         };
-        if (store.trust().holdsBack(partition)) {
+        if (!store.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
             return;
         }
         if (state == State.REINSTATING && !reviewed.contains(partition)) {

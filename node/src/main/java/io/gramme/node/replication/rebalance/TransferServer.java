@@ -18,6 +18,7 @@ import io.gramme.node.replication.rebalance.PartitionRole.State;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
@@ -76,7 +77,8 @@ final class TransferServer {
         } else if (epoch.isAfter(ring.epoch())) {
             ports.views().wantRing(epoch, responder.from());
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else if (roles.of(partition).state() != State.OWNER || open.trust().holdsBack(partition)) {
+        } else if (roles.of(partition).state() != State.OWNER
+                || !open.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         } else {
             return open;

@@ -158,7 +158,7 @@ final class RegionLink {
     }
 
     private boolean mayPush(int partition) {
-        return shared.parts.isChecked(ports.views().current(), partition);
+        return shared.parts.isChecked(partition);
     }
 
     private boolean canPush(ClusterView view, Ring ring, int partition) {

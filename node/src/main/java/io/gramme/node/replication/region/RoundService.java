@@ -124,7 +124,7 @@ final class RoundService {
         if (!owners || request.epoch().packed() < ring.changedAt(partition)) {
             return new Refusal.StaleRing(ring.epoch(), NO_DELTA);
         }
-        return parts.isChecked(view, partition) ? null : new NotServed(Reason.NOT_READY);
+        return parts.isChecked(partition) ? null : new NotServed(Reason.NOT_READY);
     }
 
     /** A key of another partition may belong to another shard. */

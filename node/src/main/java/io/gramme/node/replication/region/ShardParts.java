@@ -1,11 +1,11 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.purge.PurgeHorizon;
 import io.gramme.node.replication.repair.AntiEntropy;
 import io.gramme.node.replication.restore.ShardTrust;
+import io.gramme.node.store.storage.ReplicaUse;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +24,13 @@ public record ShardParts(
         Supplier<@Nullable Hints> hints,
         IntPredicate unsettled) {
     /** Whether this node's copy is known to hold no records from a backup that may have been purged since. */
-    boolean isChecked(ClusterView view, int partition) {
-        return view.isDiskConfirmed() && !trust.holdsBack(partition);
+    boolean isChecked(int partition) {
+        return trust.allows(partition, ReplicaUse.SEND_RECORDS);
     }
 
     /** Whether this node's copy holds every write that this node has acknowledged. */
     boolean isTrusted(int partition) {
-        return trust.canVoteNotFound(partition) && !unsettled.test(partition);
+        return trust.allows(partition, ReplicaUse.REPORT_ABSENCE);
     }
 
     /** Whether this node may have records of a partition that it must still deliver to the selected nodes. */

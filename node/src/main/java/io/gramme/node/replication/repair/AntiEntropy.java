@@ -187,7 +187,7 @@ public final class AntiEntropy {
     public void exchange(int partition, int peer, Task task, Consumer<ExchangeResult> onEnd) {
         Pair pair = new Pair(partition, peer);
         if (!mayCompare.test(partition)) {
-            onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore"));
+            onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore or restart"));
             return;
         }
         if (asked >= MOST_ASKED || running.containsKey(pair)) {

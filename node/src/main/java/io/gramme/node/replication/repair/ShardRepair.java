@@ -5,6 +5,7 @@ import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.repair.AntiEntropy.PairView;
 import io.gramme.node.replication.restore.ShardTrust;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -53,7 +54,7 @@ public final class ShardRepair implements Scrubber.Listener {
         this.audit = new Scrubber(ports, settings.auditInterval, this);
         this.damaged = new DamagedRecords(ports, this::onRescued);
         exchanges.onRound(this::onRound);
-        exchanges.mayCompare(partition -> !trust.holdsBack(partition));
+        exchanges.mayCompare(partition -> trust.allows(partition, ReplicaUse.SEND_RECORDS));
         trust.onDue(exchanges::markDue);
     }
 

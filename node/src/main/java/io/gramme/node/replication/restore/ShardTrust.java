@@ -11,13 +11,15 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
 import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
-import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.replication.purge.LedgerCopy;
 import io.gramme.node.replication.purge.PurgePeers;
 import io.gramme.node.replication.restore.PartitionTrust.Level;
 import io.gramme.node.replication.restore.RestoredCheck.Check;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaState;
+import io.gramme.node.store.storage.ReplicaTrust;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
@@ -27,14 +29,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which of a shard's partitions are trusted after a restore. Reads, repair and rebalancing check it first.
- * Confined to the shard's event loop.
+ * Tracks the {@link ReplicaState} of a shard's partitions, and makes restored and damaged ones trusted again. Every use
+ * of a copy is decided by {@link #allows}. Confined to the shard's event loop.
  */
-public final class ShardTrust implements ReadTrust {
+public final class ShardTrust implements ReplicaTrust {
     private static final long RETRY_MILLIS = 2_000;
 
     /** The number of partitions that are processed at a time if the other owners may be in other regions. */
@@ -52,6 +55,7 @@ public final class ShardTrust implements ReadTrust {
     private @Nullable LedgerCopy ledgerCopy;
     private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
+    private IntPredicate unsettled = partition -> false;
     private int toldUntrusted;
     private boolean returned;
     private boolean returnedLate;
@@ -96,11 +100,10 @@ public final class ShardTrust implements ReadTrust {
     }
 
     private CopyState stateOf(int partition) {
-        return switch (trust.level(partition)) {
-            case FULL -> CopyState.TRUSTED;
-            case NO_ABSENCE -> CopyState.DAMAGED;
-            case NOTHING -> holdsBack(partition) ? CopyState.UNCHECKED : CopyState.CHECKED;
-        };
+        if (allows(partition, ReplicaUse.SERVE_RECORD)) {
+            return allows(partition, ReplicaUse.REPORT_ABSENCE) ? CopyState.TRUSTED : CopyState.DAMAGED;
+        }
+        return allows(partition, ReplicaUse.WITNESS) ? CopyState.CHECKED : CopyState.UNCHECKED;
     }
 
     private int lanes() {
@@ -167,7 +170,7 @@ public final class ShardTrust implements ReadTrust {
     }
 
     /**
-     * Copies the purge ledger entries that this node lacks from another owner.
+     * Copies the purge ledger entries that this node lacks from another owner, and its purge horizon.
      *
      * @param onEnd called once, possibly within this call, with whether the copy completed; if not, it must be restarted
      */
@@ -184,7 +187,7 @@ public final class ShardTrust implements ReadTrust {
         stopped = true;
     }
 
-    /** Whether the partition's data must not be exposed to other nodes yet. */
+    /** Whether the partition is {@link ReplicaState#UNCHECKED}. */
     public boolean holdsBack(int partition) {
         return restored.holdsBack(partition);
     }
@@ -195,13 +198,24 @@ public final class ShardTrust implements ReadTrust {
     }
 
     @Override
-    public boolean canVote(int partition) {
-        return trust.level(partition) != Level.NOTHING;
+    public boolean allows(int partition, ReplicaUse use) {
+        return diskState(partition).allows(use)
+                && (ReplicaState.UNCONFIRMED.allows(use)
+                        || ports.views().current().isDiskConfirmed())
+                && (ReplicaState.UNSETTLED.allows(use) || !unsettled.test(partition));
     }
 
-    @Override
-    public boolean canVoteNotFound(int partition) {
-        return ports.views().current().isDiskConfirmed() && trust.level(partition) == Level.FULL;
+    private ReplicaState diskState(int partition) {
+        return switch (trust.level(partition)) {
+            case FULL -> ReplicaState.TRUSTED;
+            case NO_ABSENCE -> ReplicaState.DAMAGED;
+            case NOTHING -> holdsBack(partition) ? ReplicaState.UNCHECKED : ReplicaState.CHECKED;
+        };
+    }
+
+    /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
+    public void unsettledIf(IntPredicate test) {
+        unsettled = test;
     }
 
     /**

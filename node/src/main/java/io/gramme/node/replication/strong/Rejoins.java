@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
@@ -165,7 +166,7 @@ final class Rejoins {
                 && !parts.promises().isComplete(partition, StrongAcceptor.home(route.ring()))
                 && parts.acceptor().takesPart(partition)
                 // Until then, records that others have purged may be left on a restored disk.
-                && parts.shard().trust().canVoteNotFound(partition)
+                && parts.shard().trust().allows(partition, ReplicaUse.VOTE)
                 && (route.ring().isOwner(partition, route.view().selfIndex())
                         || ports.moves().hasCopied(partition));
     }

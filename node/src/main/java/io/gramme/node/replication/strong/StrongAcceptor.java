@@ -25,6 +25,7 @@ import io.gramme.node.store.causality.StrongState;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -94,14 +95,13 @@ final class StrongAcceptor {
         Ring ring = view.ring();
         return ring != null
                 && ring.regions().homeChange().from() == ring.region().id()
-                && view.isDiskConfirmed()
                 && hasKeptVotes(partition, ring.regions().homeChange().fromSince());
     }
 
     private boolean hasKeptVotes(int partition, long home) {
         return promises.isComplete(partition, home)
                 && promises.hasJoined(partition, home)
-                && shard.trust().canVoteNotFound(partition);
+                && shard.trust().allows(partition, ReplicaUse.VOTE);
     }
 
     RecordStore records() {

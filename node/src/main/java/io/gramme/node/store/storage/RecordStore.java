@@ -24,7 +24,9 @@ import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
+import io.gramme.ring.Partitions;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -64,7 +66,7 @@ public final class RecordStore {
     private Runnable onMarkerEnded = () -> {};
     private BiConsumer<Key, Entry> onExpiring = (key, entry) -> {};
     private Predicate<Key> takesLive = key -> true;
-    private Predicate<Key> heldBack = key -> false;
+    private BiPredicate<Key, ReplicaUse> allowed = (key, use) -> true;
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHandedOver = key -> {};
     private IntConsumer onDiscarded = versions -> {};
@@ -118,14 +120,19 @@ public final class RecordStore {
         takesLive = takes;
     }
 
-    /** Sets the filter for keys whose records come from a backup and may have been purged. Call it once, before use. */
-    public void holdsBack(Predicate<Key> unchecked) {
-        heldBack = unchecked;
+    /** Sets the source of {@link #allows}. Call it once, before use. */
+    public void trust(ReplicaTrust trust, Partitions partitions) {
+        allowed = (key, use) -> trust.allows(partitions.of(key.hash()), use);
+    }
+
+    /** Whether the state of the key's partition allows a use. */
+    public boolean allows(Key key, ReplicaUse use) {
+        return allowed.test(key, use);
     }
 
     /** Whether a record of this key, in any space, still awaits the check for purged records after a restore. */
     public boolean isUnchecked(Key key) {
-        return !key.isStrong() && heldBack.test(key);
+        return !key.isStrong() && !allows(key, ReplicaUse.BASE_WRITE);
     }
 
     /**

@@ -31,6 +31,7 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.memory.MemoryStorage;
 import io.gramme.ring.Epoch;
@@ -119,7 +120,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
                         this,
                         this,
                         background == null ? Background.unlimited(executor) : background,
-                        partition -> false),
+                        ReplicaTrust.FULL),
                 settings);
         onChange((before, after) -> delivery.onView(after));
         delivery.start();

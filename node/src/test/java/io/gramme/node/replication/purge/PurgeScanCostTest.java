@@ -42,7 +42,6 @@ class PurgeScanCostTest {
                     node,
                     partition -> changes++,
                     partition -> false,
-                    partition -> true,
                     Background.unlimited(node.executor),
                     PurgeHorizon.NONE,
                     () -> {},

@@ -108,7 +108,6 @@ class PurgedRecordCheckTest {
         purge.open(
                 new ShardPurge.Store(node.records, node.treed, () -> {}, (key, stored) -> false),
                 unsettled -> false,
-                trusted -> true,
                 new int[0]);
         PurgedRecordCheck.start(
                 ports(purge.peers()), new KeySpaceRecords(node.records, Space.LIVE), partition, ended::add);

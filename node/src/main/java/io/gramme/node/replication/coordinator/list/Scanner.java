@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
@@ -78,7 +79,7 @@ public final class Scanner {
         if (store == null
                 || store.records().storage().isClosed()
                 || !isOwner(scan.partition())
-                || !shard.trust().canVoteNotFound(scan.partition())) {
+                || !shard.trust().allows(scan.partition(), ReplicaUse.REPORT_ABSENCE)) {
             return null;
         }
         PageBuilder stretch = new PageBuilder(scan);

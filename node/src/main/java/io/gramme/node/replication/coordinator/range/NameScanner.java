@@ -10,6 +10,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -102,7 +103,7 @@ public final class NameScanner {
         boolean owner = ring != null
                 && partition < ring.shape().partitions().count()
                 && ring.isOwner(partition, view.selfIndex());
-        return store != null && owner && shard.trust().canVoteNotFound(partition)
+        return store != null && owner && shard.trust().allows(partition, ReplicaUse.REPORT_ABSENCE)
                 ? store.records().storage()
                 : null;
     }

@@ -28,6 +28,7 @@ import io.gramme.node.store.causality.StrongState;
 import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -116,10 +117,12 @@ public final class Explainer {
     }
 
     private KeyReplicaState.Vote vote(int partition) {
-        if (shard.trust().canVoteNotFound(partition)) {
+        if (shard.trust().allows(partition, ReplicaUse.REPORT_ABSENCE)) {
             return KeyReplicaState.Vote.FULL;
         }
-        return shard.trust().canVote(partition) ? KeyReplicaState.Vote.NO_ABSENCE : KeyReplicaState.Vote.NONE;
+        return shard.trust().allows(partition, ReplicaUse.SERVE_RECORD)
+                ? KeyReplicaState.Vote.NO_ABSENCE
+                : KeyReplicaState.Vote.NONE;
     }
 
     private static String named(Space space, String reason) {

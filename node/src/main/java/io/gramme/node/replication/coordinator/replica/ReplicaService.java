@@ -32,6 +32,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -311,7 +312,7 @@ public final class ReplicaService {
         if (!admit(read.partition(), read.rows(), responder, () -> onRead(read, durable, responder)) || store == null) {
             return;
         }
-        Reply reply = isMine(read.partition(), false) ? votes(store, read) : hinted(store, read.key());
+        Reply reply = vote(store, read);
         if (durable) {
             store.records().whenDurable(read.key(), () -> reply(responder, reply));
         } else {
@@ -319,28 +320,27 @@ public final class ReplicaService {
         }
     }
 
-    /** Serves a read as an owner. An untrusted copy is reported as unreadable, so that it does not count. */
-    private Reply votes(ShardStore store, ReplicaRead read) {
-        if (!shard.trust().canVote(read.partition())) {
-            return new ReadUnreadable(false);
+    /** An untrusted record or hint is reported as unreadable, so that it does not count. */
+    private Reply vote(ShardStore store, ReplicaRead read) {
+        boolean owner = isMine(read.partition(), false);
+        if (!shard.trust().allows(read.partition(), ReplicaUse.SERVE_RECORD)) {
+            return new ReadUnreadable(!owner);
         }
-        Reply reply = owned(store, read);
-        boolean denies = reply instanceof ReadAbsent && !shard.trust().canVoteNotFound(read.partition());
-        return denies ? new ReadUnreadable(false) : reply;
+        return owner ? owned(store, read) : hinted(store, read.key());
     }
 
     /**
      * Returns the stored bytes without decoding them. If the coordinator already has the same versions, the index entry
      * is sufficient and the record is not read.
      */
-    private static Reply owned(ShardStore store, ReplicaRead read) {
+    private Reply owned(ShardStore store, ReplicaRead read) {
         Storage.HeaderFound known = knownEntry(store, read);
         if (known != null) {
             return new ReadDigest(
                     OWNER, read.known(), known.payloadBytes(), known.header().hlc());
         }
         Storage.ReadOutcome outcome = store.records().storage().read(Space.LIVE, read.key());
-        if (outcome instanceof Storage.Absent) {
+        if (outcome instanceof Storage.Absent && shard.trust().allows(read.partition(), ReplicaUse.REPORT_ABSENCE)) {
             KeyRecord purged = store.records().purged(read.key());
             return purged == null ? new ReadAbsent(false) : new ReadRecord(OWNER, RecordCodec.encode(purged));
         }

@@ -35,12 +35,12 @@ import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
-import io.gramme.node.replication.coordinator.shard.ReadTrust;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.Gateway;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
@@ -174,7 +174,7 @@ public final class ShardCoordinator {
     }
 
     /** Sets the policy for which partitions count in reads. Call before serving. */
-    public void trust(ReadTrust trust) {
+    public void trust(ReplicaTrust trust) {
         shard.trust(trust);
     }
 

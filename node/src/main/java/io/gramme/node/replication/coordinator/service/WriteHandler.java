@@ -64,7 +64,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         } else if (store != null
                 && route.preferences().selfIsOwner()
                 && shard.mayIssueDots(route)
-                && !LocalWrites.holdsUnchecked(store, request.key())
+                && store.mayBaseWrite(request.key())
                 && !ForwardOperation.belongsToAnotherOwner(request, route)) {
             Consumer<WriteResult> end = ForwardOperation.elsewhereIfFull(local, route, request, onResult);
             local.start(store, route, request, end);

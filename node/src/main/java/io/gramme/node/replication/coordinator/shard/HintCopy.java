@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.OnDurable;
 import io.gramme.node.store.storage.Storage.Reservation;
@@ -41,6 +42,9 @@ final class HintCopy implements LocalCopy {
 
     @Override
     public Vote vote() {
+        if (!shard.trust().allows(obligation.partition(), ReplicaUse.SERVE_RECORD)) {
+            return new NoVote("its restored hints have not been checked yet");
+        }
         HintStore.Lookup lookup = hints.lookup(key);
         if (lookup instanceof HintStore.Held held) {
             return new Holds(held.owners(), held.stored().record(), 0);

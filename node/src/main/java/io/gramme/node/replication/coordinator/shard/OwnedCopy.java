@@ -8,6 +8,8 @@ import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.ReplicaTrust;
+import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -21,11 +23,11 @@ final class OwnedCopy implements LocalCopy {
     private static final int[] OWNER = {};
 
     private final ShardStore store;
-    private final ReadTrust trust;
+    private final ReplicaTrust trust;
     private final int partition;
     private final Key key;
 
-    OwnedCopy(ShardStore store, ReadTrust trust, int partition, Key key) {
+    OwnedCopy(ShardStore store, ReplicaTrust trust, int partition, Key key) {
         this.store = store;
         this.trust = trust;
         this.partition = partition;
@@ -53,7 +55,7 @@ final class OwnedCopy implements LocalCopy {
 
     @Override
     public Vote vote() {
-        if (!trust.canVote(partition)) {
+        if (!trust.allows(partition, ReplicaUse.SERVE_RECORD)) {
             return new NoVote("not repaired yet");
         }
         RecordStore.Lookup lookup = store.records().lookup(Space.LIVE, key);
@@ -64,7 +66,7 @@ final class OwnedCopy implements LocalCopy {
         if (!(lookup instanceof RecordStore.Missing)) {
             return new NoVote("cannot read its copy");
         }
-        if (!trust.canVoteNotFound(partition)) {
+        if (!trust.allows(partition, ReplicaUse.REPORT_ABSENCE)) {
             return new NoVote("may miss keys until it is compared with other owners");
         }
         // A purged key reads as (V, no siblings), so that an older copy elsewhere is not treated as live.

@@ -25,6 +25,7 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -58,7 +59,7 @@ public final class Shard {
     private int[] outstanding = {};
     private @Nullable ShardStore store;
     private Prefetcher prefetcher = Prefetcher.NONE;
-    private ReadTrust trust = ReadTrust.FULL;
+    private ReplicaTrust trust = ReplicaTrust.FULL;
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.ports = ports;
@@ -105,12 +106,12 @@ public final class Shard {
         return prefetcher;
     }
 
-    /** Whether this node's copies count in reads. */
-    public ReadTrust trust() {
+    /** Decides for which purposes this node's copies may be used. */
+    public ReplicaTrust trust() {
         return trust;
     }
 
-    public void trust(ReadTrust newTrust) {
+    public void trust(ReplicaTrust newTrust) {
         trust = newTrust;
     }
 

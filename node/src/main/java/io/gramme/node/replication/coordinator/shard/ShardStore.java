@@ -4,7 +4,9 @@ import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.store.causality.Coordination;
 import io.gramme.node.store.causality.ShardActorNumbers;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,16 @@ public record ShardStore(
         Coordination coordination) {
     public ShardStore(RecordStore records, HintStore hints, ShardActorNumbers epochs, TargetMisses misses) {
         this(records, hints, epochs, misses, new Coordination(records.identity(), epochs));
+    }
+
+    /**
+     * Whether this node may coordinate a write of the key. It may not while it has an unchecked record or hint, because
+     * it would replicate versions that may have been purged along with the new one.
+     */
+    public boolean mayBaseWrite(Key key) {
+        return !records.isUnchecked(key)
+                || (records.storage().header(Space.LIVE, key) instanceof Storage.Absent
+                        && records.storage().header(Space.HINT, key) instanceof Storage.Absent);
     }
 
     /** Adds the reported fsync to a traced request as a span. Call only within a storage callback. */

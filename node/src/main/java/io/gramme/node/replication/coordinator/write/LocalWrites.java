@@ -10,16 +10,11 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
-import io.gramme.node.store.storage.RecordStore;
-import io.gramme.node.store.storage.Space;
-import io.gramme.node.store.storage.Storage;
-import io.gramme.ring.Key;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the writes that this node coordinates. Confined to the shard's event loop. */
 public final class LocalWrites {
-    private static final int AGAIN_MILLIS = 1_000;
 
     final Shard shard;
     final Relays relays;
@@ -61,17 +56,6 @@ public final class LocalWrites {
         } else {
             new WriteOperation(write, route, () -> patches.submit(write, route)).start();
         }
-    }
-
-    /**
-     * Whether this node has a copy of the key from a backup, which may have been purged since. Another node must then
-     * coordinate the write, because this one would replicate the old versions along with the new one.
-     */
-    public static boolean holdsUnchecked(ShardStore store, Key key) {
-        RecordStore records = store.records();
-        return records.isUnchecked(key)
-                && !(records.storage().header(Space.LIVE, key) instanceof Storage.Absent
-                        && records.storage().header(Space.HINT, key) instanceof Storage.Absent);
     }
 
     /** Whether the write changes a document, so that only an owner may coordinate it. */

@@ -128,6 +128,8 @@ final class PatchCommit {
             refuse(Reason.OVERLOADED, "this node does not currently hold the partition");
         } else if (!shard.mayIssueDots(now)) {
             refuse(Reason.OVERLOADED, "this node cannot coordinate writes now");
+        } else if (!store.mayBaseWrite(lead.write.key())) {
+            refuse(Reason.OVERLOADED, WriteOperation.UNCHECKED);
         } else if (store.epochs().isExhausted()) {
             refuse(Reason.OVERLOADED, "waiting for a new counter range to be reserved");
         } else {

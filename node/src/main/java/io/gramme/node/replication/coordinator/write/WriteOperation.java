@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop.
  */
 final class WriteOperation {
+    static final String UNCHECKED = "this node's restored copy of the key has not been checked yet";
+
     private static final int AGAIN_MILLIS = 100;
 
     private final ClientWrite write;
@@ -144,6 +146,10 @@ final class WriteOperation {
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
         if (!copy.isWritable()) {
             refuse(Failures.refused(Reason.QUORUM_FAILED, "this node does not currently hold the partition", 0, route));
+            return;
+        }
+        if (!write.store().mayBaseWrite(write.key())) {
+            refuse(Failures.refused(Reason.OVERLOADED, UNCHECKED, AGAIN_MILLIS, route));
             return;
         }
         WriteCore core = new WriteCore(level, route.preferences());
