@@ -116,7 +116,8 @@ public final class BucketCommand {
                         "gramme bucket set " + bucket + " NAME=VALUE changes them");
             }
         }
-        CliResponse answer = change("PUT", bucket, document);
+        // A PUT would also reset the settings that another client has set since, or beyond a network partition.
+        CliResponse answer = change(bucket, document);
         tool.console().note((answer.status() == CREATED ? "created " : "changed ") + bucket);
         show(answer.json());
         warnOfPending(answer);
@@ -133,7 +134,7 @@ public final class BucketCommand {
         if (document.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
         }
-        CliResponse answer = change("PATCH", bucket, document);
+        CliResponse answer = change(bucket, document);
         show(answer.json());
         warnOfPending(answer);
         return ExitCodes.OK;
@@ -153,8 +154,8 @@ public final class BucketCommand {
         return tool.http().send(tool.bases(), ask).orFail();
     }
 
-    private CliResponse change(String method, String bucket, ObjectNode settings) {
-        CliResponse response = tool.http().send(tool.bases(), CliRequest.json(method, path(bucket), settings));
+    private CliResponse change(String bucket, ObjectNode settings) {
+        CliResponse response = tool.http().send(tool.bases(), CliRequest.json("PATCH", path(bucket), settings));
         boolean merge = DocumentSupport.siblings(settings).equals(DocumentSupport.MERGE);
         String other = settings.hasNonNull("expiryEvents") ? "expiry events" : "quorums across regions";
         return DocumentSupport.requireLevel(response, merge ? "documents" : other)

@@ -152,26 +152,31 @@ class BucketSpreadSimTest {
         return new BucketSettings(r, w, null, null, null, before.siblings(), null, null, null);
     }
 
-    /** Of two changes at two nodes one may replace the other; then it is not told that it is in force. */
     @Test
-    void whatIsAnsweredAsSavedIsSoAlsoWhenTwoNodesAreToldAtOnce() throws Exception {
-        int refused = 0;
-        for (int seed = 30; seed < 50; seed++) {
+    void concurrentChangesOfDifferentSettingsAtTwoNodesAreBothSaved() throws Exception {
+        for (int seed = 30; seed < 40; seed++) {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);
             List<Edited> one = change(nodes.get(0), before -> with(before, 1, before.w()));
             cluster.loop.runFor(Duration.ofNanos(seed % 10 * 60_000));
             List<Edited> other = change(nodes.get(1), before -> with(before, before.r(), 3));
             cluster.run(Duration.ofSeconds(2));
-            BucketSettings inForce = settings(nodes.get(2));
-            assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(inForce);
-            assertThat(one).hasSize(1);
-            assertThat(other).hasSize(1);
-            assertThat(one.get(0) instanceof Saved).as("seed %d", seed).isEqualTo(inForce.r() != null);
-            assertThat(other.get(0) instanceof Saved).as("seed %d", seed).isEqualTo(inForce.w() != null);
-            refused += one.get(0) instanceof Saved && other.get(0) instanceof Saved ? 0 : 1;
+            saved(cluster, one);
+            saved(cluster, other);
+            assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(with(BucketSettings.NONE, 1, 3));
         }
-        assertThat(refused).as("some met").isPositive();
+    }
+
+    @Test
+    void ofTwoSimultaneousChangesOfOneSettingOnlyTheWinnerIsSaved() throws Exception {
+        SimCluster cluster = new SimCluster(30);
+        List<Process> nodes = RingMoves.three(cluster);
+        List<Edited> one = change(nodes.get(0), before -> ttl(1));
+        List<Edited> other = change(nodes.get(1), before -> ttl(2));
+        cluster.run(Duration.ofSeconds(2));
+
+        assertThat(one.get(0) instanceof Saved).isEqualTo(settings(nodes.get(2)).equals(ttl(1)));
+        assertThat(other.get(0) instanceof Saved).isNotEqualTo(one.get(0) instanceof Saved);
     }
 
     /** What it wrote as siblings where the last writer wins would stay so for ever. */

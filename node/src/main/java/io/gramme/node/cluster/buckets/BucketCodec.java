@@ -7,8 +7,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * sloppy (1), ttl (8), requireContext (1), maxValueBytes (4), from feature level 3 {@code answered} and
  * latencyMillis (4 each), and from level 4 expiryEvents (1), readRegions and writeRegions (1 each: 1 local, 2
  * majority, 3 each).
+ *
+ * <p>In version 2, from level 5, each bucket ends with a mask of the settings that are newer than its first timestamp
+ * (2), and their timestamps (8 each). It is written only if there is such a setting, so equal maps have equal bytes.
  */
 final class BucketCodec {
     /** Maximum number of buckets with settings. */
     static final int MOST_BUCKETS = 10_000;
 
-    private static final byte VERSION = 1;
+    private static final byte STAMP_PER_BUCKET = 1;
+    private static final byte STAMP_PER_SETTING = 2;
     private static final int KEEP = 1;
     private static final int LWW = 2;
     private static final int MERGE = 3;
@@ -37,15 +43,16 @@ final class BucketCodec {
     private BucketCodec() {}
 
     static byte[] encode(SortedMap<BucketName, BucketEntry> entries) {
+        boolean perSetting = entries.values().stream().anyMatch(entry -> entry.oldestStamp() != entry.newestStamp());
         return bytes(out -> {
-            out.writeByte(VERSION);
+            out.writeByte(perSetting ? STAMP_PER_SETTING : STAMP_PER_BUCKET);
             out.writeInt(entries.size());
             for (Map.Entry<BucketName, BucketEntry> each : entries.entrySet()) {
                 byte[] name = each.getKey().bytes();
                 out.writeByte(name.length);
                 out.write(name);
                 BucketEntry entry = each.getValue();
-                out.writeLong(entry.stamp());
+                out.writeLong(entry.oldestStamp());
                 out.writeLong(entry.siblingsStamp());
                 Siblings siblings = entry.siblings();
                 out.writeByte(
@@ -57,13 +64,16 @@ final class BucketCodec {
                                     case MERGE -> MERGE;
                                 });
                 write(out, entry.settings());
+                if (perSetting) {
+                    writeNewerStamps(out, entry);
+                }
             }
         });
     }
 
-    /** Encodes only the settings, to break ties between equal timestamps. */
-    static byte[] settings(BucketSettings settings) {
-        return bytes(out -> write(out, settings));
+    /** Encodes one value, to break ties between equal timestamps. An unset one is empty. */
+    static byte[] value(BucketSetting setting, BucketSettings settings) {
+        return bytes(out -> writeValue(out, setting.valueIn(settings)));
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
@@ -71,7 +81,7 @@ final class BucketCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
-            if (version != VERSION || count < 0 || count > MOST_BUCKETS) {
+            if ((version != STAMP_PER_BUCKET && version != STAMP_PER_SETTING) || count < 0 || count > MOST_BUCKETS) {
                 throw new IllegalArgumentException(
                         "cannot decode " + count + " bucket settings in format version " + version);
             }
@@ -81,7 +91,8 @@ final class BucketCodec {
                 long stamp = in.readLong();
                 long siblingsStamp = in.readLong();
                 Siblings siblings = siblings(in.readUnsignedByte());
-                entries.put(name, new BucketEntry(stamp, read(in), siblingsStamp, siblings));
+                BucketEntry entry = new BucketEntry(stamp, read(in), siblingsStamp, siblings);
+                entries.put(name, version == STAMP_PER_SETTING ? readNewerStamps(in, entry) : entry);
             }
             return entries;
         } catch (IOException cut) {
@@ -99,42 +110,53 @@ final class BucketCodec {
         };
     }
 
-    /** All settings except {@code siblings}, in encoding order; {@code null} for an unset one. */
-    static @Nullable Object[] fields(BucketSettings settings) {
-        return new @Nullable Object[] {
-            settings.r(),
-            settings.w(),
-            settings.pr(),
-            settings.pw(),
-            settings.sloppy(),
-            settings.ttlMillis(),
-            settings.requireContext(),
-            settings.maxValueBytes(),
-            settings.answered(),
-            settings.latencyMillis(),
-            settings.expiryEvents(),
-            settings.readRegions(),
-            settings.writeRegions()
-        };
+    private static void writeNewerStamps(DataOutputStream out, BucketEntry entry) throws IOException {
+        long oldest = entry.oldestStamp();
+        Set<BucketSetting> newer = BucketSetting.matching(setting -> entry.stamp(setting) > oldest);
+        writeMask(out, newer);
+        for (BucketSetting setting : newer) {
+            out.writeLong(entry.stamp(setting));
+        }
+    }
+
+    private static BucketEntry readNewerStamps(DataInputStream in, BucketEntry entry) throws IOException {
+        Map<BucketSetting, Long> stamps = new EnumMap<>(entry.stamps());
+        int mask = in.readUnsignedShort();
+        int bit = 0;
+        for (BucketSetting setting : BucketSetting.ALL) {
+            if (isSet(mask, bit++)) {
+                stamps.put(setting, in.readLong());
+            }
+        }
+        return new BucketEntry(stamps, entry.settings(), entry.siblingsStamp(), entry.siblings());
+    }
+
+    private static void writeMask(DataOutputStream out, Set<BucketSetting> included) throws IOException {
+        int mask = 0;
+        int bit = 1;
+        for (BucketSetting setting : BucketSetting.ALL) {
+            mask |= included.contains(setting) ? bit : 0;
+            bit <<= 1;
+        }
+        out.writeShort(mask);
     }
 
     private static void write(DataOutputStream out, BucketSettings settings) throws IOException {
-        @Nullable Object[] fields = fields(settings);
-        int mask = 0;
-        for (int i = 0; i < fields.length; i++) {
-            mask |= fields[i] == null ? 0 : 1 << i;
+        writeMask(out, BucketSetting.matching(setting -> setting.valueIn(settings) != null));
+        for (BucketSetting setting : BucketSetting.ALL) {
+            writeValue(out, setting.valueIn(settings));
         }
-        out.writeShort(mask);
-        for (Object field : fields) {
-            if (field instanceof Integer number) {
-                out.writeInt(number);
-            } else if (field instanceof Long number) {
-                out.writeLong(number);
-            } else if (field instanceof Boolean flag) {
-                out.writeBoolean(flag);
-            } else if (field instanceof RegionQuorum regions) {
-                out.writeByte(REGION_QUORUMS.indexOf(regions) + 1);
-            }
+    }
+
+    private static void writeValue(DataOutputStream out, @Nullable Object value) throws IOException {
+        if (value instanceof Integer number) {
+            out.writeInt(number);
+        } else if (value instanceof Long number) {
+            out.writeLong(number);
+        } else if (value instanceof Boolean flag) {
+            out.writeBoolean(flag);
+        } else if (value instanceof RegionQuorum regions) {
+            out.writeByte(REGION_QUORUMS.indexOf(regions) + 1);
         }
     }
 

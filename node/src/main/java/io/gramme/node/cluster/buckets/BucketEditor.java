@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.buckets;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -49,14 +50,21 @@ public interface BucketEditor {
      * Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have
      * settings.
      *
+     * @param named settings that supersede earlier changes at other nodes, even if their values here stay the same
      * @param change maps the current settings to the new ones; runs on the control loop, so that no concurrent change
      *     is lost
      */
-    void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited);
+    void change(
+            byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited);
+
+    /** Changes only the settings whose values differ from this node's. */
+    default void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
+        change(bucket, Set.of(), change, onEdited);
+    }
 
     /** Replaces the bucket's settings. */
     default void replace(byte[] bucket, BucketSettings settings, Consumer<Edited> onEdited) {
-        change(bucket, before -> settings, onEdited);
+        change(bucket, BucketSetting.ALL, before -> settings, onEdited);
     }
 
     /** Resets all settings except {@code siblings}. Keys are not affected. */

@@ -2,46 +2,97 @@ package io.gramme.node.cluster.buckets;
 
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mergeable state of a bucket's settings. The newest settings win, except for {@code siblings}: it is immutable
- * once set, so the earliest value wins.
+ * The mergeable state of a bucket's settings. The newest value of each setting wins, except for {@code siblings}: it is
+ * immutable once set, so the earliest value wins.
  *
- * @param stamp hybrid logical clock timestamp of the settings, or 0 if none were set
+ * @param stamps for each setting, the hybrid logical clock timestamp of its last change, or 0
  * @param settings the settings without {@code siblings}
  * @param siblingsStamp hybrid logical clock timestamp of {@code siblings}, or 0 if it was not set
  */
 record BucketEntry(
-        long stamp,
+        Map<BucketSetting, Long> stamps,
         BucketSettings settings,
         long siblingsStamp,
         @Nullable Siblings siblings) {
     static final BucketEntry EMPTY = new BucketEntry(0, BucketSettings.NONE, 0, null);
 
     BucketEntry {
-        if (stamp < 0
+        stamps = Collections.unmodifiableMap(new EnumMap<>(stamps));
+        if (stamps.size() != BucketSetting.ALL.size()
+                || Collections.min(stamps.values()) < 0
                 || siblingsStamp < 0
                 || settings.siblings() != null
                 || (siblings == null) != (siblingsStamp == 0)) {
             throw new IllegalArgumentException(
-                    "invalid bucket entry with timestamps " + stamp + " and " + siblingsStamp);
+                    "invalid bucket entry with timestamps " + stamps + " and " + siblingsStamp);
         }
     }
 
-    /** Commutative, associative and idempotent. Equal timestamps are ordered by the encoded settings. */
+    /** Creates an entry whose settings share one timestamp, as all entries do below feature level 5. */
+    BucketEntry(long stamp, BucketSettings settings, long siblingsStamp, @Nullable Siblings siblings) {
+        this(stampsOf(setting -> stamp), settings, siblingsStamp, siblings);
+    }
+
+    private static Map<BucketSetting, Long> stampsOf(ToLongFunction<BucketSetting> stamp) {
+        Map<BucketSetting, Long> stamps = new EnumMap<>(BucketSetting.class);
+        BucketSetting.ALL.forEach(setting -> stamps.put(setting, stamp.applyAsLong(setting)));
+        return stamps;
+    }
+
+    long stamp(BucketSetting setting) {
+        return Objects.requireNonNull(stamps.get(setting));
+    }
+
+    long oldestStamp() {
+        return Collections.min(stamps.values());
+    }
+
+    long newestStamp() {
+        return Collections.max(stamps.values());
+    }
+
+    /** Returns this entry with the wanted values of the assigned settings, and of {@code siblings} if it was not set. */
+    BucketEntry assign(Set<BucketSetting> assigned, BucketSettings wanted, long stamp) {
+        boolean fixes = siblings == null && wanted.siblings() != null;
+        return new BucketEntry(
+                stampsOf(setting -> assigned.contains(setting) ? stamp : stamp(setting)),
+                BucketSetting.combine(setting -> assigned.contains(setting) ? wanted : settings),
+                fixes ? stamp : siblingsStamp,
+                fixes ? wanted.siblings() : siblings);
+    }
+
+    /** Commutative, associative and idempotent. If both entries have one timestamp each, so does the result. */
     BucketEntry merge(BucketEntry other) {
-        BucketEntry newer = isSettledAfter(other) ? this : other;
+        if (equals(other)) {
+            return this;
+        }
         BucketEntry first = isFixedBefore(other) ? this : other;
-        return new BucketEntry(newer.stamp, newer.settings, first.siblingsStamp, first.siblings);
+        return new BucketEntry(
+                stampsOf(setting -> Math.max(stamp(setting), other.stamp(setting))),
+                BucketSetting.combine(setting -> supersedes(other, setting) ? settings : other.settings),
+                first.siblingsStamp,
+                first.siblings);
     }
 
-    private boolean isSettledAfter(BucketEntry other) {
-        if (stamp != other.stamp) {
-            return stamp > other.stamp;
+    /**
+     * Equal timestamps are ordered by the encoded value. Releases before 0.5.0 order them by the encoding of all
+     * settings, in which the merged entry is not below either input, so they adopt it.
+     */
+    private boolean supersedes(BucketEntry other, BucketSetting setting) {
+        if (stamp(setting) != other.stamp(setting)) {
+            return stamp(setting) > other.stamp(setting);
         }
-        return Arrays.compareUnsigned(BucketCodec.settings(settings), BucketCodec.settings(other.settings)) > 0;
+        return Arrays.compareUnsigned(BucketCodec.value(setting, settings), BucketCodec.value(setting, other.settings))
+                > 0;
     }
 
     private boolean isFixedBefore(BucketEntry other) {
@@ -51,19 +102,6 @@ record BucketEntry(
         return siblingsStamp != other.siblingsStamp
                 ? siblingsStamp < other.siblingsStamp
                 : siblings.compareTo(other.siblings) < 0;
-    }
-
-    /** Whether this entry reflects every change from {@code before} to {@code wanted}, ignoring other settings. */
-    boolean holds(BucketEntry before, BucketEntry wanted) {
-        @Nullable Object[] from = BucketCodec.fields(before.settings);
-        @Nullable Object[] to = BucketCodec.fields(wanted.settings);
-        @Nullable Object[] now = BucketCodec.fields(settings);
-        for (int i = 0; i < now.length; i++) {
-            if (!Objects.equals(from[i], to[i]) && !Objects.equals(now[i], to[i])) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** The settings including {@code siblings}. */

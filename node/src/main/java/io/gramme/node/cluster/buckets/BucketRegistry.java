@@ -17,6 +17,7 @@ import io.gramme.ring.Regions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -39,6 +40,9 @@ public final class BucketRegistry {
 
     /** The feature level from which every node can decode {@code expiryEvents}, whether it is true or false. */
     private static final int EXPIRY_EVENTS_LEVEL = 4;
+
+    /** The feature level from which every node can decode a timestamp per setting. */
+    private static final int SETTING_STAMPS_LEVEL = 5;
 
     private final IntSupplier replicas;
     private final IntSupplier level;
@@ -87,7 +91,8 @@ public final class BucketRegistry {
                 behind -> board.bar(WriteBlock.SETTINGS, behind));
     }
 
-    void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
+    void change(
+            byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
         BucketName name = new BucketName(bucket);
         BucketEntry before = entry(name);
         BucketSettings wanted = change.apply(before.effective());
@@ -109,11 +114,13 @@ public final class BucketRegistry {
             onEdited.accept(olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", Regions.LEVEL));
             return;
         }
-        long stamp = map.stamp();
-        Siblings siblings = fixes ? wanted.siblings() : before.siblings();
-        BucketEntry after = new BucketEntry(
-                stamp, BucketEntry.with(wanted, null), fixes ? stamp : before.siblingsStamp(), siblings);
-        edit(name, before, after, onEdited);
+        Set<BucketSetting> assigned = BucketSetting.matching(
+                setting -> named.contains(setting) || setting.differs(before.settings(), wanted));
+        Set<BucketSetting> stamped = level.getAsInt() < SETTING_STAMPS_LEVEL ? BucketSetting.ALL : assigned;
+        BucketEntry after = before.assign(stamped, wanted, map.stamp());
+        SortedMap<BucketName, BucketEntry> edited = map.copy();
+        edited.put(name, after);
+        map.edit(edited, reach -> onEdited.accept(edited(name, before, after, assigned, reach)));
     }
 
     private OlderMembers olderMembers(String setting, int neededLevel) {
@@ -123,14 +130,13 @@ public final class BucketRegistry {
 
     void reset(byte[] bucket, Consumer<Edited> onEdited) {
         BucketName name = new BucketName(bucket);
-        BucketEntry before = entry(name);
-        if (before.settings().equals(BucketSettings.NONE)) {
-            map.edit(map.entries(), reach -> onEdited.accept(edited(name, before, before, reach)));
-            return;
+        if (map.entries().containsKey(name)) {
+            change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, onEdited);
+        } else {
+            // An entry would count towards the limit for good. The exchange reveals settings that this node has missed.
+            BucketEntry none = BucketEntry.EMPTY;
+            map.edit(map.entries(), reach -> onEdited.accept(edited(name, none, none, BucketSetting.ALL, reach)));
         }
-        BucketEntry after =
-                new BucketEntry(map.stamp(), BucketSettings.NONE, before.siblingsStamp(), before.siblings());
-        edit(name, before, after, onEdited);
     }
 
     private BucketEntry entry(BucketName name) {
@@ -167,14 +173,13 @@ public final class BucketRegistry {
                 + " and cannot be changed: merged versions cannot be separated again";
     }
 
-    private void edit(BucketName name, BucketEntry before, BucketEntry after, Consumer<Edited> onEdited) {
-        SortedMap<BucketName, BucketEntry> edited = map.copy();
-        edited.put(name, after);
-        map.edit(edited, reach -> onEdited.accept(edited(name, before, after, reach)));
-    }
-
     /** The result of a change after all live nodes have acknowledged it or the wait has timed out. */
-    private Edited edited(BucketName name, BucketEntry before, BucketEntry after, MetadataMap.ReplicationResult reach) {
+    private Edited edited(
+            BucketName name,
+            BucketEntry before,
+            BucketEntry after,
+            Set<BucketSetting> assigned,
+            MetadataMap.ReplicationResult reach) {
         if (reach.waiting()) {
             return new Waiting();
         }
@@ -182,7 +187,7 @@ public final class BucketRegistry {
         if (after.siblings() != null && now.siblings() != after.siblings()) {
             return new Refused(fixed(now.siblings()));
         }
-        return now.holds(before, after)
+        return assigned.stream().noneMatch(setting -> setting.differs(now.settings(), after.settings()))
                 ? new Saved(!before.isSet(), now.effective(), reach.pending())
                 : new Refused("a concurrent change replaced this one;" + " check the settings and retry");
     }

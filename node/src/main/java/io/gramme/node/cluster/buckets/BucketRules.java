@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.metadata.MetadataMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
 
     @Override
     public long newestStamp(BucketEntry entry) {
-        return Math.max(entry.stamp(), entry.siblingsStamp());
+        return Math.max(entry.newestStamp(), entry.siblingsStamp());
     }
 
     @Override
@@ -66,14 +67,21 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
                     + lower(theirs.siblings()) + " on different nodes; " + lower(both.siblings())
                     + " was set first and is kept");
         }
-        if (mine == null
-                || mine.stamp() == 0
-                || theirs.stamp() == 0
-                || mine.settings().equals(theirs.settings())) {
+        if (mine == null) {
             return;
         }
-        BucketSettings loser = both.settings().equals(mine.settings()) ? theirs.settings() : mine.settings();
-        events.tell("bucket " + name + ": " + loser + " is superseded by the newer " + both.settings());
+        for (BucketSetting setting : BucketSetting.ALL) {
+            BucketEntry loser = setting.differs(mine.settings(), both.settings()) ? mine : theirs;
+            if (loser.stamp(setting) > 0 && setting.differs(loser.settings(), both.settings())) {
+                events.tell("bucket " + name + ": " + describe(setting, loser) + " is superseded by the newer "
+                        + describe(setting, both));
+            }
+        }
+    }
+
+    private static String describe(BucketSetting setting, BucketEntry entry) {
+        return setting.text() + "="
+                + Objects.toString(setting.valueIn(entry.settings()), "default").toLowerCase(Locale.ROOT);
     }
 
     static String lower(@Nullable Siblings siblings) {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -44,8 +45,9 @@ final class ShardBuckets implements BucketViews, BucketEditor {
     }
 
     @Override
-    public void change(byte[] bucket, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
-        registry.control().execute(() -> registry.change(bucket, change, back(onEdited)));
+    public void change(
+            byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
+        registry.control().execute(() -> registry.change(bucket, named, change, back(onEdited)));
     }
 
     @Override

@@ -1,5 +1,5 @@
 /**
- * Bucket settings, kept in a replicated metadata map and versioned per bucket by a hybrid logical clock timestamp.
+ * Bucket settings, kept in a replicated metadata map and versioned per setting by a hybrid logical clock timestamp.
  *
  * <p>Invariants: a bucket without settings uses the defaults and does not have to be created; {@code siblings} is
  * immutable once set.

@@ -3,6 +3,7 @@ package io.gramme.node.cluster.buckets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +19,18 @@ class BucketCodecTest {
 
         assertThat(entries.values()).containsExactly(new BucketEntry(7, settings, 0, null));
         assertThat(BucketCodec.encode(entries)).isEqualTo(bytes);
+    }
+
+    @Test
+    void readsAndWritesTheGoldenBytesOfATimestampPerSetting() {
+        byte[] bytes = HexFormat.of()
+                .parseHex("02" + HEAD.substring(2) + "0400" + "01" + "0420" + "0000000000000009" + "0000000000000008");
+        BucketEntry entry = new BucketEntry(7, BucketSettings.NONE, 0, null)
+                .assign(Set.of(BucketSetting.EXPIRY_EVENTS), EXPIRY_EVENTS, 8)
+                .assign(Set.of(BucketSetting.TTL), BucketSettings.NONE, 9);
+
+        assertThat(BucketCodec.decode(bytes).values()).containsExactly(entry);
+        assertThat(BucketCodec.encode(BucketCodec.decode(bytes))).isEqualTo(bytes);
     }
 
     @Test

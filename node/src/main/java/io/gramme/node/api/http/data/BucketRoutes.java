@@ -11,6 +11,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
+import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
@@ -102,6 +103,7 @@ public final class BucketRoutes {
             }
             editor.change(
                     bucket,
+                    BucketSetting.matching(setting -> !patch || json.has(setting.text())),
                     before ->
                             patch ? BucketDocument.apply(before, json, replicas).settings() : document.settings(),
                     exchange.safely(edited -> changed(exchange, bucket, edited)));
