@@ -158,9 +158,15 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                 said);
     }
 
-    /** A request that reached no coordinator must have been rejected as retryable, with no effect. */
+    /** A request that reached no coordinator must have been too large for its bucket, or rejected as retryable. */
     private RequestFailure refusal(Frame.Response answer) {
         JsonNode problem = document(answer);
+        if (answer.status() == 413 && problem.path("detail").asText().contains("its maxValueBytes")) {
+            return RequestFailure.of(
+                    RequestFailure.Reason.VALUE_TOO_LARGE,
+                    Outcome.NONE,
+                    problem.path("detail").asText());
+        }
         check(
                 answer.status() == 503 && problem.path("outcome").asText().equals("none"),
                 answer,

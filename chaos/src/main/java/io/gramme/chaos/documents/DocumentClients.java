@@ -101,7 +101,11 @@ public final class DocumentClients {
     public static void createBucket(RunningNode node) {
         BucketSettings merge =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
-        node.node().control().execute(() -> node.node().bucketEditor(0).replace(BUCKET_BYTES, merge, edited -> {}));
+        node.node()
+                .control()
+                .execute(() -> node.node()
+                        .bucketEditor(0)
+                        .change(BUCKET_BYTES, before -> before.siblings() == null ? merge : before, edited -> {}));
     }
 
     /** The keys that were used, in the order of their first use. */

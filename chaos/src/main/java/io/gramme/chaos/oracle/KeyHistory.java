@@ -147,6 +147,7 @@ final class KeyHistory {
             return;
         }
         name(write, sibling.dot());
+        write.onSeen(sibling.content());
         checkNotDenied(write);
         if (ordered) {
             checkNotLate(write, sibling, where);
@@ -301,7 +302,7 @@ final class KeyHistory {
         Predicate<Dot> remains = dot -> applied.stream().noneMatch(write -> write.contextCovers(dot));
         for (int i = writes.size() - 1; i >= 0; i--) {
             LogicalWrite write = writes.get(i);
-            if (kind.test(write.content())
+            if (kind.test(write.shortestLived())
                     && (write.isInDoubt()
                             || names.getOrDefault(write, Set.of()).stream().anyMatch(remains))) {
                 return true;
@@ -334,7 +335,7 @@ final class KeyHistory {
     }
 
     private static boolean isMortal(LogicalWrite write) {
-        return write.content().tombstone() || write.content().expiryMillis() != 0;
+        return write.content().tombstone() || write.shortestLived().expiryMillis() != 0;
     }
 
     /** Returns an acknowledged write whose context covers this exact dot, or {@code null}. */

@@ -8,6 +8,7 @@ import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One logical write and all its attempts. Retries carry the same id, content and context. */
@@ -19,6 +20,8 @@ public final class LogicalWrite {
     private final @Nullable RequestId id;
     private final boolean judged;
     private final List<Try> tries = new ArrayList<>();
+    private BooleanSupplier mayGetTtl = () -> false;
+    private boolean gotTtl;
 
     /**
      * The write as the client specifies it.
@@ -117,6 +120,20 @@ public final class LogicalWrite {
     /** Whether the write had no context and used that of the coordinator's not-found read. */
     public boolean isJudged() {
         return judged;
+    }
+
+    void mayGetTtl(BooleanSupplier condition) {
+        mayGetTtl = condition;
+    }
+
+    void onSeen(Content stored) {
+        gotTtl |= stored.expiryMillis() != 0;
+    }
+
+    /** The content with its earliest possible expiry. If the bucket's TTL may apply, that is any time. */
+    Content shortestLived() {
+        boolean inherits = !content.tombstone() && content.expiryMillis() == 0 && (gotTtl || mayGetTtl.getAsBoolean());
+        return inherits ? content.expiringAt(1) : content;
     }
 
     public @Nullable RequestId id() {

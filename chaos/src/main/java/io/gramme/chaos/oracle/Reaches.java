@@ -26,6 +26,7 @@ public final class Reaches {
 
     private final Cluster cluster;
     private final boolean fallbacks;
+    private final BucketHistory buckets;
     private final Map<Epoch, Ring> rings = new HashMap<>();
     private String lostRegion = "";
     private long lostFromNanos = Long.MIN_VALUE;
@@ -34,18 +35,23 @@ public final class Reaches {
     /**
      * The quorum that a request names.
      *
-     * @param count R or W, or {@code null} for a majority
-     * @param owners PR or PW, or {@code null} for none
+     * @param count R or W, or {@code null} for the default
+     * @param owners PR or PW, or {@code null} for the default
      */
     public record Named(
-            Key key, @Nullable Integer count, @Nullable Integer owners) {
+            Key key, @Nullable Integer count, @Nullable Integer owners, boolean writes) {
+        /** The quorum of a read. */
+        public Named(Key key, @Nullable Integer count, @Nullable Integer owners) {
+            this(key, count, owners, false);
+        }
+
         public static Named of(ReadRequest request) {
             return new Named(request.key(), request.r(), request.pr());
         }
 
         public static Named of(WriteRequest request) {
             return new Named(
-                    request.key(), request.options().w(), request.options().pw());
+                    request.key(), request.options().w(), request.options().pw(), true);
         }
 
         /** The responses that it needs from a replica set of this size. */
@@ -53,7 +59,7 @@ public final class Reaches {
             return Math.min(replicas, Math.max(count == null ? replicas / 2 + 1 : count, primaries(replicas)));
         }
 
-        private int primaries(int replicas) {
+        int primaries(int replicas) {
             return owners == null ? 0 : Math.min(owners, replicas);
         }
     }
@@ -62,6 +68,11 @@ public final class Reaches {
     public Reaches(Cluster cluster, boolean fallbacks) {
         this.cluster = cluster;
         this.fallbacks = fallbacks;
+        this.buckets = new BucketHistory(cluster);
+    }
+
+    public BucketHistory buckets() {
+        return buckets;
     }
 
     /** Returns the reach of a read, or {@link Reach#NONE} if it failed. */
@@ -104,7 +115,8 @@ public final class Reaches {
             // A response has no counts for other regions, so these are the least that the request allows.
             int replicas = reached.current(ring.partition(named.key)).size();
             boolean sloppy = fallbacks && ring.members().in(reached.id()).size() > replicas;
-            int least = sloppy ? named.primaries(replicas) : named.needed(replicas);
+            Named weakest = buckets.ever(named.key).weakest(named, replicas);
+            int least = sloppy ? weakest.primaries(replicas) : weakest.needed(replicas);
             quorums.put(name, new Reach.Quorum(name.equals(claimed.get(0)) ? achieved.owners() : least, replicas));
         }
         List<String> regions = ring == null

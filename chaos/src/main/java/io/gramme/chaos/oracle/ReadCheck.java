@@ -123,7 +123,9 @@ public final class ReadCheck {
         List<LogicalWrite> certain = certain(asked);
         Predicate<Content> invisible = content -> !content.isLiveAt(asked.latestMillis() + 1_000);
         for (LogicalWrite write : certain) {
-            if (invisible.test(write.content()) || history.mayBeOverwritten(write) || history.mayBePurged(write)) {
+            if (invisible.test(write.shortestLived())
+                    || history.mayBeOverwritten(write)
+                    || history.mayBePurged(write)) {
                 continue;
             }
             // With LWW, a concurrent delete or expired value may hide it.
@@ -164,7 +166,7 @@ public final class ReadCheck {
 
     private boolean mayHaveWritten(Asked asked, Predicate<Content> kind) {
         return oracle.history(asked.key()).writes().stream()
-                .anyMatch(write -> write.mayHaveApplied() && kind.test(write.content()));
+                .anyMatch(write -> write.mayHaveApplied() && kind.test(write.shortestLived()));
     }
 
     private static boolean hasExpired(Asked asked, Content content) {

@@ -3,6 +3,7 @@ package io.gramme.chaos.regions;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
+import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -46,20 +47,26 @@ final class Acknowledgements {
     /** Returns the observer of a write's result. */
     Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
         List<RunningNode> before = cluster.running();
+        long began = cluster.simulation().loop().nowNanos();
         return result -> {
             if (result instanceof WriteResult.Written written) {
-                checkClaims(node, request.options().regions(), written.achieved(), true);
+                BucketHistory.Possible settings = reaches.buckets().since(request.key(), began);
+                checkClaims(node, settings.regions(request.options().regions(), true), written.achieved(), true);
                 Reaches.claimed(node.region(), written.achieved()).stream()
                         .skip(1)
-                        .forEach(region -> checkCopies(region, request, written, before));
+                        .forEach(region -> checkCopies(region, request, written, before, settings));
             }
         };
     }
 
-    void onRead(RunningNode node, ReadRequest request, ReadResult result) {
+    void onRead(RunningNode node, ReadRequest request, ReadResult result, long beganNanos) {
         AchievedQuorum achieved = Reaches.achieved(result);
         if (achieved != null) {
-            checkClaims(node, request.regions(), achieved, false);
+            checkClaims(
+                    node,
+                    reaches.buckets().since(request.key(), beganNanos).regions(request.regions(), false),
+                    achieved,
+                    false);
         }
     }
 
@@ -90,15 +97,20 @@ final class Acknowledgements {
     }
 
     /** A machine that has stopped or started since the write began may have held a copy, so it counts. */
-    private void checkCopies(String name, WriteRequest request, WriteResult.Written written, List<RunningNode> before) {
+    private void checkCopies(
+            String name,
+            WriteRequest request,
+            WriteResult.Written written,
+            List<RunningNode> before,
+            BucketHistory.Possible settings) {
         Ring ring = reaches.ringAt(written.achieved().epoch());
         Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
         if (ring == null || region == null) {
             return;
         }
         int partition = ring.partition(request.key());
-        int needed = Reaches.Named.of(request)
-                .needed(Math.min(region.replicas(), region.current(partition).size()));
+        int replicas = Math.min(region.replicas(), region.current(partition).size());
+        int needed = settings.weakest(Reaches.Named.of(request), replicas).needed(replicas);
         List<RunningNode> now = cluster.runningIn(name);
         long copies = Stream.concat(before.stream(), now.stream())
                 .filter(node -> node.region().equals(name))

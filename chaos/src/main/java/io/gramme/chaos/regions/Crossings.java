@@ -1,6 +1,7 @@
 package io.gramme.chaos.regions;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.RelayMessage;
@@ -51,24 +52,20 @@ final class Crossings {
         this.findings = findings;
     }
 
-    void onWrite(WriteRequest request) {
+    void onWrite(WriteRequest request, BucketHistory.Possible settings) {
         RequestId id = request.id();
         if (id != null && !ids.add(id)) {
             repeats.merge(request.key(), 1, Integer::sum);
         }
         // A forwarding node asks the next owner after half of the timeout, which may be less than a round trip.
         if (request.budgetMillis() < Cluster.BUDGET_MILLIS
-                && isWide(request.options().regions())) {
+                && settings.regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
             repeats.merge(request.key(), FURTHER_CANDIDATES, Integer::sum);
         }
     }
 
-    private static boolean isWide(@Nullable RegionQuorum quorum) {
-        return quorum != null && quorum != RegionQuorum.LOCAL;
-    }
-
-    void onRead(ReadRequest request) {
-        if (request.consistent() && isWide(request.regions())) {
+    void onRead(ReadRequest request, BucketHistory.Possible settings) {
+        if (request.consistent() && settings.regions(request.regions(), false) != RegionQuorum.LOCAL) {
             repeats.merge(request.key(), 1, Integer::sum);
         }
     }

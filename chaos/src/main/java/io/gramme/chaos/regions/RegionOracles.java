@@ -14,6 +14,7 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
@@ -102,7 +103,7 @@ public final class RegionOracles implements RequestTap {
 
     @Override
     public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-        crossings.onWrite(request);
+        crossings.onWrite(request, reaches.buckets().ever(request.key()));
         int lossesBefore = losses;
         Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
             // A region may lose its disks while its acknowledgement is in flight.
@@ -110,18 +111,19 @@ public final class RegionOracles implements RequestTap {
                 lag.onAcknowledged(node, request.key(), written.dot());
             }
         });
-        return isLocal(request.options().regions())
-                        && independence.isCoveredLocally(node, request.key(), request.context())
-                ? observer.andThen(independence.onLocal(node, "write of " + request.key()))
+        return independence.isCoveredLocally(node, request.key(), request.context())
+                ? observer.andThen(
+                        ifLocal(node, request.key(), request.options().regions(), true))
                 : observer;
     }
 
     @Override
     public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
-        crossings.onRead(request);
-        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result);
-        return isLocal(request.regions()) && independence.isCoveredLocally(node, request.key(), request.readAfter())
-                ? observer.andThen(independence.onLocal(node, "read of " + request.key()))
+        crossings.onRead(request, reaches.buckets().ever(request.key()));
+        long began = cluster.simulation().loop().nowNanos();
+        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result, began);
+        return independence.isCoveredLocally(node, request.key(), request.readAfter())
+                ? observer.andThen(ifLocal(node, request.key(), request.regions(), false))
                 : observer;
     }
 
@@ -130,8 +132,15 @@ public final class RegionOracles implements RequestTap {
         return independence.onLocal(node, "list");
     }
 
-    private static boolean isLocal(@Nullable RegionQuorum quorum) {
-        return quorum == null || quorum == RegionQuorum.LOCAL;
+    /** Checks the independence of a request unless it, or its bucket, may have required other regions. */
+    private <R> Consumer<R> ifLocal(RunningNode node, Key key, @Nullable RegionQuorum requested, boolean writes) {
+        long began = cluster.simulation().loop().nowNanos();
+        Consumer<R> check = independence.onLocal(node, (writes ? "write of " : "read of ") + key);
+        return result -> {
+            if (reaches.buckets().since(key, began).regions(requested, writes) == RegionQuorum.LOCAL) {
+                check.accept(result);
+            }
+        };
     }
 
     @Override

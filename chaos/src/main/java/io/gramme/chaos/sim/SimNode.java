@@ -28,6 +28,7 @@ public final class SimNode<P> {
     private @Nullable P running;
     private int starts;
     private long upSinceNanos;
+    private long diskSinceNanos;
 
     SimNode(Simulation simulation, String name, NodeProgram<P> program) {
         this.simulation = simulation;
@@ -79,6 +80,16 @@ public final class SimNode<P> {
 
     /** Puts another disk into a stopped machine: an older image, another machine's, or an empty one. */
     public void insert(SimFiles newDisk) {
+        mount(newDisk);
+        diskSinceNanos = simulation.loop().nowNanos();
+    }
+
+    /** The time of the last {@link #insert}. The machine may have lost whatever it stored before. */
+    public long diskSinceNanos() {
+        return diskSinceNanos;
+    }
+
+    private void mount(SimFiles newDisk) {
         Invariants.check(process == null, "cannot change the disk of %s while it is running", name);
         disk = newDisk;
         disk.slowDown(speed.on(simulation.loop()));
@@ -133,7 +144,7 @@ public final class SimNode<P> {
             killed.end(powerCut);
             process = null;
             running = null;
-            insert(disk.crash(crash));
+            mount(disk.crash(crash));
         }
     }
 

@@ -39,6 +39,8 @@ public enum Action {
     DOCUMENT_BURST(false),
     /** Starts a consumer of a change feed, which runs until the end. */
     FOLLOW(false),
+    /** Changes one to three settings of a bucket. */
+    BUCKET_CHANGE(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -168,7 +170,7 @@ public enum Action {
 
     /** Whether this is a client operation on one plain key or item. */
     boolean isOnPlainKey() {
-        return !fault && !isBulk() && this != STRONG && this != FOLLOW && !isOnDocuments();
+        return !fault && !isBulk() && this != STRONG && this != FOLLOW && this != BUCKET_CHANGE && !isOnDocuments();
     }
 
     /** Whether this is anything other than a client operation. */

@@ -49,7 +49,7 @@ final class KeySpace {
         return draw > 12 && plan.data() == SwarmPlan.Data.CROWDED ? crowdKey(random.nextInt(CROWD_KEYS)) : plain;
     }
 
-    private static String bucket(Randomness random) {
+    static String bucket(Randomness random) {
         return pick(WEIGHTED_BUCKETS, random);
     }
 

@@ -28,6 +28,7 @@ final class RunContext {
     final RingWatch rings;
     final Workload workload;
     final CollectionChecks collections;
+    final SettingChanges settings;
     final StrongTraffic strong;
     final DocumentTraffic documents;
     final FeedConsumers feeds;
@@ -56,6 +57,7 @@ final class RunContext {
         this.operators = new Operators(cluster, faults, watch, plan);
         Reaches reaches = new Reaches(cluster, !plan.isUndisturbed());
         this.workload = new Workload(cluster, plan, oracle, reaches, watch);
+        this.settings = new SettingChanges(plan, oracle, workload);
         this.calls = new OpenCalls(cluster, workload.open(), faults, oracle);
         this.collections = new CollectionChecks(cluster, oracle, workload, plan.rots());
         this.strong = new StrongTraffic(

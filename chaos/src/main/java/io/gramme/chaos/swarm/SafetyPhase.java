@@ -83,6 +83,8 @@ final class SafetyPhase {
             run.operators.raise(step.randomness());
         } else if (step.action() == Action.ENABLE_STRONG) {
             run.operators.enableStrongKeys(step.randomness());
+        } else if (step.action() == Action.BUCKET_CHANGE) {
+            run.settings.apply(step);
         } else if (step.action() == Action.STRONG) {
             run.strong.apply(step);
         } else if (step.action().isOnDocuments()) {

@@ -72,6 +72,7 @@ public record SwarmPlan(
         if (plan.allowsConsumers()) {
             plan = workload == Bias.FEED ? FeedSteps.always(plan) : FeedSteps.sometimesBeside(plan);
         }
+        plan = SettingSteps.sometimesBeside(plan);
         return bias.drawStreams(random.fork("streams")) ? plan.overStreams() : plan;
     }
 

@@ -35,6 +35,7 @@ final class SwarmRun {
         HealingPhase healing = new HealingPhase(run);
         ConvergencePhase convergence = new ConvergencePhase(run);
         LateFaults late = new LateFaults(run);
+        LivenessCheck liveness = new LivenessCheck(run);
 
         safety.begin();
         when(plan.data() == SwarmPlan.Data.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
@@ -54,6 +55,8 @@ final class SwarmRun {
         then(this::checkStrongKeys);
         then(convergence::restDocuments);
         run.feeds.stop();
+        then(run.settings::check);
+        then(liveness::checkBuckets);
         when(!plan.hasOneTime() && !plan.losesNodes(), late::expire);
         checkDisks();
         when(plan.losesNodes(), this::recover);

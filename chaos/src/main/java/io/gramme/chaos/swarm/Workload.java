@@ -12,12 +12,14 @@ import io.gramme.chaos.oracle.Reach;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.oracle.SettingsCheck;
 import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -52,6 +54,7 @@ final class Workload {
     private final Oracle oracle;
     private final ReadCheck reads;
     private final AckCheck acks;
+    private final SettingsCheck settings;
     private final List<ClientMemory> clients = new ArrayList<>();
     private final Map<Call<?>, Integer> open = new LinkedHashMap<>();
     private final Counts counts = new Counts();
@@ -88,6 +91,7 @@ final class Workload {
         Replicas copies = new Replicas(cluster);
         this.reads = new ReadCheck(oracle, reaches, overlap(plan), key -> copies.show(key, oracle));
         this.acks = new AckCheck(oracle, cluster, !plan.isLazy());
+        this.settings = new SettingsCheck(oracle, reaches);
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new ClientMemory());
         }
@@ -197,17 +201,21 @@ final class Workload {
     /** Writes the plain keys of a crowded plan. All initial members must be running. */
     void writeCrowd(Randomness random) {
         for (int i = 0; i < KeySpace.CROWD_KEYS; i++) {
-            int machine = random.nextInt(plan.shape().nodes());
-            ValueBytes value = ValueBytes.of("w" + oracle.nextNumber());
-            put(
-                    machine,
-                    KeySpace.crowdKey(i),
-                    Content.value(value, "text/plain", cluster.node(machine).wallMillis()));
+            put(random.nextInt(plan.shape().nodes()), KeySpace.crowdKey(i));
         }
         cluster.run(Duration.ofMillis(500));
     }
 
-    private void put(int machine, Key key, Content content) {
+    /** Writes a small value without a context and with the bucket's settings. The machine must be running. */
+    Call<WriteResult> put(int machine, Key key) {
+        ValueBytes value = ValueBytes.of("w" + oracle.nextNumber());
+        return put(
+                machine,
+                key,
+                Content.value(value, "text/plain", cluster.node(machine).wallMillis()));
+    }
+
+    private Call<WriteResult> put(int machine, Key key, Content content) {
         WriteRequest request = new WriteRequest(
                 key,
                 Mutation.of(content, false),
@@ -216,7 +224,9 @@ final class Workload {
                 WriteRequest.Options.DEFAULT,
                 Cluster.BUDGET_MILLIS,
                 "write");
-        open.put(direct.write(machine, request, observe(request, null, region(machine))), machine);
+        Call<WriteResult> call = direct.write(machine, request, observe(request, null, region(machine)));
+        open.put(call, machine);
+        return call;
     }
 
     /**
@@ -236,11 +246,15 @@ final class Workload {
     private Consumer<WriteResult> observe(LogicalWrite write, WriteRequest request, String region) {
         LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
         AckCheck.Before before = acks.before();
+        long began = now();
+        settings.onSent(write);
         return result -> {
             oracle.answered(
                     write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
+            settings.onResult(write, result);
             if (result instanceof WriteResult.Written written) {
                 counts.acked++;
+                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), began);
                 if (written.view() != null) {
                     reads.told(write.key(), written.context());
                 }
@@ -313,6 +327,10 @@ final class Workload {
         long began = now();
         Call<ReadResult> call = turn.way.read(turn.machine(), request, (result, wallMillis) -> {
             Reach reach = reads.reaches().of(region(turn.machine()), request, result);
+            AchievedQuorum achieved = Reaches.achieved(result);
+            if (achieved != null) {
+                settings.checkQuorum(region(turn.machine()), Reaches.Named.of(request), achieved, began);
+            }
             onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis, wallMillis, reach), turn, result);
             then.accept(result);
         });

@@ -1,0 +1,163 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.oracle.Oracle;
+import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.buckets.BucketEditor;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.ring.Ring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Changes bucket settings, and checks that no accepted change is lost: in the end all members agree, and each setting
+ * has the value of a change that no accepted change of the same setting followed.
+ */
+final class SettingChanges {
+    /** Below this feature level, a change writes all settings of its bucket. */
+    private static final int PER_SETTING_LEVEL = 5;
+
+    private static final Duration AGREEMENT = Duration.ofMinutes(2);
+    private static final long CLOCK_ERROR_NANOS = 100_000_000;
+
+    private final Cluster cluster;
+    private final SwarmPlan plan;
+    private final Oracle oracle;
+    private final Workload workload;
+    private final Map<String, List<Change>> changes = new LinkedHashMap<>();
+
+    /** @param acceptedBy the machine that confirmed the change; empty until then */
+    private record Change(long nanos, Set<DrawnSetting> written, BucketSettings after, List<Integer> acceptedBy) {}
+
+    SettingChanges(SwarmPlan plan, Oracle oracle, Workload workload) {
+        this.cluster = workload.cluster();
+        this.plan = plan;
+        this.oracle = oracle;
+        this.workload = workload;
+    }
+
+    void apply(Step step) {
+        if (!cluster.machine(step.machine()).isRunning()
+                || !cluster.node(step.machine()).serves()) {
+            return;
+        }
+        RunningNode node = cluster.node(step.machine());
+        Randomness random = step.randomness();
+        String bucket = DocumentClients.knowsBucket(node) && random.nextInt(4) == 0
+                ? DocumentClients.BUCKET
+                : KeySpace.bucket(random);
+        List<Integer> acceptedBy = new ArrayList<>();
+        UnaryOperator<BucketSettings> edit = before -> {
+            Change change = draw(node, bucket, before, acceptedBy, random);
+            changes.computeIfAbsent(bucket, unused -> new ArrayList<>()).add(change);
+            workload.reads().reaches().buckets().onChange(bucket, change.after);
+            return change.after;
+        };
+        node.node()
+                .control()
+                .execute(() -> node.node().bucketEditor(0).change(WalkQuery.bytes(bucket), edit, result -> {
+                    if (result instanceof BucketEditor.Saved saved) {
+                        acceptedBy.add(step.machine());
+                        workload.count(
+                                saved.pending().isEmpty()
+                                        ? CoverageEvent.SETTING_CHANGED
+                                        : CoverageEvent.SETTING_PENDING);
+                    }
+                }));
+    }
+
+    private Change draw(
+            RunningNode node, String bucket, BucketSettings before, List<Integer> acceptedBy, Randomness random) {
+        List<DrawnSetting> choices = choices(bucket);
+        Set<DrawnSetting> written = EnumSet.noneOf(DrawnSetting.class);
+        BucketSettings after = before;
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            DrawnSetting setting = choices.get(random.nextInt(choices.size()));
+            written.add(setting);
+            after = setting.set(after, setting.draw(before, random));
+        }
+        Ring ring = node.ring();
+        boolean perSetting = ring != null && ring.level().number() >= PER_SETTING_LEVEL;
+        return new Change(
+                cluster.simulation().loop().nowNanos(),
+                perSetting ? written : EnumSet.allOf(DrawnSetting.class),
+                after,
+                acceptedBy);
+    }
+
+    /** The models of documents and strong keys take the TTL from the request alone. Quorums are drawn more often. */
+    private List<DrawnSetting> choices(String bucket) {
+        List<DrawnSetting> choices = new ArrayList<>(List.of(DrawnSetting.values()));
+        choices.addAll(List.of(DrawnSetting.R, DrawnSetting.W));
+        if (plan.shape().hasRegions()) {
+            choices.addAll(List.of(DrawnSetting.W, DrawnSetting.WRITE_REGIONS, DrawnSetting.WRITE_REGIONS));
+        }
+        if (bucket.equals(DocumentClients.BUCKET)) {
+            choices.removeAll(List.of(DrawnSetting.TTL, DrawnSetting.MAX_VALUE_BYTES));
+        } else if (plan.hasStrongKeys()) {
+            choices.remove(DrawnSetting.TTL);
+        }
+        return choices;
+    }
+
+    /** Call once the cluster has healed and all members are running. */
+    void check() {
+        changes.forEach((bucket, history) -> {
+            if (!cluster.runUntil(AGREEMENT, () -> current(bucket).size() == 1)) {
+                oracle.problem("the members disagree on the settings of bucket " + bucket + ": " + current(bucket));
+                return;
+            }
+            for (DrawnSetting setting : DrawnSetting.values()) {
+                check(
+                        bucket,
+                        setting,
+                        history.stream()
+                                .filter(change -> change.written.contains(setting))
+                                .toList());
+            }
+        });
+    }
+
+    private void check(String bucket, DrawnSetting setting, List<Change> history) {
+        Object value = setting.of(current(bucket).get(0));
+        List<Change> sources = history.stream()
+                .filter(change -> Objects.equals(value, setting.of(change.after)))
+                .toList();
+        for (Change change : history) {
+            if (mustSurvive(change) && sources.stream().noneMatch(source -> mayOverride(source, change))) {
+                oracle.problem("bucket " + bucket + " lost " + setting + "=" + setting.of(change.after) + ", which n"
+                        + (change.acceptedBy.get(0) + 1) + " accepted at " + change.nanos / 1_000_000
+                        + " ms; the value is " + value);
+            }
+        }
+    }
+
+    /** Timestamps decide between changes, and two clocks may drift apart by 0.2 %. */
+    private boolean mayOverride(Change source, Change accepted) {
+        return !plan.hasOneTime() || source.nanos + CLOCK_ERROR_NANOS + accepted.nanos / 500 >= accepted.nanos;
+    }
+
+    private boolean mustSurvive(Change change) {
+        return change.acceptedBy.stream()
+                .anyMatch(machine -> cluster.machine(machine).diskSinceNanos() < change.nanos
+                        && LivenessCheck.isServingMember(cluster, machine));
+    }
+
+    private List<BucketSettings> current(String bucket) {
+        return LivenessCheck.servingMembers(cluster).stream()
+                .map(machine -> cluster.node(machine).node().bucketViews(0).settings(WalkQuery.bytes(bucket)))
+                .distinct()
+                .toList();
+    }
+}

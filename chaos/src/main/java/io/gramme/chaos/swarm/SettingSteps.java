@@ -1,0 +1,66 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.SeededRandomness;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Adds changes of bucket settings to a plan. */
+final class SettingSteps {
+    private static final int INITIAL_CHANGES = 4;
+    private static final int MAX_CUTS = 3;
+    private static final long MILLI = 1_000_000;
+
+    private final SwarmPlan plan;
+    private final Randomness random;
+    private final List<Step> steps;
+    private int number;
+
+    private SettingSteps(SwarmPlan plan, Randomness random) {
+        this.plan = plan;
+        this.random = random;
+        this.steps = new ArrayList<>(plan.steps());
+        this.number = steps.stream().mapToInt(Step::number).max().orElse(0) + 1;
+    }
+
+    /** In three of five seeds, changes settings at the start, at random times, and at several nodes during cuts. */
+    static SwarmPlan sometimesBeside(SwarmPlan plan) {
+        Randomness random = new SeededRandomness(plan.seed()).fork("setting steps");
+        return random.nextInt(5) < 3 && !plan.steps().isEmpty() ? new SettingSteps(plan, random).draw() : plan;
+    }
+
+    private SwarmPlan draw() {
+        for (int i = 0; i < INITIAL_CHANGES; i++) {
+            add(i * 20L * MILLI);
+        }
+        for (int i = random.nextInt(8); i > 0; i--) {
+            add(plan.steps().get(random.nextInt(plan.steps().size())).atNanos());
+        }
+        List<Step> cuts =
+                plan.steps().stream().filter(step -> isCut(step.action())).toList();
+        // Later changes could overwrite the evidence, so the last cuts are the most useful.
+        for (Step cut : cuts.subList(Math.max(0, cuts.size() - MAX_CUTS), cuts.size())) {
+            for (int i = 0; i < 4; i++) {
+                add(cut.atNanos() + (1 + random.nextInt(500)) * MILLI);
+            }
+        }
+        steps.sort(null);
+        return plan.with(steps);
+    }
+
+    private static boolean isCut(Action action) {
+        return switch (action) {
+            case PARTITION, ONE_WAY_PARTITION, REGION_CUT, REGION_ONE_WAY_CUT -> true;
+            default -> false;
+        };
+    }
+
+    private void add(long atNanos) {
+        steps.add(new Step(
+                number++,
+                atNanos,
+                Action.BUCKET_CHANGE,
+                random.nextInt(plan.shape().nodes()),
+                random.nextLong()));
+    }
+}
