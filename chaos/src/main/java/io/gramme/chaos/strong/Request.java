@@ -64,8 +64,11 @@ record Request(StrongCommand command, StrongCall call) {
 
     /** The time for which the server keeps the value or lease, or 0 if it does not expire. */
     long lifetimeMillis() {
-        boolean lease = command.kind() == StrongCommand.Kind.ACQUIRE || command.kind() == StrongCommand.Kind.RENEW;
-        return command.ttlMillis() + (lease ? Leases.GRACE_MILLIS : 0);
+        return command.ttlMillis() + (isLease() ? Leases.GRACE_MILLIS : 0);
+    }
+
+    boolean isLease() {
+        return command.kind() == StrongCommand.Kind.ACQUIRE || command.kind() == StrongCommand.Kind.RENEW;
     }
 
     /** Translates a read, a change or a refusal for the model. */

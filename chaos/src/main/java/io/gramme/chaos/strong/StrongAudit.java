@@ -4,6 +4,8 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.Leases;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
 import io.gramme.ring.ReplicaSet;
@@ -71,7 +73,8 @@ public final class StrongAudit {
     }
 
     /**
-     * Checks that every key can be read and changed. The responses join the history, so they reveal lost changes and
+     * Checks that every key can be read and changed, and that abandoned locks become free.
+     * The responses join the history, so they reveal lost changes and
      * versions that did not grow. A key whose history was cut is deleted first, and then begins a new one.
      */
     public void checkServed() {
@@ -85,14 +88,14 @@ public final class StrongAudit {
         }
     }
 
-    /** Repeats a request on each key until it has a definite response. Returns {@code false} on timeout. */
+    /** Repeats a request on each key until it succeeds and finds no lease. Returns {@code false} on timeout. */
     private boolean serve(List<Key> keys, Supplier<Request> request) {
         List<Key> left = new ArrayList<>(keys);
         long end = cluster.simulation().loop().nowNanos() + SERVE.toNanos();
         while (!left.isEmpty() && cluster.simulation().loop().nowNanos() < end) {
             for (Key key : List.copyOf(left)) {
                 clients.call(key, request.get(), RetriedCall.Style.CAREFUL, random, result -> {
-                    if (result != null) {
+                    if (result != null && !isHeldLock(result)) {
                         left.remove(key);
                     }
                 });
@@ -103,10 +106,16 @@ public final class StrongAudit {
             }
         }
         if (!left.isEmpty()) {
-            clients.problem(request.get().command().kind() + " of " + left + " did not succeed within " + SERVE
+            clients.problem(request.get().command().kind() + " of " + left + " failed or found a held lock for " + SERVE
                     + "; last failure: " + clients.lastFailure());
         }
         return left.isEmpty();
+    }
+
+    private static boolean isHeldLock(StrongResult result) {
+        return result instanceof StrongResult.Read read
+                && read.value() != null
+                && Leases.isLease(read.value().content());
     }
 
     /**

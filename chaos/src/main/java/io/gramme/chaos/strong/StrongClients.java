@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Executes calls on strong keys and records them in one history. A call with all its retries is one operation.
  *
  * <p>The history also states when each value or lease may expire at the earliest. A linearizable history therefore has
- * no two valid leases at once, and no value that ended early. That time is the start of the call plus the lifetime, or
- * the first step of a clock if that comes sooner.
+ * no two valid leases at once, and no value that ended early. That time is the start of the call plus the lifetime. A
+ * value, but not a lease, may also expire from the first step of a clock.
  */
 public final class StrongClients {
     private static final long MILLI = 1_000_000;
@@ -205,7 +205,9 @@ public final class StrongClients {
         }
         long end = start + request.lifetimeMillis() * MILLI;
         long agreed = end - skewNanos(end);
-        return conditions.clocksAgree() ? agreed : Math.min(agreed, originNanos + conditions.firstClockStepNanos);
+        return conditions.clocksAgree() || request.isLease()
+                ? agreed
+                : Math.min(agreed, originNanos + conditions.firstClockStepNanos);
     }
 
     /** The largest difference that drift and rounding can cause between two clocks by this time. */
@@ -215,10 +217,8 @@ public final class StrongClients {
 
     /** The model lets a value outlive its TTL, so this checks that it does not. */
     private void checkExpiry(Key key, Request request, long start, @Nullable StrongResult result) {
-        // An add or a renewal may keep an earlier request's expiry.
-        StrongCommand.Kind kind = request.command().kind();
-        boolean setsExpiry =
-                request.lifetimeMillis() > 0 && (kind == StrongCommand.Kind.PUT || kind == StrongCommand.Kind.ACQUIRE);
+        // An add may keep an earlier request's expiry. Restarts and moves prolong leases, which the audit awaits.
+        boolean setsExpiry = request.lifetimeMillis() > 0 && request.command().kind() == StrongCommand.Kind.PUT;
         if (result instanceof StrongResult.Applied applied && setsExpiry && conditions.clocksAgree()) {
             long end = loop.nowNanos() + request.lifetimeMillis() * MILLI;
             deadlines.put(name(key) + applied.version(), end + skewNanos(end));

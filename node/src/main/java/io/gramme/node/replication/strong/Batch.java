@@ -45,9 +45,15 @@ final class Batch {
     private long fence;
     private boolean changed;
     private boolean addsData;
+    /** The time until the lease ends, if the value is one. */
+    private long leaseMillis;
 
-    /** Begins with the end of an expired value, so that a value that was reported as gone is gone under any clock. */
-    Batch(KeyRecord base, StrongBallot ballot, HybridClock clock, long nowMillis) {
+    /**
+     * Begins with the end of an expired value, so that a value that was reported as gone is gone under any clock.
+     *
+     * @param remainingMillis the time until the base's value or lease ends
+     */
+    Batch(KeyRecord base, StrongBallot ballot, HybridClock clock, long nowMillis, long remainingMillis) {
         this.before = StrongState.of(base);
         this.ballot = ballot;
         this.clock = clock;
@@ -55,14 +61,10 @@ final class Batch {
         this.version = base.siblings().isEmpty() ? null : base.siblings().get(0);
         this.timestamp = base.hlc();
         this.fence = before.fence();
-        if (hasExpired(base, nowMillis)) {
+        this.leaseMillis = remainingMillis;
+        if (remainingMillis <= 0) {
             store(Content.deletion(nowMillis), tick(0));
         }
-    }
-
-    static boolean hasExpired(KeyRecord record, long nowMillis) {
-        return !record.holdsOnlyTombstones()
-                && !record.siblings().get(0).content().isLiveAt(nowMillis);
     }
 
     /** Whether a record proves that no attempt of a change has been decided in its history. */
@@ -190,10 +192,8 @@ final class Batch {
                 number = value == null ? next : command.number();
                 ValueBytes owner = (value == null ? command.content() : value.content()).value();
                 // A delayed renewal with a shorter TTL must not end a lease that its holder counts on.
-                long end = Math.max(
-                        expiry + Leases.GRACE_MILLIS,
-                        value == null ? 0 : value.content().expiryMillis());
-                store(Leases.of(owner, number, nowMillis).expiringAt(end), next);
+                leaseMillis = Math.max(command.ttlMillis() + Leases.GRACE_MILLIS, value == null ? 0 : leaseMillis);
+                store(Leases.of(owner, number, nowMillis).expiringAt(nowMillis + leaseMillis), next);
             }
             default -> store(Content.deletion(nowMillis), next);
         }

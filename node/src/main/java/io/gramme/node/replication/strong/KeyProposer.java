@@ -183,11 +183,12 @@ final class KeyProposer {
     private void decide(Route route, KeyRecord from) {
         long nowMillis = parts.shard().ports.clock().wallMillis();
         boolean clockKnown = proposer.hasComparedClocks(route);
-        if (!clockKnown && Batch.hasExpired(from, nowMillis)) {
+        long remainingMillis = parts.acceptor().remainingMillis(key, from, nowMillis);
+        if (!clockKnown && remainingMillis <= 0) {
             fail(Obstacle.NOT_READY);
             return;
         }
-        Batch batch = new Batch(from, ballot, parts.versions(), nowMillis);
+        Batch batch = new Batch(from, ballot, parts.versions(), nowMillis, remainingMillis);
         long nowNanos = parts.shard().nowNanos();
         List<Queued> left = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));

@@ -101,6 +101,7 @@ public final class ShardStrong {
 
     /** Sets the generation of the disk, once the store is open and whenever it rises. */
     public void open(int generation) {
+        parts.acceptor().open();
         parts.promises().onGeneration(generation);
         rejoins.look();
     }

@@ -32,6 +32,7 @@ import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class StrongAcceptor {
     private final Shard shard;
     private final Promises promises;
     private final IntToLongFunction purgeHorizon;
+    private final LeaseTimers leases = new LeaseTimers();
     /** The votes that are applied but not fsynced. */
     private int unsynced;
 
@@ -106,6 +108,23 @@ final class StrongAcceptor {
 
     RecordStore records() {
         return Invariants.present(shard.store(), "the store must be open").records();
+    }
+
+    /** Starts to time the leases in a newly opened store, including those that arrive as copies. */
+    void open() {
+        leases.onOpened(shard.nowNanos());
+        records().onExpiring((key, entry) -> {
+            if (key.isStrong() && RecordStore.decode(entry) instanceof RecordStore.Held held) {
+                leases.onStored(key, held.stored().record(), shard.nowNanos());
+            }
+        });
+    }
+
+    /** The time until a record's value or lease ends; see {@link LeaseTimers#remainingMillis}. */
+    long remainingMillis(Key key, KeyRecord record, long wallMillis) {
+        BooleanSupplier isStored = () -> records().lookup(Space.LIVE, key) instanceof RecordStore.Held held
+                && held.stored().record().sibling(record.siblings().get(0).dot()) != null;
+        return leases.remainingMillis(key, record, isStored, wallMillis, shard.nowNanos());
     }
 
     /** Returns the reason not to serve a request now, or {@code null}. It must be called again after every wait. */
@@ -208,6 +227,7 @@ final class StrongAcceptor {
                     });
             return false;
         }
+        leases.onStored(accept.key(), record, shard.nowNanos());
         unsynced++;
         Runnable onSynced = () -> {
             unsynced--;

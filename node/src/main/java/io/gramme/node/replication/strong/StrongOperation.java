@@ -99,7 +99,12 @@ final class StrongOperation implements RequestTimer.Timed {
         KeyRecord record =
                 lookup instanceof RecordStore.Held held ? held.stored().record() : KeyRecord.empty(SiblingsMode.LWW);
         if (lookup instanceof RecordStore.Broken
-                || Batch.hasExpired(record, parts.shard().ports.clock().wallMillis())) {
+                || parts.acceptor()
+                                .remainingMillis(
+                                        job.key,
+                                        record,
+                                        parts.shard().ports.clock().wallMillis())
+                        <= 0) {
             return false;
         }
         proposer.confirm(route, job.key, record, failure -> {

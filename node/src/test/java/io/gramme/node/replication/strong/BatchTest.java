@@ -47,7 +47,8 @@ class BatchTest {
 
     /** Each batch has a new clock, as after a change of proposer. */
     private Batch batch() {
-        return new Batch(record, BALLOT, new HybridClock(0), nowMillis);
+        return new Batch(
+                record, BALLOT, new HybridClock(0), nowMillis, LeaseTimers.untilExpiryMillis(record, nowMillis));
     }
 
     private StrongResult run(Proposal proposal) {
@@ -160,7 +161,7 @@ class BatchTest {
     @Test
     void theSinceThatIsNamedIsAcceptedAfterTheClockWentBack() {
         HybridClock ahead = new HybridClock(HybridClock.of(nowMillis + 3_600_000));
-        Batch batch = new Batch(record, BALLOT, ahead, nowMillis);
+        Batch batch = new Batch(record, BALLOT, ahead, nowMillis, Long.MAX_VALUE);
         Proposal add = first(StrongCommand.add(1, 0));
 
         TooLate late = (TooLate) batch.apply(add.withSince(Long.MAX_VALUE), false);
