@@ -42,6 +42,7 @@ final class HintRecipients {
     }
 
     private static boolean isEnough(ReplicaSet current, NodeSet holders, int needed) {
-        return holders.where(current::contains).size() >= Math.max(needed, current.size() / 2 + 1);
+        return holders.where(current::contains).size()
+                >= Math.max(Math.min(needed, current.size()), current.size() / 2 + 1);
     }
 }

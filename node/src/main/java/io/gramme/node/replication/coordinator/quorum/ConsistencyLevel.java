@@ -3,31 +3,34 @@ package io.gramme.node.replication.coordinator.quorum;
 import io.gramme.ring.ReplicaSet;
 
 /**
- * The quorum that a request must reach: R and PR for a read, W and PW for a write.
+ * The quorum that a request must reach: R and PR for a read, W and PW for a write. Replica sets differ in size while N
+ * changes, so a level is applied to each of them with {@link #in}.
  *
  * @param count responses or acknowledgements from distinct nodes and slots; at least 1
  * @param owners how many of them must come from owners
  * @param sloppy whether fallbacks may replace unreachable owners
  * @param majority whether {@code count} stands for a majority of the replica set, and so depends on its size
+ * @param minimum the count that the request itself demands, which is never lowered; 0 if there is none
  */
-public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean majority) {
+public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean majority, int minimum) {
     /** A level with a fixed count. */
     public ConsistencyLevel(int count, int owners, boolean sloppy) {
-        this(count, owners, sloppy, false);
+        this(count, owners, sloppy, false, count);
     }
 
-    /**
-     * Returns the level for a replica set that may have another size than the one for which it was resolved: a target
-     * replica set, or that of a newer ring. Allocates nothing if the level is unchanged.
-     */
+    /** A level that follows the size of the replica set. */
+    public ConsistencyLevel(int count, int owners, boolean sloppy, boolean majority) {
+        this(count, owners, sloppy, majority, 0);
+    }
+
+    /** Returns the level for one replica set. Allocates nothing if the level is unchanged. */
     public ConsistencyLevel in(ReplicaSet replicas) {
-        if (!majority) {
-            return this;
-        }
-        int ownersThere = Math.min(owners, replicas.size());
-        int countThere = Math.max(replicas.size() / 2 + 1, ownersThere);
+        int size = replicas.size();
+        int ownersThere = Math.min(owners, size);
+        int fitting = majority ? size / 2 + 1 : Math.min(count, size);
+        int countThere = Math.max(fitting, Math.max(ownersThere, minimum));
         return countThere == count && ownersThere == owners
                 ? this
-                : new ConsistencyLevel(countThere, ownersThere, sloppy, true);
+                : new ConsistencyLevel(countThere, ownersThere, sloppy, majority, minimum);
     }
 }

@@ -30,7 +30,7 @@ final class TargetQuorum {
                 level.in(preferences.target()).count(), preferences.target().size());
         this.ownersNeeded = Math.min(level.owners(), preferences.target().size());
         this.marked = new SlotTally(preferences.current(), 4);
-        this.markedNeeded = level.count();
+        this.markedNeeded = level.in(preferences.current()).count();
     }
 
     /** Handles an acknowledgement from a current owner, a new owner or a fallback. */

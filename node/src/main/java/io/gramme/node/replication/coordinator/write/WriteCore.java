@@ -42,7 +42,7 @@ final class WriteCore {
         this.level = requested.in(preferences.current());
         this.preferences = preferences;
         this.sent = new QuorumTracker<>(level, preferences, preferences.fallbacks().length);
-        this.target = preferences.target().isEmpty() ? null : new TargetQuorum(level, preferences, sent);
+        this.target = preferences.target().isEmpty() ? null : new TargetQuorum(requested, preferences, sent);
     }
 
     /**

@@ -70,4 +70,14 @@ class TargetQuorumTest {
         assertThat(isAnswered(core.onAck(0, true))).isFalse();
         assertThat(isAnswered(core.onAck(2, true))).isTrue();
     }
+
+    @Test
+    void aBucketsQuorumThatIsLoweredToOneOwnerStillAppliesToTheTarget() {
+        WriteCore core = new WriteCore(
+                new ConsistencyLevel(2, 0, true, false),
+                new PreferenceList(ReplicaSet.of(0), ReplicaSet.of(0, 1, 2), 0, new int[0], node -> true));
+        core.start();
+        assertThat(isAnswered(core.onAck(0, true))).isFalse();
+        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+    }
 }
