@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
 final class RegionPreference {
     private RegionPreference() {}
 
-    /** Returns the name without surrounding whitespace. Throws if no region can have it. */
+    /** Returns the name in lower case, without surrounding whitespace. Throws if no region can have it. */
     static String checked(String name) {
-        Region.checkName(Objects.requireNonNull(name, "the region is null").strip());
-        return name.strip();
+        return Region.parseName(Objects.requireNonNull(name, "the region is null"));
     }
 
     /** Returns the client's own region followed by those for failover; empty if no region is configured. */

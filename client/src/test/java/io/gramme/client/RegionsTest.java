@@ -216,8 +216,8 @@ class RegionsTest {
         GrammeClient.Builder builder = GrammeClient.builder().endpoint("eu1");
         VirtualWire wire = new VirtualWire(sent -> Fate.refused());
 
-        assertThatThrownBy(() -> builder.region("EU")).hasMessageContaining("'EU' is not a valid region name");
+        assertThatThrownBy(() -> builder.region("e_u")).hasMessageContaining("'e_u' is not a valid region name");
         assertThatThrownBy(() -> builder.failover("us").build(wire)).hasMessageContaining("region is not set");
-        assertThatThrownBy(() -> builder.region("us").build(wire)).hasMessageContaining("name us twice");
+        assertThatThrownBy(() -> builder.region("US").build(wire)).hasMessageContaining("name us twice");
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.ring;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -32,11 +33,22 @@ public record Region(int id, String name, RegionState state, long since, int rep
         RingShape.checkReplicas(replicas, zones);
     }
 
+    /**
+     * Reads a name that a user has given, ignoring letter case and surrounding whitespace.
+     *
+     * @throws IllegalArgumentException if no region can have the name
+     */
+    public static String parseName(String given) {
+        String name = given.strip().toLowerCase(Locale.ROOT);
+        checkName(name);
+        return name;
+    }
+
     /** Throws {@link IllegalArgumentException} unless the text is a valid region name. */
     public static void checkName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + name + "' is not a valid region name; use 1 to " + MAX_NAME
-                    + " lowercase letters, digits and hyphens, starting with a letter or digit");
+                    + " letters, digits and hyphens, starting with a letter or digit");
         }
     }
 

@@ -8,13 +8,15 @@ import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 
 /** Shows the operator which writes a lost region takes with it, and asks for confirmation. */
 final class RegionLossPrompt {
     private RegionLossPrompt() {}
 
     /** @throws CommandFailure if the cluster has no such region, or the operator does not confirm */
-    static void confirm(CliContext tool, String name) {
+    static void confirm(CliContext tool, String given) {
+        String name = RegionNames.checked(given);
         AdminClient node = AdminClient.of(tool);
         JsonNode regions = orFail(node.http().send(node.admin(), CliRequest.get("/v1/admin/regions")))
                 .json()

@@ -9,6 +9,7 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.RegionNames;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.time.Instant;
@@ -74,8 +75,10 @@ public final class SnapshotCommand {
         if (node != null) {
             return createAt(name, node);
         }
-        ClusterSnapshot snapshot =
-                ClusterSnapshot.take(tool, name == null ? "s-" + NAME.format(Instant.now()) : name, region);
+        ClusterSnapshot snapshot = ClusterSnapshot.take(
+                tool,
+                name == null ? "s-" + NAME.format(Instant.now()) : name,
+                region == null ? null : RegionNames.checked(region));
         tool.console().document(snapshot.document(), snapshot::table);
         if (!snapshot.isComplete()) {
             tool.console().warn("the snapshot is not complete; " + snapshot.missing());

@@ -1,7 +1,6 @@
 package io.gramme.cli.command;
 
 import io.gramme.ring.Region;
-import java.util.Locale;
 
 /** Reads region names from the command line. */
 public final class RegionNames {
@@ -9,12 +8,10 @@ public final class RegionNames {
 
     /** Returns a region name in lower case, or fails if it is invalid. */
     public static String checked(String given) {
-        String name = given.strip().toLowerCase(Locale.ROOT);
         try {
-            Region.checkName(name);
+            return Region.parseName(given);
         } catch (IllegalArgumentException invalid) {
             throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
         }
-        return name;
     }
 }

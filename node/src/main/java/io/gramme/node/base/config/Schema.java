@@ -83,7 +83,7 @@ final class Schema {
             ValueTypes.region(),
             "",
             "Region that this node bootstraps or joins. Each region has its own replicas of every key. May be empty"
-                    + " in a cluster with one region.");
+                    + " in a cluster with one region. Region names ignore letter case.");
     static final Setting<String> ZONE = add(
             "node.zone",
             ValueTypes.name(63),

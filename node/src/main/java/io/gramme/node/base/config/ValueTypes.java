@@ -145,15 +145,11 @@ final class ValueTypes {
     /** The name of a region, in any letter case, or empty. */
     static ValueType<String> region() {
         return new ValueType<>("1 to 24 letters, digits or '-', beginning with a letter or digit, or empty", text -> {
-            String name = text.toLowerCase(Locale.ROOT);
             try {
-                if (!name.isEmpty()) {
-                    Region.checkName(name);
-                }
+                return text.isEmpty() ? text : Region.parseName(text);
             } catch (IllegalArgumentException invalid) {
                 throw ValueType.wrong("");
             }
-            return name;
         });
     }
 

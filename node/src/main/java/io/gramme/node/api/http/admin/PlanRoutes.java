@@ -14,6 +14,7 @@ import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.node.cluster.topology.PlanView;
+import io.gramme.ring.Region;
 import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.PlanCost;
@@ -193,9 +194,15 @@ public final class PlanRoutes implements AdminRoutes {
         if (region == null || json.size() > 1) {
             exchange.problem(
                     Problem.invalidParameter("to drop a lost region, the body must be {\"lostRegion\": \"NAME\"}"));
-        } else {
-            desk.recoverWithoutRegion(region, answer -> recovered(exchange, answer));
+            return;
         }
+        try {
+            region = Region.parseName(region);
+        } catch (IllegalArgumentException invalid) {
+            exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
+            return;
+        }
+        desk.recoverWithoutRegion(region, answer -> recovered(exchange, answer));
     }
 
     private boolean hasStrongKeys() {

@@ -65,8 +65,7 @@ final class RegionEdits {
         if (!value.isTextual()) {
             throw new IllegalArgumentException(field + " must be the name of a region");
         }
-        Region.checkName(value.asText());
-        return value.asText();
+        return Region.parseName(value.asText());
     }
 
     private static int replicas(JsonNode json) {
