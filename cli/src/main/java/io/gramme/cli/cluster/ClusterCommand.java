@@ -194,11 +194,19 @@ public final class ClusterCommand {
                     && own.stream().anyMatch(node -> node.data().getAuthority().equals(data))) {
                 String start = "gramme local start " + name;
                 boolean needsMore = member.has("removal")
+                        || isInLeavingRegion(cluster, member)
                         || cluster.path("partitions").path("withoutQuorum").asInt() > 0;
                 return needsMore ? trouble.path("next").asText().replace("gramme node start", start) : start;
             }
         }
         return trouble.path("next").asText();
+    }
+
+    private static boolean isInLeavingRegion(JsonNode cluster, JsonNode member) {
+        return cluster.path("regions")
+                .valueStream()
+                .anyMatch(region -> region.path("name").equals(member.path("region"))
+                        && region.path("state").asText().equals("leaving"));
     }
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */

@@ -86,7 +86,8 @@ final class RecoverCommand implements Callable<Integer> {
                 .next(
                         lost.isEmpty()
                                 ? "gramme cluster status"
-                                : "gramme plan replace " + lost.get(0) + " NEW, or gramme plan leave " + lost.get(0));
+                                : "gramme plan replace " + lost.get(0) + " NEW, or gramme plan leave " + lost.get(0)
+                                        + ", unless the node or its region is already leaving");
         return ExitCodes.OK;
     }
 

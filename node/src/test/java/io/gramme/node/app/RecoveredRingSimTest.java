@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -65,11 +66,7 @@ class RecoveredRingSimTest {
 
         List<Process> dead = List.of(deciders.get(1), deciders.get(2), sixth);
         dead.forEach(Process::kill);
-        List<String> names = List.of(deciders.get(1).spec.name, deciders.get(2).spec.name);
-        List<PlanResult> recovered = new ArrayList<>();
-        cutOff.node.control().execute(() -> cutOff.node.moves().plans().recover(names, recovered::add));
-        cluster.runUntil("an answer", () -> !recovered.isEmpty());
-        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
+        recover(cluster, cutOff, deciders.subList(1, 3));
         cluster.net.heal();
         cluster.runUntil("the recovered ring", () -> former.knownRing().epoch().term() == 2);
         cluster.runUntil(
@@ -114,5 +111,19 @@ class RecoveredRingSimTest {
             }
         }
         return count;
+    }
+
+    private static void recover(SimCluster cluster, Process by, List<Process> lost) {
+        cluster.runUntil(
+                "the lost voters are suspected",
+                () -> lost.stream()
+                        .map(RingMoves::index)
+                        .noneMatch(
+                                voter -> by.node.views(0).current().peer(voter).liveness() == Liveness.ALIVE));
+        List<String> names = lost.stream().map(node -> node.spec.name).toList();
+        List<PlanResult> recovered = new ArrayList<>();
+        by.node.control().execute(() -> by.node.moves().plans().recover(names, recovered::add));
+        cluster.runUntil("an answer", () -> !recovered.isEmpty());
+        assertThat(recovered.get(0)).isInstanceOf(PlanResult.Decided.class);
     }
 }

@@ -185,6 +185,63 @@ class ReplicationFactorSimTest {
     }
 
     @Test
+    void aBucketKeepsWorkingWhileNRisesAndAfterTheChangeIsCancelled() {
+        RegionScene scene = cluster(4, 3);
+        Port data = scene.http.data(0);
+        data.send("PUT", "/v1/buckets/b", "{\"r\":3,\"w\":3,\"pr\":3,\"pw\":3}");
+        new PlanCalls(scene, 0).commit("region/set", "{'n':2}");
+        scene.untilBalanced();
+
+        cancelHalfWayToThree(scene);
+        assertServes(data, "cancelled");
+
+        new PlanCalls(scene, 0).commit("region/set", "{'n':4}");
+        assertServes(data, "moving");
+    }
+
+    @Test
+    void statusReportsThePartitionsThatACancelledChangeLeftTooSmall() {
+        RegionScene scene = cluster(4, 2);
+        PlanCalls operator = new PlanCalls(scene, 0);
+        cancelHalfWayToThree(scene);
+        long small = IntStream.range(0, 16)
+                .filter(p -> scene.ring(0).current(p).size() == 2)
+                .count();
+
+        JsonNode status = operator.cluster();
+        assertThat(status.path("healthy").asBoolean()).isFalse();
+        assertThat(status.at("/partitions/degraded").asLong()).isEqualTo(small);
+        assertThat(status.findValuesAsText("next")).containsExactly("gramme plan region set default --n 3 --commit");
+
+        operator.commit("region/set", "{'region':'default','n':3}");
+        assertThat(operator.cluster().findValuesAsText("reason")).containsExactly("region-growing");
+        scene.untilBalanced();
+        assertThat(operator.cluster().path("healthy").asBoolean()).isTrue();
+    }
+
+    private static void cancelHalfWayToThree(RegionScene scene) {
+        scene.nodes.stop(3);
+        scene.run(Duration.ofSeconds(10));
+        new PlanCalls(scene, 0).commit("region/set", "{'n':3}");
+        scene.runUntil(
+                "some partitions have switched", () -> sizes(scene.ring(0)).size() > 1);
+        scene.http.admin(0).send("DELETE", "/v1/admin/plan?cancel=true", "");
+        scene.http.startNodes(3);
+        scene.untilBalanced();
+        scene.run(Duration.ofSeconds(5));
+        assertThat(sizes(scene.ring(0))).containsExactlyInAnyOrder(2, 3);
+    }
+
+    private static void assertServes(Port data, String prefix) {
+        for (int i = 0; i < 40; i++) {
+            Response stored = data.send("PUT", "/v1/kv/b/" + prefix + i, "v");
+            assertThat(stored.status()).as(stored.text()).isEqualTo(204);
+            assertThat(data.get("/v1/kv/b/" + prefix + i).text()).isEqualTo("v");
+        }
+        assertThat(data.get("/v1/kv/b").header("Gramme-Coverage")).isEqualTo("full");
+    }
+
+    @Test
     void aBucketAcceptsQuorumsUpToTheNewN() {
         RegionScene scene = cluster(3, 1);
         new PlanCalls(scene, 0).commit("region/set", "{'n':3}");

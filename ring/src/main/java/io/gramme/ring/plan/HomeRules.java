@@ -39,6 +39,6 @@ public final class HomeRules {
         return new Refusal(
                 Reason.STILL_NEEDED,
                 "region " + ring.regions().home().name() + " is still taking over the strong keys from the former home"
-                        + " region; wait until gramme cluster health no longer reports strong-handover");
+                        + " region; retry when it has finished; gramme cluster status shows what it waits for");
     }
 }

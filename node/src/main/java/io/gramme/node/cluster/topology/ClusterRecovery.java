@@ -2,11 +2,13 @@ package io.gramme.node.cluster.topology;
 
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership.RingHolder;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
@@ -18,15 +20,16 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Carries out {@code cluster recover}. If the lost members include a majority of the voters, it bypasses consensus,
  * which is dangerous. Otherwise the voters decide it, but only where a plan is not sufficient: if a partition has lost
- * the majority of its owners, or if strong keys are enabled, whose owners wait for every other owner that is not
- * declared lost. Without lost members, it only lets those owners go on that report that they wait for it. A whole region
- * is dropped here only if the voters have no majority without it; otherwise a plan does that. Confined to the control
- * loop.
+ * the majority of its owners, if a leaving region waits for them, or if strong keys are enabled, whose owners wait for
+ * every other owner that is not declared lost. Without lost members, it only lets those owners go on that report that
+ * they wait for it. A whole region is dropped here only if the voters have no majority without it; otherwise a plan
+ * does that. Confined to the control loop.
  */
 final class ClusterRecovery {
     /** How often to wait for a newer ring that a live member reports. It is fetched once a second. */
@@ -151,17 +154,23 @@ final class ClusterRecovery {
     private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onAnswer) {
         Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unreliable(ring));
         if (change instanceof Change.Changed changed) {
-            changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
-            onAnswer.accept(new PlanResult.Decided(changed.next().epoch()));
+            List<String> alive = names(ring, lost, liveness -> liveness == Liveness.ALIVE);
+            if (alive.isEmpty()) {
+                changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
+                onAnswer.accept(new PlanResult.Decided(changed.next().epoch()));
+            } else {
+                onAnswer.accept(new PlanResult.Refused(
+                        Refusal.Reason.STILL_NEEDED.text(),
+                        "these nodes are alive: " + String.join(", ", alive)
+                                + "; check the names, or wait until gramme cluster status shows them as dead"));
+            }
             return;
         }
         Refusal refusal = ((Change.Refused) change).refusal();
-        List<String> running = ring.members().all().stream()
-                .filter(member -> lost.contains(member.index()))
-                .filter(member -> changer.membership().liveness(member.id()).isPresent())
-                .map(Member::name)
-                .toList();
-        boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost);
+        List<String> running = names(ring, lost, Liveness::isPresent);
+        boolean blocksRemoval =
+                lost.stream().anyMatch(node -> ring.seenBy(node).region().state() == RegionState.LEAVING);
+        boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost) && !blocksRemoval;
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onAnswer.accept(PlanService.refused(refusal));
         } else if (running.isEmpty()) {
@@ -173,6 +182,14 @@ final class ClusterRecovery {
                             "the voters have a majority, and these nodes are not down: " + String.join(", ", running)
                                     + "; use plan leave or plan replace, or wait until gramme cluster status shows them as dead"));
         }
+    }
+
+    private List<String> names(Ring ring, Set<Integer> nodes, Predicate<Liveness> wanted) {
+        return ring.members().all().stream()
+                .filter(member -> nodes.contains(member.index()) && wanted.test(changer.liveness(member)))
+                .map(Member::name)
+                .sorted()
+                .toList();
     }
 
     /** Adds the partitions at risk to a successful result, and raises an alarm that names them. */

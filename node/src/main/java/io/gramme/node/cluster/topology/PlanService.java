@@ -97,9 +97,9 @@ public final class PlanService {
             onLost(commit);
             return;
         }
-        PlanResult.Refused returned = RegionLoss.check(changer, commit.staged.plan());
-        if (returned != null) {
-            commit.onAnswer.accept(returned);
+        PlanResult.Refused unsafe = LivenessRules.check(changer, commit.staged.plan());
+        if (unsafe != null) {
+            commit.onAnswer.accept(unsafe);
             return;
         }
         changer.propose(ring -> RingChanges.commit(ring, commit.staged.plan(), changer.unreliable(ring)), proposed -> {
@@ -168,6 +168,11 @@ public final class PlanService {
         Ring ring = changer.ring();
         if (ring != null && step.apply(ring) instanceof Change.Refused refused) {
             onAnswer.accept(refused(refused.refusal()));
+            return;
+        }
+        PlanResult.Refused unsafe = ring == null ? null : LivenessRules.check(changer, ring, step.apply(ring));
+        if (unsafe != null) {
+            onAnswer.accept(unsafe);
             return;
         }
         changer.propose(step, proposed -> {

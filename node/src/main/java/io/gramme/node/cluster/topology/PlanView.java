@@ -24,10 +24,10 @@ public record PlanView(
         PlanCost cost,
         List<String> warnings,
         boolean needsAllowFewer) {
-    /** Returns a copy with an additional warning. */
-    PlanView warning(String more) {
+    /** Returns a copy with additional warnings. */
+    PlanView withWarnings(List<String> more) {
         List<String> all = new ArrayList<>(warnings);
-        all.add(more);
+        all.addAll(more);
         return new PlanView(etag, base, region, edits, cost, List.copyOf(all), needsAllowFewer);
     }
 }

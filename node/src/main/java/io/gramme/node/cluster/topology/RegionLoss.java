@@ -45,8 +45,7 @@ final class RegionLoss {
     /** Returns a refusal if this node is in the region or considers one of its members alive, or else {@code null}. */
     static PlanResult.@Nullable Refused whileRunning(RingProposer rings, Ring ring, Region region) {
         List<String> running = ring.members().in(region.id()).stream()
-                .filter(member -> member.id().equals(rings.membership().self())
-                        || rings.membership().liveness(member.id()).isPresent())
+                .filter(member -> rings.liveness(member).isPresent())
                 .map(Member::name)
                 .sorted()
                 .toList();

@@ -44,6 +44,11 @@ public final class RingProposer {
         return membership;
     }
 
+    /** The failure detector's verdict on a member, which may be this node. */
+    Liveness liveness(Member member) {
+        return member.id().equals(membership.self()) ? Liveness.ALIVE : membership.liveness(member.id());
+    }
+
     RingStore keeper() {
         return keeper;
     }

@@ -111,7 +111,7 @@ public final class StagedPlan {
             String text = edits.stream().map(PlanEdit::text).collect(Collectors.joining(", "));
             showNow(answer -> onAnswer.accept(
                     answer instanceof PlanResult.Staged shown
-                            ? new PlanResult.Staged(shown.plan().warning(text + " was already staged"))
+                            ? new PlanResult.Staged(shown.plan().withWarnings(List.of(text + " was already staged")))
                             : answer));
         } else {
             List<PlanEdit> more = new ArrayList<>(staged);
@@ -176,7 +176,7 @@ public final class StagedPlan {
             onAnswer.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
             return;
         }
-        PlanResult.Refused refused = RegionLoss.check(rings, valid.plan());
+        PlanResult.Refused refused = LivenessRules.check(rings, valid.plan());
         if (refused != null) {
             onAnswer.accept(refused);
             return;
@@ -188,9 +188,10 @@ public final class StagedPlan {
 
     private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onAnswer) {
         List<String> edits = edits();
+        List<String> waits = LivenessRules.warnings(rings, valid.plan());
         long rate = bytesPerSecond.getAsLong();
         survey.accept(sizes -> worker.<PlanResult>run(
-                () -> new PlanResult.Staged(valid.view(edits, sizes, rate)),
+                () -> new PlanResult.Staged(valid.view(edits, sizes, rate).withWarnings(waits)),
                 outcome -> unlessFailed(outcome, onAnswer, onAnswer)));
     }
 

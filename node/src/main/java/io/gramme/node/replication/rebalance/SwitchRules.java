@@ -69,7 +69,7 @@ final class SwitchRules {
             return;
         }
         List<Integer> checkers = checkers(ring, partition, known.live);
-        boolean checked = keepsMajority(ring, partition, checkers)
+        boolean checked = keepsMajority(ring, partition, checkers, owners.size())
                 && checkers.stream().allMatch(node -> isChecked(known.states.get(node), node, partition, owners));
         if (checked) {
             owners.forEach(owner -> next.toSeal
@@ -78,13 +78,18 @@ final class SwitchRules {
         }
     }
 
-    /** Whether the chosen records of strong keys will be on a majority of a shrinking replica set, or on all that survive. */
-    private static boolean keepsMajority(Ring ring, int partition, List<Integer> checkers) {
+    /**
+     * Whether the data will be on a majority of a shrinking replica set, or on all its owners that survive. Strong keys
+     * always need this. Other keys need it if the switch would leave them with fewer live owners.
+     */
+    private static boolean keepsMajority(Ring ring, int partition, List<Integer> checkers, int liveOwners) {
         ReplicaSet target = ring.target(partition);
-        return !ring.hasAcceptors()
+        return (!ring.hasAcceptors() && checkers.size() >= liveOwners)
                 || !stayersCheck(ring, partition)
                 || checkers.size() > target.size() / 2
-                || Arrays.stream(target.toArray()).allMatch(node -> checkers.contains(node) || ring.isLost(node));
+                || (!checkers.isEmpty()
+                        && Arrays.stream(target.toArray())
+                                .allMatch(node -> checkers.contains(node) || ring.isLost(node)));
     }
 
     /** Returns the live owners' reports for a partition, or {@code null} if one has none for this ring yet. */

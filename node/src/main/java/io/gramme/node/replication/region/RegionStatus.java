@@ -100,7 +100,7 @@ public final class RegionStatus {
             return OptionalLong.empty();
         }
         long since = accountable(known, region).stream()
-                .mapToLong(node -> safeUntilMillis(known, node))
+                .mapToLong(node -> safeUntilMillis(known, node, regionId))
                 .min()
                 .orElse(0);
         return since == 0 ? OptionalLong.empty() : OptionalLong.of(since);
@@ -126,12 +126,18 @@ public final class RegionStatus {
         return covered ? up : members;
     }
 
-    private static long safeUntilMillis(Reports known, int node) {
+    /** If the only serving region is lost, a recovery lets the oldest other region serve, even one that was leaving. */
+    private static List<Region> survivors(Ring ring, int lostRegion) {
+        List<Region> others = ring.regions().seenFrom(lostRegion).others();
+        List<Region> serving = others.stream().filter(Region::isServing).toList();
+        return serving.isEmpty() ? others.stream().limit(1).toList() : serving;
+    }
+
+    private static long safeUntilMillis(Reports known, int node, int lostRegion) {
         NodeReport last = known.byNode().get(node);
         return last == null
                 ? 0
-                : known.ring().regions().all().stream()
-                        .filter(Region::isServing)
+                : survivors(known.ring(), lostRegion).stream()
                         .mapToLong(survivor -> last.completeUntilMillis(survivor.id()))
                         .max()
                         .orElse(0);

@@ -114,6 +114,6 @@ final class TransitionRules {
         }
         int smallestQuorum = Math.min(writeQuorum, owners.length / 2 + 1);
         int needed = filling ? Math.min(remaining, owners.length - smallestQuorum + 1) : remaining;
-        return pushed >= Math.max(1, needed);
+        return pushed >= Math.max(filling ? 1 : 0, needed);
     }
 }

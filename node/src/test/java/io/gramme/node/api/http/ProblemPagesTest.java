@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class ProblemPagesTest {
     private static final Path PAGES = Path.of("..", "docs", "reference", "problems");
     /** What a plan is refused for beyond the ring's own reasons. */
-    private static final Set<String> PLANS = Set.of("no-ring", "older-members", "unknown-node", "unknown-region");
+    private static final Set<String> PLANS =
+            Set.of("no-ring", "nodes-down", "older-members", "unknown-node", "unknown-region");
 
     private static final Pattern MADE =
             Pattern.compile("(?:Problem\\.of|new Bad)\\(\\s*[A-Za-z_0-9]+,\\s*\"([a-z-]+)\"");

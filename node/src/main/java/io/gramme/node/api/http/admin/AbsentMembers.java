@@ -5,6 +5,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import io.gramme.ring.VoterGroup;
 import java.util.Arrays;
@@ -60,6 +61,16 @@ final class AbsentMembers {
         if (incoming > 0) {
             return ": " + incoming + " partitions cannot move to it";
         }
+        if (isRegionLeaving() && !ring.isLost(node)) {
+            return ": the removal of region " + ring.region().name() + " waits for its writes";
+        }
+        long shrinking = count(p -> ring.target(p).contains(node)
+                && ring.target(p).size() < ring.current(p).size()
+                && Arrays.stream(ring.target(p).toArray()).filter(owners::isUp).count()
+                        <= ring.target(p).size() / 2);
+        if (shrinking > 0 && !ring.isLost(node)) {
+            return ": the replica sets of " + shrinking + " partitions cannot shrink without it";
+        }
         long stranded = count(p -> ring.isOwner(p, node)
                 && !ring.target(p).isEmpty()
                 && Arrays.stream(ring.current(p).toArray()).noneMatch(owners::isUp));
@@ -70,7 +81,7 @@ final class AbsentMembers {
 
     private String nextIfLost(Member member) {
         String name = member.name();
-        return count(p -> ring.ownership().intended(p).contains(member.index())) == 0
+        return isRegionLeaving() || count(p -> ring.ownership().intended(p).contains(member.index())) == 0
                 ? WAIT
                 : "gramme plan replace " + name + " NEW or gramme plan leave " + name + ", then gramme plan commit";
     }
@@ -83,6 +94,9 @@ final class AbsentMembers {
         }
         if (!canDecide()) {
             return START + "; only if these nodes will never return: " + recover(other -> true);
+        }
+        if (isRegionLeaving()) {
+            return START + "; only if these nodes will never return: " + recover(other -> ring.isLocal(other.index()));
         }
         if (!member.activeInRing()) {
             return count(p -> ring.isOwner(p, member.index()) && owners.isDepleted(p)) == 0
@@ -111,6 +125,10 @@ final class AbsentMembers {
         List<Member> active = ring.members().activeInRing();
         long up = active.stream().filter(member -> owners.isUp(member.index())).count();
         return voters.outlives(unable) || (!voters.outlives(view.voteless()) && up > active.size() / 2);
+    }
+
+    private boolean isRegionLeaving() {
+        return ring.region().state() == RegionState.LEAVING;
     }
 
     private boolean hasUnreachableRegion() {

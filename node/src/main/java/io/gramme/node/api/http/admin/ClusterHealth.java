@@ -4,14 +4,15 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
+import java.util.Arrays;
 import java.util.List;
 
 /**
  * The availability of the partitions in this node's region according to the failure detector, and the cluster's problems.
  *
- * @param whole the number of partitions with all owners up
+ * @param whole the number of partitions with a full replica set and all owners up
  * @param degraded the number of partitions that lack an owner but still have a majority
- * @param withoutQuorum the number of partitions without a majority of their owners
+ * @param withoutQuorum the number of partitions without a majority of their owners, here or in all serving regions
  * @param reasons the problems, by member
  */
 record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReason> reasons) {
@@ -20,21 +21,34 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
         int whole = 0;
         int degraded = 0;
         int without = 0;
+        int fullSize = ReplicaSetHealth.fullSize(ring, ring.region());
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             ReplicaSet row = ring.current(p);
-            int present = 0;
-            for (int slot = 0; slot < row.size(); slot++) {
-                present += isPresent(view, row.owner(slot)) ? 1 : 0;
-            }
-            if (present == row.size()) {
-                whole++;
-            } else if (present > row.size() / 2) {
+            if (!hasMajority(view, row) || !isServed(view, ring, p)) {
+                without++;
+            } else if (present(view, row) < Math.max(row.size(), fullSize)) {
                 degraded++;
             } else {
-                without++;
+                whole++;
             }
         }
         return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, seatless, lag));
+    }
+
+    /** Whether a majority of a partition's owners is up in some region that serves clients. */
+    static boolean isServed(ClusterView view, Ring ring, int partition) {
+        return ring.regions().all().stream()
+                .anyMatch(region -> region.isServing() && hasMajority(view, region.current(partition)));
+    }
+
+    private static boolean hasMajority(ClusterView view, ReplicaSet owners) {
+        return present(view, owners) > owners.size() / 2;
+    }
+
+    private static long present(ClusterView view, ReplicaSet owners) {
+        return Arrays.stream(owners.toArray())
+                .filter(node -> isPresent(view, node))
+                .count();
     }
 
     private static boolean isPresent(ClusterView view, int node) {

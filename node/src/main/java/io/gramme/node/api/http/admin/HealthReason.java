@@ -3,9 +3,9 @@ package io.gramme.node.api.http.admin;
 /**
  * One problem of one node or region.
  *
- * @param member the node's name, or the region's if the reason starts with {@code region-}
+ * @param member the node's name, or the region's for a problem of a whole region
  * @param reason a stable code for programs, such as {@code dead}
- * @param text a description that starts with that name
+ * @param text a description that contains that name
  * @param next the remedy: a command to run or a place to check
  */
 record HealthReason(String member, String reason, String text, String next) {

@@ -35,6 +35,7 @@ final class HealthReasons {
         addOtherClusters(reasons, view, ring);
         RegionHealth regions = new RegionHealth(view, ring, lag);
         reasons.addAll(regions.reasons());
+        reasons.addAll(ReplicaSetHealth.reasons(ring));
         Map<Integer, AbsentMembers> absent = new HashMap<>();
         for (Member member : ring.members().all()) {
             if (regions.covers(member)) {

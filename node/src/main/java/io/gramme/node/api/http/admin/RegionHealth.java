@@ -12,6 +12,8 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Describes the regions that are unreachable, lag behind, or are filling or leaving. Each reason names a region. */
 final class RegionHealth {
@@ -20,11 +22,14 @@ final class RegionHealth {
     private final Ring ring;
     private final ReplicationLag lag;
     private final List<Region> unreachable;
+    private final boolean allServed;
 
     RegionHealth(ClusterView view, Ring ring, ReplicationLag lag) {
         this.ring = ring;
         this.lag = lag;
         this.unreachable = unreachable(view, ring);
+        this.allServed = IntStream.range(0, ring.shape().partitions().count())
+                .allMatch(p -> ClusterHealth.isServed(view, ring, p));
     }
 
     /** Returns the other regions of which no member is up. */
@@ -64,27 +69,34 @@ final class RegionHealth {
         String name = region.name();
         Region local = ring.region();
         boolean isHome = region.id() == ring.regions().home().id();
-        boolean canDecide = ring.group()
-                .outlives(ring.members().all().stream()
-                        .filter(this::covers)
-                        .map(Member::index)
-                        .toList());
         String text = name + " is unreachable from " + local.name() + ": none of the region's "
                 + ring.members().in(region.id()).size() + " nodes responds"
                 + (local.isServing()
                         ? "; " + local.name() + " keeps serving local requests, and sends the writes later"
                         : "")
                 + (isHome && ring.hasStrongKeys() ? "; strong keys and locks are unavailable here" : "")
-                + (canDecide ? "" : "; the ring cannot be changed from here");
-        String removal = canDecide
-                ? "gramme plan region remove " + name + " --lost"
-                : "gramme cluster recover --lost-region " + name;
+                + (canDecide() ? "" : "; the ring cannot be changed from here");
         return new HealthReason(
                 name,
                 "region-unreachable",
                 text,
                 "check its nodes and the network between the regions; only if the region will never return: "
-                        + removal);
+                        + dropCommand(region));
+    }
+
+    /** The command that drops an unreachable region for good. */
+    String dropCommand(Region region) {
+        return canDecide()
+                ? "gramme plan region remove " + region.name() + " --lost"
+                : "gramme cluster recover --lost-region " + region.name();
+    }
+
+    private boolean canDecide() {
+        return ring.group()
+                .outlives(ring.members().all().stream()
+                        .filter(this::covers)
+                        .map(Member::index)
+                        .toList());
     }
 
     /** Lists the lags towards a region that exceed the limit. Those from unreachable regions are only old reports. */
@@ -126,7 +138,14 @@ final class RegionHealth {
                             : "; waiting for " + String.join(", ", progress.waitingFor()))
                     + ")";
         }
-        return new HealthReason(
-                region.name(), "region-" + region.state().text(), text, "gramme cluster wait --for balanced");
+        String next = "gramme cluster wait --for balanced";
+        if (!allServed) {
+            text += "; no region that is reachable from here serves all keys";
+            next = ring.regions().all().stream()
+                    .filter(Region::isServing)
+                    .map(Region::name)
+                    .collect(Collectors.joining(" or ", "start the nodes of ", ", or repair the link to them"));
+        }
+        return new HealthReason(region.name(), "region-" + region.state().text(), text, next);
     }
 }

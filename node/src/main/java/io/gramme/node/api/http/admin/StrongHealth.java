@@ -4,6 +4,7 @@ import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.ring.Member;
+import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
@@ -22,9 +23,11 @@ final class StrongHealth {
     private final ClusterView view;
     private final Ring ring;
     private final OwnerLiveness owners;
+    private final RegionHealth regions;
 
     StrongHealth(ClusterView view, Ring ring) {
         this.view = view;
+        this.regions = new RegionHealth(view, ring, ReplicationLag.NONE);
         this.ring = ring.hasStrongKeys() ? ring.atHome() : ring;
         this.owners = new OwnerLiveness(view, this.ring);
     }
@@ -37,7 +40,7 @@ final class StrongHealth {
         }
         if (ring.regions().isSeveral()
                 && ring.localMembers().stream().noneMatch(member -> owners.isUp(member.index()))) {
-            return List.of(cutOff());
+            return ring.regions().homeChange().isPending() ? List.of(cutOff(), handover()) : List.of(cutOff());
         }
         if (ring.regions().homeChange().isPending()) {
             return List.of(handover());
@@ -68,8 +71,12 @@ final class StrongHealth {
                 "strong-no-majority",
                 view.selfName() + " cannot serve strong keys and locks, because it cannot reach the home region "
                         + home,
-                "repair the link to " + home
-                        + "; only if that region will never return: gramme cluster recover --lost-region " + home);
+                reconnectOrDrop(ring.region()));
+    }
+
+    private String reconnectOrDrop(Region region) {
+        return "repair the link to " + region.name() + "; only if that region will never return: "
+                + regions.dropCommand(region);
     }
 
     /** The new owners need each other, and the former ones unless their region is lost. */
@@ -79,7 +86,11 @@ final class StrongHealth {
                 && (ring.isLocal(node) || ring.seenBy(node).region().id() == from));
         boolean needsRecovery =
                 !members(node -> reports(node, Condition.STRONG_NEEDS_RECOVERY)).isEmpty();
-        String remedy = down.isEmpty() ? "wait, and stop no node" : startOrDeclareLost(down);
+        String remedy = down.stream()
+                .filter(regions::covers)
+                .findFirst()
+                .map(member -> reconnectOrDrop(ring.seenBy(member.index()).region()))
+                .orElseGet(() -> down.isEmpty() ? "wait, and stop no node" : startOrDeclareLost(down));
         return new HealthReason(
                 view.selfName(),
                 "strong-handover",
