@@ -109,6 +109,12 @@ public final class Replicas {
                 || everyCopy(node, key).stream().anyMatch(copy -> copy.context().covers(dot));
     }
 
+    /** Whether a node's purge ledger has an entry for a key. */
+    public static boolean isInLedger(RunningNode node, Key key) {
+        RecordStore records = AckCheck.recordsOf(node, key);
+        return records != null && records.purged(key) != null;
+    }
+
     /** Returns a node's live record, or {@code null} if it is missing or unreadable. */
     public static @Nullable KeyRecord held(RunningNode node, Key key) {
         RecordStore records = AckCheck.recordsOf(node, key);

@@ -50,6 +50,8 @@ public enum CoverageEvent {
     PURGED_WITHOUT_A_MEMBER("records were purged while a member stayed dead"),
     PURGE_BLOCKED("a purge was blocked"),
     LEDGER_FORGOTTEN("a purge ledger entry expired"),
+    SNAPSHOT_OUTLIVED_LEDGER("keys in a snapshot were purged, and their ledger entries expired"),
+    SEVERAL_RESTORED("several members were restored beside a healthy owner"),
     UNREADABLE_MET("a lookup encountered unreadable data"),
     DAMAGE_FOUND("a corrupt record was found"),
     DAMAGE_RESCUED("a corrupt record was restored from the other owners"),

@@ -56,7 +56,7 @@ final class HealingPhase {
     }
 
     /** Runs until all moves have completed or an operator has cancelled them. */
-    private void settleRing() {
+    void settleRing() {
         run.enter("settling the ring");
         Randomness random = run.simulation.fork("settling");
         long begin = run.loop.nowNanos();

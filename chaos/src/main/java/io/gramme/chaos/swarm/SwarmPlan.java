@@ -143,6 +143,18 @@ public record SwarmPlan(
         return ages != null && ages.purges();
     }
 
+    /** Whether entries of the purge ledger expire within the run. */
+    boolean forgetsPurges() {
+        RetentionPeriods ages = shape.ages();
+        return ages != null && ages.ledgerKeep().compareTo(LONG_MEMORY) < 0;
+    }
+
+    /** Whether the run ends with a {@link RestorePhase}, which matters most once purges are forgotten. */
+    boolean restoresSeveral() {
+        int draw = new SeededRandomness(seed).fork("restore phase").nextInt(8);
+        return purges() && !losesNodes && draw < (forgetsPurges() ? 6 : 1);
+    }
+
     /** Whether the plan includes bit rot. */
     boolean rots() {
         return steps.stream().anyMatch(step -> step.action() == Action.BIT_FLIP);
@@ -206,8 +218,7 @@ public record SwarmPlan(
 
     /** The maximum message delay, which is shorter than the purge ledger's retention. */
     Duration longestDelay() {
-        RetentionPeriods ages = shape.ages();
-        return ages != null && ages.ledgerKeep().compareTo(LONG_MEMORY) < 0 ? SHORT_DELAY : LONGEST_DELAY;
+        return forgetsPurges() ? SHORT_DELAY : LONGEST_DELAY;
     }
 
     /** The number of client operations on single plain keys and items. */

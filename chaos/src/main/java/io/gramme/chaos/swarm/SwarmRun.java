@@ -12,7 +12,7 @@ import io.gramme.node.app.NodeMetrics;
 import java.io.IOException;
 import java.util.List;
 
-/** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RecoveryPhase}. */
+/** Executes one plan in three phases: safety, healing and convergence. Some plans add a {@link RestorePhase} or a {@link RecoveryPhase}. */
 final class SwarmRun {
     private final RunContext run;
     private final SwarmPlan plan;
@@ -57,6 +57,7 @@ final class SwarmRun {
         run.feeds.stop();
         then(run.settings::check);
         then(liveness::checkBuckets);
+        when(plan.restoresSeveral(), () -> new RestorePhase(run).run());
         when(!plan.hasOneTime() && !plan.losesNodes(), late::expire);
         checkDisks();
         when(plan.losesNodes(), this::recover);

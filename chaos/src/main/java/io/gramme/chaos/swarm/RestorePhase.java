@@ -1,0 +1,231 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.MessageTap;
+import io.gramme.chaos.cluster.RequestTap;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.app.SimSnapshots;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.ring.Epoch;
+import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
+import io.gramme.ring.Ring;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/**
+ * A last phase of a run: several members are restored from snapshots whose keys have since been deleted and purged. Every
+ * partition keeps an owner that is not restored, in some region, so no deleted value may return and no other may be lost.
+ * Clients write while a stopped member keeps the checks of the restored disks pending.
+ */
+final class RestorePhase {
+    private static final Duration PURGES = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final int ROUNDS = 3;
+    private static final int READ_ATTEMPTS = 20;
+
+    private final RunContext run;
+    private final Cluster cluster;
+    private final Randomness random;
+    private final RestoredKeys keys;
+    private final Map<NodeId, SimFiles> snapshots = new HashMap<>();
+    private final List<String> events = new ArrayList<>();
+
+    RestorePhase(RunContext run) {
+        this.run = run;
+        this.cluster = run.cluster;
+        this.random = run.simulation.fork("restores");
+        this.keys = new RestoredKeys(cluster, () -> cluster.node(any(members())), run.oracle::problem);
+    }
+
+    /** Runs the phase on a healthy cluster. */
+    void run() {
+        run.enter("restoring several machines");
+        cluster.tap(MessageTap.NONE);
+        cluster.tapRequests(RequestTap.NONE);
+        cluster.shape().geography().regions().forEach(run.regionOracles::onFaultIn);
+        for (Runnable stage : List.<Runnable>of(
+                this::backUp,
+                this::converge,
+                this::delete,
+                this::converge,
+                this::restore,
+                this::converge,
+                this::check)) {
+            stage.run();
+            if (!run.oracle.isContent()) {
+                run.oracle.problem("the restore phase was " + events);
+                return;
+            }
+        }
+    }
+
+    /** In one of four runs, a member misses the writes, so that the snapshots contain hints. */
+    private void backUp() {
+        keys.createBucket();
+        List<Integer> away = members().size() > 3 && random.nextInt(4) == 0 ? List.of(any(members())) : List.of();
+        away.forEach(this::stop);
+        keys.writeAll();
+        cluster.run(Duration.ofMillis(random.nextInt(1_000)));
+        for (int machine : members()) {
+            RunningNode node = cluster.node(machine);
+            try {
+                SimFiles disk = cluster.machine(machine).disk();
+                snapshots.put(node.id(), SimSnapshots.restore(run.loop, SimSnapshots.begin(node.node()), disk));
+            } catch (IOException fault) {
+                if (!run.plan.rots()) {
+                    run.oracle.problem(
+                            "the snapshot of " + node.machine() + " cannot be restored: " + fault.getMessage());
+                }
+            }
+        }
+        away.forEach(run.faults::start);
+    }
+
+    /** Deletes keys and waits for their purge. In one of three runs, the ring changes meanwhile. */
+    private void delete() {
+        keys.deleteMost(random);
+        if (random.nextInt(3) == 0) {
+            changeRing();
+        }
+        boolean forgets = run.plan.forgetsPurges();
+        if (run.loop.runUntil(PURGES, POLL, () -> keys.deleted().stream().allMatch(key -> isGone(key, forgets)))
+                && forgets) {
+            events.add("purges forgotten");
+            run.watch.count(CoverageEvent.SNAPSHOT_OUTLIVED_LEDGER);
+        }
+    }
+
+    private void changeRing() {
+        Epoch before = ring().epoch();
+        if (cluster.shape().hasRegions() && random.nextInt(2) == 0) {
+            run.regions.apply(
+                    new Step(0, run.loop.nowNanos(), Action.REPLICAS_CHANGE, any(members()), random.nextLong()));
+        } else {
+            run.operators.change(random.fork("ring"));
+        }
+        cluster.run(Duration.ofSeconds(5));
+        new HealingPhase(run).settleRing();
+        events.add("epoch " + before + " to " + ring().epoch());
+    }
+
+    private boolean isGone(Key key, boolean fromLedgers) {
+        return members().stream()
+                .map(cluster::node)
+                .filter(node -> Replicas.owns(node, key))
+                .allMatch(node -> Replicas.held(node, key) == null && !(fromLedgers && Replicas.isInLedger(node, key)));
+    }
+
+    private void restore() {
+        List<Integer> restored = chooseRestored();
+        List<Integer> healthy = members().stream()
+                .filter(machine -> !restored.contains(machine))
+                .toList();
+        List<Integer> away = healthy.size() > 1 && random.nextInt(3) > 0 ? List.of(any(healthy)) : List.of();
+        away.forEach(this::stop);
+        for (int machine : restored) {
+            SimFiles disk =
+                    Objects.requireNonNull(snapshots.get(cluster.node(machine).id()));
+            cluster.machine(machine).endProcess();
+            cluster.machine(machine).insert(disk);
+            events.add("restored " + cluster.machine(machine).name());
+        }
+        if (restored.size() > 1) {
+            run.watch.count(CoverageEvent.SEVERAL_RESTORED);
+        }
+        for (int machine : restored) {
+            run.faults.start(machine);
+            cluster.run(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(3_000) : 1));
+        }
+        for (int round = 0; round < ROUNDS; round++) {
+            cluster.run(Duration.ofMillis(random.nextInt(500 << (2 * round))));
+            keys.useSome(random);
+            if (!restored.isEmpty() && random.nextInt(8) == 0) {
+                int machine = any(restored);
+                stop(machine);
+                run.faults.start(machine);
+            }
+        }
+        away.forEach(run.faults::start);
+        run.faults.refusedStarts().entrySet().stream()
+                .filter(refused -> restored.contains(refused.getKey()))
+                .forEach(refused -> run.oracle.problem("a restored node failed to start: " + refused.getValue()));
+    }
+
+    /** Picks one member, two, or as many as leave every partition an owner that is not restored. */
+    private List<Integer> chooseRestored() {
+        Ring ring = ring();
+        List<Integer> candidates = new ArrayList<>(members());
+        candidates.removeIf(
+                machine -> !snapshots.containsKey(cluster.node(machine).id()));
+        int wanted = any(List.of(1, 2, 2, candidates.size()));
+        List<Integer> chosen = new ArrayList<>();
+        BitSet indices = new BitSet();
+        while (chosen.size() < wanted && !candidates.isEmpty()) {
+            int machine = candidates.remove(random.nextInt(candidates.size()));
+            int index = ring.members()
+                    .byId(cluster.node(machine).id())
+                    .orElseThrow()
+                    .index();
+            indices.set(index);
+            if (IntStream.range(0, cluster.shape().partitions())
+                    .anyMatch(partition ->
+                            Arrays.stream(ring.ownersEverywhere(partition)).allMatch(indices::get))) {
+                indices.clear(index);
+            } else {
+                chosen.add(machine);
+            }
+        }
+        return chosen;
+    }
+
+    private void converge() {
+        cluster.run(POLL);
+        new Convergence(cluster, run.oracle, keys::keys, run.faults, -1).reach();
+    }
+
+    private void check() {
+        List<Key> unread = keys.checkAll();
+        for (int attempt = 1; attempt < READ_ATTEMPTS && !unread.isEmpty(); attempt++) {
+            cluster.run(POLL);
+            unread = keys.checkAll();
+        }
+        if (!unread.isEmpty()) {
+            run.oracle.problem("a converged cluster does not serve " + unread + " after a restore");
+        }
+    }
+
+    private void stop(int machine) {
+        events.add("stopped " + cluster.machine(machine).name());
+        if (cluster.machine(machine).isRunning()) {
+            cluster.machine(machine).endProcess();
+        }
+    }
+
+    private Ring ring() {
+        return Objects.requireNonNull(cluster.newestRing());
+    }
+
+    /** The machines of the running ring members. */
+    private List<Integer> members() {
+        return IntStream.range(0, cluster.machines().size())
+                .filter(machine -> cluster.machine(machine).isRunning() && run.operators.isInRing(machine))
+                .boxed()
+                .toList();
+    }
+
+    private int any(List<Integer> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}
