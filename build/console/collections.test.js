@@ -127,3 +127,13 @@ test("a clear that is stopped or fails keeps the number deleted so far", async (
   );
   assert.equal(cleared(failed, false), "2 keys and items");
 });
+
+test("a clear with unconfirmed deletes reports a lower bound", async () => {
+  const totals = zero();
+  await addUp(
+    totals,
+    async () => ({deleted: 2, unconfirmed: 1, complete: true}),
+    () => true,
+  );
+  assert.equal(cleared(totals, true), "at least 2 items");
+});

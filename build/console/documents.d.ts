@@ -158,6 +158,7 @@ interface StepDocument {
   items?: number;
   bytes?: number;
   deleted?: number;
+  unconfirmed?: number;
   complete: boolean;
   next?: string;
 }

@@ -8,11 +8,12 @@ import {bytes, count} from "./text.js";
  * @property {number} items
  * @property {number} bytes
  * @property {number} deleted
+ * @property {number} unconfirmed deletes that failed, but may have taken effect
  * @property {boolean} complete
  */
 
 /** @returns {Totals} */
-export const zero = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, complete: false});
+export const zero = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, unconfirmed: 0, complete: false});
 
 /**
  * Requests steps until the work is complete or stopped. If a step fails, `totals` keeps the sums of the earlier ones.
@@ -24,7 +25,7 @@ export async function addUp(totals, step, onStep) {
   let cursor = "";
   do {
     const result = await step(cursor);
-    for (const field of /** @type {const} */ (["keys", "items", "bytes", "deleted"])) {
+    for (const field of /** @type {const} */ (["keys", "items", "bytes", "deleted", "unconfirmed"])) {
       totals[field] += result[field] ?? 0;
     }
     totals.complete = result.complete;
@@ -46,4 +47,5 @@ export const counted = (totals, collection) =>
  * @param {boolean} collection
  */
 export const cleared = (totals, collection) =>
-  collection ? count(totals.deleted, "item") : count(totals.deleted, "key or item", "keys and items");
+  (totals.unconfirmed > 0 ? "at least " : "") +
+  (collection ? count(totals.deleted, "item") : count(totals.deleted, "key or item", "keys and items"));

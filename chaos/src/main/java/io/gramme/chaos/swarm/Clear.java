@@ -19,7 +19,9 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -64,6 +66,8 @@ final class Clear {
         private final WalkCheck check = new WalkCheck(workload.cluster(), workload.reads(), query, r);
         private final Map<Key, CausalContext> listed = new HashMap<>();
         private final Set<Key> undeleted = new LinkedHashSet<>();
+        private final Set<Key> repeated = new HashSet<>();
+        private int deleted;
         private ListPosition lastPage = ListPosition.START;
 
         ObservedStep(RunningNode node) {
@@ -79,7 +83,10 @@ final class Clear {
             real.list(request, result -> {
                 if (result instanceof ListResult.Page page) {
                     // A step need not begin at the start, so the oracle cannot judge the keys that it omits.
-                    check.onPart(node, request, page);
+                    List<ListResult.Listed> live = page.keys().stream()
+                            .filter(entry -> !entry.isDeleted())
+                            .toList();
+                    check.onPart(node, request, new ListResult.Page(live, page.next(), page.unread(), page.epoch()));
                     page.keys().forEach(this::onListed);
                 }
                 onResult.accept(result);
@@ -90,6 +97,9 @@ final class Clear {
             LiveView view = entry.view();
             listed.put(entry.key(), view == null ? CausalContext.EMPTY : view.context());
             undeleted.add(entry.key());
+            if (entry.isDeleted()) {
+                repeated.add(entry.key());
+            }
         }
 
         @Override
@@ -103,6 +113,7 @@ final class Clear {
                 observer.accept((WriteResult) result);
                 if (result instanceof WriteResult.Written) {
                     undeleted.remove(delete.key());
+                    deleted += repeated.contains(delete.key()) ? 0 : 1;
                     workload.count(CoverageEvent.KEY_CLEARED);
                 }
                 onResult.accept(result);
@@ -122,8 +133,8 @@ final class Clear {
             if (!lastPage.equals(step.next())) {
                 checkLeftNothing();
             }
-            if (step.keys() + step.items() != listed.size() - undeleted.size()) {
-                check.problem("cleared " + (listed.size() - undeleted.size()) + " keys, but reported " + step);
+            if (step.keys() + step.items() != deleted) {
+                check.problem("cleared " + deleted + " keys, but reported " + step);
             }
             walk.onProgress(Clear.this::requestStep, step.next());
         }

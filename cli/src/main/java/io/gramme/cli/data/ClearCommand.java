@@ -1,6 +1,7 @@
 package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp.CliRequest;
@@ -52,6 +53,11 @@ public final class ClearCommand implements Callable<Integer> {
     @Nullable
     Integer w;
 
+    @Mixin
+    RegionsOption regions = new RegionsOption();
+
+    private boolean hasUnconfirmed;
+
     // The shutdown hook reads these on its own thread.
     private final AtomicLong deleted = new AtomicLong();
     private volatile @Nullable String cursor;
@@ -79,9 +85,11 @@ public final class ClearCommand implements Callable<Integer> {
             }
             return failure.exitCode();
         }
-        String text = "cleared " + selection + bounds.arguments() + (steps.hasRetried() ? ": at least " : ": ")
-                + deleted.get() + " deleted\n";
-        tool.console().document(selection.document().put("deleted", deleted.get()), () -> text);
+        boolean atLeast = steps.hasRetried() || hasUnconfirmed;
+        String text = "cleared " + selection + bounds.arguments() + (atLeast ? ": at least " : ": ") + deleted.get()
+                + " deleted\n";
+        ObjectNode document = selection.document().put("deleted", deleted.get());
+        tool.console().document(atLeast ? document.put("atLeast", true) : document, () -> text);
         return ExitCodes.OK;
     }
 
@@ -108,10 +116,12 @@ public final class ClearCommand implements Callable<Integer> {
                         .add("cursor", cursor)
                         .add("r", r)
                         .add("w", w)
+                        .add("regions", regions.value)
                         .add("timeout", tool.timeout);
                 JsonNode step =
                         steps.send(new CliRequest("POST", "/v1/clear/" + selection.path() + query, Map.of(), null));
                 deleted.addAndGet(step.path("deleted").asLong());
+                hasUnconfirmed |= step.has("unconfirmed");
                 cursor = StepSender.next(step);
                 bar.show(deleted.get(), 0);
             } while (cursor != null);

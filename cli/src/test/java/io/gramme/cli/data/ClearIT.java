@@ -69,6 +69,15 @@ class ClearIT {
                 .toList();
     }
 
+    @Test
+    void reportsALowerBoundAfterUnconfirmedDeletesAndPassesTheRegions() {
+        node.on(CLEAR, 200, Map.of(), COMPLETE.replace("{", "{\"unconfirmed\":1,"));
+
+        assertThat(run("clear chat -y --regions each").out()).contains("at least 2 deleted");
+        assertThat(steps(node)).containsExactly(CLEAR + "?regions=each");
+        assertThat(run("clear chat -y --regions each -o json").out()).contains("atLeast");
+    }
+
     /** Two spaces enclose an empty argument. */
     @ParameterizedTest
     @ValueSource(

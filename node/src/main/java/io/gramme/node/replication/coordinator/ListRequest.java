@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param budgetMillis the remaining time; the page is cut short well before it runs out
  * @param requestId identifies the request in logs
  * @param phases records the timings of a collection's page
+ * @param clearing the quorum of a clear's deletes, or {@code null} for any other list. The page then covers the owners
+ *     and regions of that quorum, and includes {@linkplain ListResult.Listed#isDeleted deleted keys} that some of them
+ *     still hold
  */
 public record ListRequest(
         Selection selection,
@@ -20,7 +23,21 @@ public record ListRequest(
         @Nullable Integer r,
         int budgetMillis,
         String requestId,
-        Phases phases) {
+        Phases phases,
+        WriteRequest.@Nullable Options clearing) {
+    /** Creates a request that is not part of a clear. */
+    public ListRequest(
+            Selection selection,
+            ListPosition from,
+            int limit,
+            Detail detail,
+            @Nullable Integer r,
+            int budgetMillis,
+            String requestId,
+            Phases phases) {
+        this(selection, from, limit, detail, r, budgetMillis, requestId, phases, null);
+    }
+
     /** What a page holds for each key. */
     public enum Detail {
         NAMES,
@@ -32,6 +49,15 @@ public record ListRequest(
 
     /** Returns a request for another page of the same selection, whose timings are discarded. */
     public ListRequest part(ListPosition position, int itsLimit, int itsBudgetMillis) {
-        return new ListRequest(selection, position, itsLimit, detail, r, itsBudgetMillis, requestId, new Phases());
+        return new ListRequest(
+                selection, position, itsLimit, detail, r, itsBudgetMillis, requestId, new Phases(), clearing);
+    }
+
+    public ListRequest withBudget(int millis) {
+        return new ListRequest(selection, from, limit, detail, r, millis, requestId, phases, clearing);
+    }
+
+    public ListRequest forClear(WriteRequest.Options deletes) {
+        return new ListRequest(selection, from, limit, detail, r, budgetMillis, requestId, phases, deletes);
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Epoch;
@@ -43,6 +44,22 @@ public sealed interface ListResult permits ListResult.Page, RequestFailure {
                 bytes += VERSION_BYTES + sibling.content().value().length();
             }
             return new Listed(key, detail == ListRequest.Detail.VALUES ? view : null, bytes);
+        }
+
+        /** Describes a key that an owner has listed and a read has decided; {@code null} if the page omits it. */
+        public static @Nullable Listed ofRead(Key key, ReadResult result, ListRequest request) {
+            if (result instanceof ReadResult.Found found) {
+                return of(key, found.view(), request.detail());
+            }
+            CausalContext deleted = result instanceof ReadResult.NotFound absent ? absent.context() : null;
+            return deleted == null || request.clearing() == null
+                    ? null
+                    : new Listed(key, new LiveView(List.of(), deleted), 0);
+        }
+
+        /** Whether the key is deleted, but possibly on too few replicas. Only a clear lists such keys. */
+        public boolean isDeleted() {
+            return view != null && view.isNotFound();
         }
 
         /** The bytes that this key adds to a page. */

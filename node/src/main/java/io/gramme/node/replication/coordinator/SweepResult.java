@@ -10,7 +10,14 @@ public sealed interface SweepResult permits SweepResult.Step, RequestFailure {
      *
      * @param keys the number of plain keys
      * @param bytes the approximate size of the records of the keys and items
+     * @param unconfirmed the number of further keys whose deletes failed, but may have taken effect
      * @param next the start of the next step, or {@code null} if the sweep is complete
      */
-    record Step(long keys, long items, long bytes, @Nullable ListPosition next, Epoch epoch) implements SweepResult {}
+    record Step(
+            long keys,
+            long items,
+            long bytes,
+            long unconfirmed,
+            @Nullable ListPosition next,
+            Epoch epoch) implements SweepResult {}
 }

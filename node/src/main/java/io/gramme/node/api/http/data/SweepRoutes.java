@@ -8,6 +8,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -38,7 +39,8 @@ public final class SweepRoutes {
     public static final String CLEAR = "/v1/clear/";
 
     private static final Set<String> COUNT_PARAMETERS = Set.of("prefix", "cursor", "r", "timeout");
-    private static final Set<String> CLEAR_PARAMETERS = Set.of("prefix", "cursor", "limit", "r", "w", "timeout");
+    private static final Set<String> CLEAR_PARAMETERS =
+            Set.of("prefix", "cursor", "limit", "r", "w", "regions", "timeout");
 
     private final DataServices services;
     private final ListCursor cursors;
@@ -86,6 +88,7 @@ public final class SweepRoutes {
         KvPath path = KvPath.parse(exchange.path(), CLEAR);
         Query query = query(exchange, path, CLEAR_PARAMETERS);
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
+        RegionQuorum regions = query.regions();
         ListRequest request = request(exchange, path, query, Detail.VALUES);
         if (request != null
                 && Access.permits(
@@ -93,9 +96,14 @@ public final class SweepRoutes {
             Sweep.clear(
                     ports,
                     request,
-                    new WriteRequest.Options(w, null, Preconditions.NONE, false),
-                    answer(exchange, request, step -> Json.object().put("deleted", step.keys() + step.items())));
+                    new WriteRequest.Options(w, null, Preconditions.NONE, false, regions),
+                    answer(exchange, request, SweepRoutes::deleted));
         }
+    }
+
+    private static ObjectNode deleted(Step step) {
+        ObjectNode json = Json.object().put("deleted", step.keys() + step.items());
+        return step.unconfirmed() == 0 ? json : json.put("unconfirmed", step.unconfirmed());
     }
 
     /**

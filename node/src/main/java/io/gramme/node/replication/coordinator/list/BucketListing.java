@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListPosition.Order;
@@ -15,6 +16,7 @@ import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.StrongLevel;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
+import io.gramme.node.replication.coordinator.range.ScanQuorum;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Partitions;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one page of a bucket's keys from the name index. Each partition has a <em>section</em> of plain keys and, if
  * requested, a section of items. The page takes the sections in order, and reads ahead while they are sparse. A section
- * that lacks a quorum is counted and left out.
+ * that lacks a quorum is counted and left out, except that a clear's page ends before it.
  *
  * <p>If too few owners have filled their name index, the rest of that section comes from a {@link HashListing}, which
  * skips the keys that were already listed by name. No key is therefore lost or repeated when the order changes.
@@ -52,6 +54,7 @@ public final class BucketListing {
     private final ListRequest request;
     private final Selection.OfBucket selection;
     private final Consumer<ListResult> onListed;
+    private final boolean crossesRegions;
     private final long stopNanos;
     private final long deadlineNanos;
     private final Deque<Section> open = new ArrayDeque<>();
@@ -85,6 +88,7 @@ public final class BucketListing {
         this.request = request;
         this.selection = (Selection.OfBucket) request.selection();
         this.onListed = onListed;
+        this.crossesRegions = ScanQuorum.of(shard, request).regions(ring) != RegionQuorum.LOCAL;
         this.unopened = request.from();
         long now = shard.nowNanos();
         this.stopNanos = now + request.budgetMillis() * 500_000L;
@@ -136,8 +140,12 @@ public final class BucketListing {
     /** The number of sections that are unlikely to overfill the page, judged by those taken so far. */
     private int ahead() {
         long fitting = (long) room() * visited / (taken.size() + room() / 4 + 1);
-        int most = request.detail() == Detail.VALUES ? MAX_AHEAD_WITH_VALUES : MAX_AHEAD;
-        return (int) Math.max(1, Math.min(fitting, most));
+        return (int) Math.max(1, Math.min(fitting, maxAhead()));
+    }
+
+    /** A round trip to another region is long, so such a page reads more sections at once, and smaller ones. */
+    private int maxAhead() {
+        return request.detail() == Detail.VALUES && !crossesRegions ? MAX_AHEAD_WITH_VALUES : MAX_AHEAD;
     }
 
     /** The start of the section after the given one, or {@code null} at the end of the ring. */
@@ -153,13 +161,15 @@ public final class BucketListing {
         ListPosition from = section.from;
         int partition = partitions.of(from.hash());
         long firstHash = partitions.firstHash(partition);
-        if (from.order() == Order.HASH && from.hash() != firstHash) {
+        if (from.order() == Order.HASH && from.hash() != firstHash && !crossesRegions) {
             walk(section, from);
             return;
         }
         boolean items = from.order() == Order.ITEMS;
         NameRange names = items ? NameRange.ofItems(selection.bucket(), selection.prefix()) : selection.keys();
-        neighbours.readRange(new RangeQuery(partition, from.restOf(names), part(section, from), true), result -> {
+        long maxBytes = ListResult.MAX_VALUE_BYTES * MAX_AHEAD_WITH_VALUES / maxAhead();
+        RangeQuery query = new RangeQuery(partition, from.restOf(names), part(section, from), true, maxBytes);
+        neighbours.readRange(query, result -> {
             if (result instanceof RangeResult.Page page) {
                 byte[] position = page.next();
                 ListPosition next = position == null
@@ -168,6 +178,10 @@ public final class BucketListing {
                 onRead(section, new Page(page.keys(), next, page.unread(), ring.epoch()));
             } else if (result instanceof RangeResult.Failed failed) {
                 onRead(section, failed.failure());
+            } else if (crossesRegions) {
+                String detail =
+                        "a clear across regions needs the name index, which some owners are still filling; retry later";
+                onRead(section, RequestFailure.of(Reason.NOT_ENOUGH_REPLICAS, Outcome.NONE, detail));
             } else if (!over) {
                 walk(section, new ListPosition(Order.HASH, firstHash, from.name()));
             }
@@ -203,6 +217,10 @@ public final class BucketListing {
             valueBytes += page.keys().stream().mapToLong(Listed::valueBytes).sum();
             holes += page.unread();
             next = page.next();
+        } else if (request.clearing() != null) {
+            over = true;
+            onListed.accept(visited == 0 ? result : new Page(taken, section.from, holes, ring.epoch()));
+            return;
         } else {
             holes++;
         }

@@ -24,6 +24,7 @@ import io.gramme.node.replication.coordinator.list.PartitionListing.Kind;
 import io.gramme.node.replication.coordinator.list.PartitionListing.Merged;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.range.ScanQuorum;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -153,11 +154,18 @@ final class HashListing {
                     ? request.from().hash()
                     : partitions.firstHash(partition);
             int[] owners = ring.current(partition).toArray();
-            int needed = Quorums.listing(request.r(), bucket, shard.settings, ring, partition);
+            int needed = request.clearing() == null
+                    ? Quorums.listing(request.r(), bucket, shard.settings, ring, partition)
+                    : ownersNeeded(partition);
             PartitionListing listing = new PartitionListing(partition, owners, needed, from);
             open.addLast(listing);
             askRound(listing);
         }
+    }
+
+    private int ownersNeeded(int partition) {
+        Route route = Invariants.present(shard.route(partition), "a ring is never forgotten");
+        return new ScanQuorum(request, bucket, shard.settings).owners(route);
     }
 
     private void askRound(PartitionListing listing) {
@@ -277,8 +285,7 @@ final class HashListing {
             }
             reading++;
             // As in a range, hints must not count.
-            Route route = Invariants.present(shard.route(listed.key()), "a ring is never forgotten");
-            int owners = Quorums.names(request.r(), bucket, shard.settings, route);
+            int owners = ownersNeeded(ring.partition(listed.key()));
             ReadRequest read =
                     new ReadRequest(listed.key(), request.r(), owners, (int) left, false, null, request.requestId());
             neighbours.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
@@ -310,14 +317,12 @@ final class HashListing {
 
     private void onRead(int at, ReadResult result) {
         Listed listed = taken.get(at);
-        if (result instanceof ReadResult.Found found && listed != null) {
-            Listed read = Listed.of(listed.key(), found.view(), request.detail());
-            taken.set(at, read);
-            valueBytes += read.valueBytes();
-        } else if (result instanceof ReadResult.NotFound) {
-            taken.set(at, null);
-        } else {
+        if (result instanceof RequestFailure || listed == null) {
             lose(at);
+        } else {
+            Listed read = Listed.ofRead(listed.key(), result, request);
+            taken.set(at, read);
+            valueBytes += read == null ? 0 : read.valueBytes();
         }
     }
 

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * deletes their keys. The node keeps no state between steps, so the client can continue at any node.
  *
  * <p>A step never moves past a key that it could not read or delete. If it has made progress by then, it reports that
- * progress, and the next step meets the failure again. Confined to the caller's event loop.
+ * progress, and the next step meets the failure again. A delete that missed its quorum is met again too, because a
+ * clear lists from the replicas of that quorum. Confined to the caller's event loop.
  */
 public final class Sweep {
     /** The maximum number of deletes in flight. */
@@ -50,15 +51,15 @@ public final class Sweep {
     private long keys;
     private long items;
     private long bytes;
+    private long unconfirmed;
 
     /** The dependencies, all confined to the caller's event loop. */
     public record Ports(Coordinator coordinator, Clock clock, Timers timers) {}
 
-    private Sweep(
-            Ports ports, ListRequest request, WriteRequest.@Nullable Options deleting, Consumer<SweepResult> onResult) {
+    private Sweep(Ports ports, ListRequest request, Consumer<SweepResult> onResult) {
         this.ports = ports;
         this.request = request;
-        this.deleting = deleting;
+        this.deleting = request.clearing();
         this.onResult = onResult;
         this.position = request.from();
         this.deadlineNanos = ports.clock().monotonicNanos() + request.budgetMillis() * 1_000_000L;
@@ -66,17 +67,17 @@ public final class Sweep {
 
     /** Counts keys. The request must ask for sizes; its limit is ignored. */
     public static void count(Ports ports, ListRequest request, Consumer<SweepResult> onResult) {
-        new Sweep(ports, request, null, onResult).nextPage();
+        new Sweep(ports, request, onResult).nextPage();
     }
 
     /**
      * Deletes up to the request's limit of keys. The request must ask for values: each key is deleted with the context
      * of its listed versions, so that a concurrent write survives if the bucket keeps siblings. A document whose
-     * counter has changed since it was listed refuses that context, and survives whole.
+     * counter has changed since it was listed refuses that context, and is deleted as a new read shows it.
      */
     public static void clear(
             Ports ports, ListRequest request, WriteRequest.Options options, Consumer<SweepResult> onResult) {
-        new Sweep(ports, request, options, onResult).nextPage();
+        new Sweep(ports, request.forClear(options), onResult).nextPage();
     }
 
     private int leftMillis() {
@@ -106,6 +107,9 @@ public final class Sweep {
     }
 
     private void add(Listed listed) {
+        if (listed.isDeleted()) {
+            return;
+        }
         keys += listed.key().isItem() ? 0 : 1;
         items += listed.key().isItem() ? 1 : 0;
         bytes += listed.bytes();
@@ -140,10 +144,10 @@ public final class Sweep {
     }
 
     private void finish(@Nullable ListPosition next) {
-        onResult.accept(new SweepResult.Step(keys, items, bytes, next, epoch));
+        onResult.accept(new SweepResult.Step(keys, items, bytes, unconfirmed, next, epoch));
     }
 
-    /** Deletes the keys of one page, and stops at the first failure. */
+    /** Deletes the keys of one page, and stops at the first failure or when the time is nearly used. */
     private final class Deletes {
         private final Page page;
         private final WriteRequest.Options options;
@@ -151,6 +155,7 @@ public final class Sweep {
         private @Nullable RequestFailure failure;
         private int inFlight;
         private boolean advancing;
+        private boolean late;
 
         Deletes(Page page, WriteRequest.Options options) {
             this.page = page;
@@ -164,34 +169,43 @@ public final class Sweep {
                 return;
             }
             advancing = true;
-            while (failure == null && inFlight < MAX_DELETES && waiting.hasNext()) {
-                delete(waiting.next());
+            while (failure == null && !late && inFlight < MAX_DELETES && waiting.hasNext()) {
+                delete(waiting.next(), false);
             }
             advancing = false;
             if (inFlight > 0) {
                 return;
             }
-            if (failure == null) {
-                onPageDone(page);
-            } else {
+            if (failure != null) {
                 fail(failure);
+            } else if (waiting.hasNext()) {
+                finish(position);
+            } else {
+                onPageDone(page);
             }
         }
 
-        private void delete(Listed listed) {
+        private void delete(Listed listed, boolean force) {
             CausalContext seen =
                     Invariants.present(listed.view(), "a clear lists values").context();
-            Mutation delete = new Mutation.Delete(ports.clock().wallMillis(), false);
-            WriteRequest write =
-                    new WriteRequest(listed.key(), delete, seen, null, options, leftMillis(), request.requestId());
+            Mutation delete = new Mutation.Delete(ports.clock().wallMillis(), force);
+            int budgetMillis = leftMillis();
+            WriteRequest write = new WriteRequest(
+                    listed.key(), delete, force ? null : seen, null, options, budgetMillis, request.requestId());
             inFlight++;
             ports.coordinator().execute(write, result -> {
-                inFlight--;
+                // A delete that times out could not be counted, so none starts without twice the time that this one
+                // took.
+                late |= leftMillis() < 2 * (budgetMillis - leftMillis());
                 if (!(result instanceof RequestFailure failed)) {
                     add(listed);
-                } else if (failed.reason() != Reason.CONFLICT) {
+                } else if (failed.reason() == Reason.CONFLICT && !force) {
+                    delete(listed, true);
+                } else {
+                    unconfirmed += failed.outcome() == Outcome.NONE || listed.isDeleted() ? 0 : 1;
                     failure = failure == null ? failed : failure;
                 }
+                inFlight--;
                 advance();
             });
         }

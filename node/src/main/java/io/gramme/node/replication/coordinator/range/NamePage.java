@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One owner's response to a scan of names: all of its keys that may be visible, from the start of the range up to a
- * position. Deleted and expired keys are left out. On the wire, names and the position are {@linkplain
+ * position. Committed deletes and expired keys are left out. On the wire, names and the position are {@linkplain
  * NameRange#shorten shortened}:
  *
  * <pre>

@@ -5,11 +5,13 @@ import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.AdminMessage.Scanned;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.range.NameScanner.Declined;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.MalformedRecordException;
@@ -59,8 +61,8 @@ final class NameRound {
 
     /** Receives exactly one call, possibly from within {@link #start}. */
     interface Listener {
-        /** @param responders the owners whose pages were merged */
-        void onMerged(NameMerge merge, List<Integer> responders);
+        /** @param responders the owners that sent the pages */
+        void onPages(List<NamePage> pages, List<Integer> responders);
 
         /** R cannot be reached soon, and at least one owner has yet to fill its name index. */
         void onNotIndexed();
@@ -68,7 +70,7 @@ final class NameRound {
         /** An owner reported a newer ring, which has now arrived. */
         void onNewRing();
 
-        void onMissed(QuorumResult result, List<FailedNode> failed);
+        void onMissed(QuorumResult result, RequestFailure failure);
     }
 
     NameRound(Shard shard, NameScanner local, Plan plan, Listener listener) {
@@ -190,7 +192,7 @@ final class NameRound {
         responders.add(owner);
         if (pages.size() == plan.needed) {
             over = true;
-            listener.onMerged(NameMerge.of(plan.range, pages), responders);
+            listener.onPages(pages, responders);
         }
     }
 
@@ -220,6 +222,7 @@ final class NameRound {
 
     private void miss(Reason reason, int got) {
         over = true;
-        listener.onMissed(new QuorumResult(reason, plan.needed, got, Outcome.NONE), failed);
+        QuorumResult result = new QuorumResult(reason, plan.needed, got, Outcome.NONE);
+        listener.onMissed(result, Failures.of(result, failed, plan.route));
     }
 }

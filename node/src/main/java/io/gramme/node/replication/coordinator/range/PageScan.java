@@ -95,8 +95,13 @@ final class PageScan {
         if (stored instanceof Storage.Unreadable) {
             return Outcome.UNREADABLE;
         }
-        // A delete that has not been committed yet still has its name.
-        if (!(stored instanceof Storage.HeaderFound found) || (found.header().flags() & Header.TOMBSTONE) != 0) {
+        if (!(stored instanceof Storage.HeaderFound found)) {
+            return Outcome.DONE;
+        }
+        if ((found.header().flags() & Header.TOMBSTONE) != 0) {
+            // A delete keeps its name until it is committed. A clear must see it, because a crash could undo it.
+            bytes += name.length;
+            entries.add(new Entry(name, found.header().versionHash(), found.payloadBytes(), false, null));
             return Outcome.DONE;
         }
         boolean visible = found.header().isVisibleAt(nowMillis);

@@ -2,22 +2,22 @@ package io.gramme.node.replication.coordinator.range;
 
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
-import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.Listed;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.ServingCheck;
+import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
-import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.range.NameMerge.Candidate;
+import io.gramme.node.replication.coordinator.relay.RegionGoal;
+import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -27,6 +27,8 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +62,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final RangeQuery query;
     private final ListRequest request;
     private final Consumer<RangeResult> onResult;
-    private final BucketSettings bucket;
+    private final ScanQuorum quorum;
     private final long stopNanos;
     private final long deadlineNanos;
     private final List<Listed> taken = new ArrayList<>();
@@ -69,7 +71,8 @@ public final class RangeOperation implements RequestTimer.Timed {
     private Iterator<Candidate> candidates = List.<Candidate>of().iterator();
     private NameRange rest;
     private List<Integer> preferred = List.of();
-    private @Nullable NameRound round;
+    private @Nullable RegionRounds round;
+    private RegionQuorum regions = RegionQuorum.LOCAL;
     private int needed;
     private int rounds;
     private int reads;
@@ -83,7 +86,8 @@ public final class RangeOperation implements RequestTimer.Timed {
      *
      * @param reader executes a read of one of this shard's keys
      */
-    public record Parts(Shard shard, NameScanner scanner, BiConsumer<ReadRequest, Consumer<ReadResult>> reader) {}
+    public record Parts(
+            Shard shard, NameScanner scanner, Relays relays, BiConsumer<ReadRequest, Consumer<ReadResult>> reader) {}
 
     /** A candidate on its way into the page. */
     private static final class Slot {
@@ -109,7 +113,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         this.query = query;
         this.request = query.request();
         this.onResult = onResult;
-        this.bucket = shard.ports.buckets().settings(request.selection().bucket());
+        this.quorum = ScanQuorum.of(shard, request);
         this.rest = query.range();
         long now = shard.nowNanos();
         this.stopNanos = now + request.budgetMillis() * 500_000L;
@@ -142,20 +146,34 @@ public final class RangeOperation implements RequestTimer.Timed {
             return;
         }
         int limit = Math.max(request.limit() - taken.size(), 1 << Math.min(rounds++, MAX_GROWTH));
-        needed = isStrong()
-                ? route.preferences().current().size() / 2 + 1
-                : Quorums.names(request.r(), bucket, shard.settings, route);
-        NameRound.Plan plan = new NameRound.Plan(
-                route,
-                ownersInOrder(route),
-                needed,
-                rest,
-                limit,
-                request.detail() == Detail.VALUES,
-                deadlineNanos,
-                request.phases());
-        round = new NameRound(shard, parts.scanner(), plan, new RoundListener(route));
+        needed = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.owners(route);
+        regions = quorum.regions(route.ring());
+        List<NameRound.Plan> others = new ArrayList<>();
+        RegionGoal goal = regions == RegionQuorum.LOCAL
+                ? new RegionGoal(List.of(), 0)
+                : RegionGoal.ofWrite(route.ring().regions(), regions);
+        for (Region region : goal.counted()) {
+            Route there = routeIn(region, route);
+            int owners =
+                    Math.min(quorum.owners(there), there.preferences().current().size());
+            others.add(plan(there, owners, limit, false));
+        }
+        NameRound.Plan local = plan(route, needed, limit, request.detail() == Detail.VALUES);
+        round = new RegionRounds(parts, local, others, goal.needed(), new RoundListener());
         round.start();
+    }
+
+    private NameRound.Plan plan(Route route, int owners, int limit, boolean records) {
+        return new NameRound.Plan(
+                route, ownersInOrder(route), owners, rest, limit, records, deadlineNanos, request.phases());
+    }
+
+    private Route routeIn(Region region, Route local) {
+        Ring ring = Invariants.present(parts.relays().ringIn(region.id()), "the region is in the current ring");
+        int partition = local.partition();
+        PreferenceList owners = new PreferenceList(
+                ring.current(partition), ring.target(partition), ClusterView.NOT_JOINED, new int[0], shard::isUsable);
+        return new Route(local.view(), ring, partition, owners);
     }
 
     /** Strong keys are listed from a majority, which holds every acknowledged change, whatever the bucket's R is. */
@@ -192,14 +210,9 @@ public final class RangeOperation implements RequestTimer.Timed {
     }
 
     private final class RoundListener implements NameRound.Listener {
-        private final Route route;
-
-        RoundListener(Route route) {
-            this.route = route;
-        }
-
         @Override
-        public void onMerged(NameMerge merge, List<Integer> responders) {
+        public void onPages(List<NamePage> pages, List<Integer> responders) {
+            NameMerge merge = NameMerge.of(rest, pages);
             round = null;
             preferred = responders;
             rest = rest.rest(merge.position());
@@ -218,11 +231,11 @@ public final class RangeOperation implements RequestTimer.Timed {
         }
 
         @Override
-        public void onMissed(QuorumResult result, List<FailedNode> failed) {
+        public void onMissed(QuorumResult result, RequestFailure failure) {
             if (!query.omitsUnreadable()) {
                 shard.ports.metrics().quorumMissed(Operation.RANGE, Failures.missOf(result));
             }
-            end(new RangeResult.Failed(Failures.of(result, failed, route)));
+            end(new RangeResult.Failed(failure));
         }
     }
 
@@ -265,7 +278,7 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private @Nullable LiveView viewOf(byte @Nullable [] record) {
         try {
-            return record == null ? null : shard.view(RecordCodec.decode(record), bucket);
+            return record == null ? null : shard.view(RecordCodec.decode(record), quorum.bucket());
         } catch (MalformedRecordException malformed) {
             return null;
         }
@@ -279,11 +292,10 @@ public final class RangeOperation implements RequestTimer.Timed {
         int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
         ReadRequest read = new ReadRequest(key, r, needed, leftMillis, false, null, request.requestId());
-        parts.reader().accept(read.withRegions(RegionQuorum.LOCAL), result -> {
+        parts.reader().accept(read.withRegions(regions), result -> {
             slot.pending = false;
-            if (result instanceof ReadResult.Found found) {
-                slot.listed = Listed.of(key, found.view(), request.detail());
-            } else if (result instanceof RequestFailure failure) {
+            slot.listed = Listed.ofRead(key, result, request);
+            if (result instanceof RequestFailure failure) {
                 slot.failure = failure;
             }
             if (!slots.isEmpty()) {
@@ -303,7 +315,7 @@ public final class RangeOperation implements RequestTimer.Timed {
             taken.add(slot.listed);
             valueBytes += slot.listed.valueBytes();
         }
-        boolean full = taken.size() >= request.limit() || valueBytes >= ListResult.MAX_VALUE_BYTES;
+        boolean full = taken.size() >= request.limit() || valueBytes >= query.maxValueBytes();
         if (full || (slot.isRead && isLate())) {
             boolean last = slots.isEmpty() && !candidates.hasNext() && rest.isEmpty();
             finish(last ? null : rest.after(slot.name));

@@ -14,8 +14,8 @@ import java.util.function.IntPredicate;
  * which must overlap that of a read. A leaving region counts for reads until it is dropped, because it may hold the
  * only copies of its own writes. It does not count towards the majority of a write, whose copy it would take with it.
  */
-record RegionGoal(List<Region> counted, int needed) {
-    static RegionGoal ofWrite(Regions regions, RegionQuorum quorum) {
+public record RegionGoal(List<Region> counted, int needed) {
+    public static RegionGoal ofWrite(Regions regions, RegionQuorum quorum) {
         if (quorum == RegionQuorum.EACH) {
             return new RegionGoal(regions.others(), regions.others().size());
         }

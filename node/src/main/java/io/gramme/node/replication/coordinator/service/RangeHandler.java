@@ -27,7 +27,7 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
             return;
         }
         NameRange rest = request.list().from().restOf(request.selection().range());
-        RangeQuery query = new RangeQuery(route.partition(), rest, request.list(), false);
+        RangeQuery query = new RangeQuery(route.partition(), rest, request.list(), false, ListResult.MAX_VALUE_BYTES);
         new RangeOperation(parts, query, result -> onResult.accept(resultOf(request, route, result))).start();
     }
 

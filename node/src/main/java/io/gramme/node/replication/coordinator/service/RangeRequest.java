@@ -38,10 +38,7 @@ record RangeRequest(Selection.OfCollection selection, ListRequest list) implemen
 
     @Override
     public RangeRequest withBudget(int millis) {
-        return new RangeRequest(
-                selection,
-                new ListRequest(
-                        selection, list.from(), list.limit(), list.detail(), list.r(), millis, requestId(), phases()));
+        return new RangeRequest(selection, list.withBudget(millis));
     }
 
     @Override

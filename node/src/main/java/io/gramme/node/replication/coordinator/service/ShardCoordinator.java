@@ -88,7 +88,7 @@ public final class ShardCoordinator {
         this.scanner = new Scanner(shard);
         explainer.listen();
         scanner.listen();
-        this.ranges = new RangeOperation.Parts(shard, new NameScanner(shard), this::execute);
+        this.ranges = new RangeOperation.Parts(shard, new NameScanner(shard), relays, this::execute);
         ranges.scanner().listen(replicas);
         register(RangeRequest.class, new RangeHandler(ranges));
         ports.transport().handle(Forward.class, (forward, responder) -> writes.onForward(forward, null, responder));

@@ -25,8 +25,11 @@ import io.gramme.node.replication.coordinator.SweepResult.Step;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import java.time.Duration;
@@ -81,7 +84,9 @@ class SweepTest {
     }
 
     private void answerList(int keys, @Nullable Integer nextHash, int unread) {
-        Listed listed = new Listed(Key.of("b", "k"), new LiveView(List.of(), CausalContext.EMPTY), 10);
+        Sibling value = new Sibling(
+                new Dot(1, 1), 1, Content.value(ValueBytes.of("v"), "text/plain", 1), null, List.of(), null);
+        Listed listed = new Listed(Key.of("b", "k"), new LiveView(List.of(value), CausalContext.EMPTY), 10);
         ListPosition next = nextHash == null ? null : ListPosition.atHash(nextHash);
         lists.remove().accept(new Page(Collections.nCopies(keys, listed), next, unread, Epoch.NONE));
         loop.runFor(Duration.ofMillis(1));
@@ -114,6 +119,28 @@ class SweepTest {
         answerDeletes(WRITTEN);
 
         assertStep(5 + Sweep.MAX_DELETES - 1, 7);
+    }
+
+    @Test
+    void reportsFailedDeletesThatMayHaveTakenEffect() {
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        answerList(4, null, 0);
+        deletes.remove().accept(WRITTEN);
+        deletes.remove().accept(FAILURE);
+        answerDeletes(FAILURE.withOutcome(Outcome.PARTIAL));
+
+        assertStep(1, 0);
+        assertThat(((Step) results.get(0)).unconfirmed()).isEqualTo(2);
+    }
+
+    @Test
+    void startsNoDeleteThatWouldTimeOut() {
+        Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
+        answerList(100, null, 0);
+        loop.runFor(Duration.ofMillis(1_100));
+        answerDeletes(WRITTEN);
+
+        assertStep(Sweep.MAX_DELETES, 0);
     }
 
     @Test

@@ -1,0 +1,142 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.app.RegionScene;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A clear is complete only once its deletes have their quorum, whatever an earlier attempt left behind. */
+class ClearRetryTest {
+    private static final String BUCKET = "/v1/clear/chat?timeout=5s";
+    private static final String COLLECTION = "/v1/clear/chat/room7?timeout=5s";
+    private static final String ITEM = "/v1/items/chat/room7/a";
+
+    private RegionScene scene;
+    private StrongClient eu;
+    private StrongClient us;
+
+    private void found(String layout, String writeRegions) {
+        scene = RegionScene.found(layout, Duration.ofMillis(50));
+        eu = new StrongClient(scene.http.data(0));
+        us = new StrongClient(scene.http.data(scene.in("us")[0]));
+        eu.expect(201, DocumentClient.json("PUT /v1/buckets/chat {'writeRegions':'" + writeRegions + "'}"));
+        eu.expect(204, "PUT " + ITEM + "?regions=each v");
+        scene.run(Duration.ofSeconds(1));
+    }
+
+    /** Runs a clear from the beginning, and returns its count, or -1 if a step fails. */
+    private static int clear(SimHttp cluster, String target) {
+        int deleted = 0;
+        String cursor = "";
+        for (int steps = 0; steps < 100; steps++) {
+            Response step = cluster.data(0).send("POST", target + cursor, "");
+            if (step.status() != 200) {
+                assertThat(step.status()).as(step.text()).isIn(503, 504);
+                return -1;
+            }
+            deleted += step.json().path("deleted").asInt();
+            if (step.json().path("complete").asBoolean()) {
+                return deleted;
+            }
+            cursor = "&cursor=" + step.json().path("next").asText();
+        }
+        throw new AssertionError("the clear did not end");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BUCKET, COLLECTION})
+    void aRerunFailsWhileARequiredRegionIsCutOff(String target) {
+        found("eu:3,us:3", "each");
+        scene.cut("us");
+        assertThat(clear(scene.http, target)).isNegative();
+        assertThat(clear(scene.http, target)).isNegative();
+        assertThat(clear(scene.http, target + "&regions=local")).isOne();
+        scene.run(Duration.ofSeconds(10));
+        assertThat(clear(scene.http, target)).isNegative();
+        assertThat(eu.send("POST " + target).text()).contains("in region us");
+
+        scene.heal();
+        scene.run(Duration.ofSeconds(10));
+        assertThat(clear(scene.http, target)).as("the key was counted before").isZero();
+        us.expect(404, "GET " + ITEM);
+    }
+
+    @Test
+    void deletesKeysThatOnlyAnotherRegionHolds() {
+        found("eu:3,us:3", "each");
+        SimRoom room = new SimRoom(scene.http);
+        room.store(List.of("missed", "new"), SimRoom.value(1, "old"), scene.in("us"));
+        room.store(List.of("missed"), SimRoom.tombstone(2), scene.in("eu"));
+
+        assertThat(clear(scene.http, COLLECTION)).isEqualTo(2);
+        assertThat(room.sortKeys(3, "")).isEmpty();
+    }
+
+    @Test
+    void aMajorityClearNeedsTwoOfThreeRegions() {
+        found("eu:3,us:1,ap:1", "majority");
+        scene.cut("ap");
+        assertThat(clear(scene.http, BUCKET)).isOne();
+        us.expect(404, "GET " + ITEM);
+        scene.cut("us");
+        assertThat(clear(scene.http, BUCKET)).isNegative();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PUT /v1/kv/chat/k?regions=%s v", "DELETE " + ITEM + "?force&regions=%s"})
+    void aRepeatedWriteWaitsForTheRegionsAgain(String request) {
+        found("eu:3,us:3", "each");
+        scene.cut("us");
+        eu.expect(204, request.formatted("local"), "Idempotency-Key", "once");
+        assertThat(eu.send(request.formatted("each"), "Idempotency-Key", "once").status())
+                .isIn(503, 504);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BUCKET, COLLECTION})
+    void aRerunRepeatsADeleteThatMissedW(String target) {
+        SimRoom room = SimRoom.ofThree();
+        room.store(List.of("a"), SimRoom.value(1, "old"), 0, 1, 2);
+        room.store(List.of("a"), SimRoom.tombstone(2), 0);
+
+        assertThat(clear(room.cluster, target + "&r=1&w=3")).isZero();
+        assertThat(room.held(1, "a").holdsOnlyTombstones()).isTrue();
+        assertThat(room.held(2, "a").holdsOnlyTombstones()).isTrue();
+        room.cluster.nodes().stop(2);
+        assertThat(clear(room.cluster, target + "&r=1&w=3")).isNegative();
+    }
+
+    @Test
+    void aRerunFailsWhileTheDeletesAreNotDurable() {
+        SimRoom room = SimRoom.ofThree();
+        room.store(List.of("a"), SimRoom.value(1, "old"), 0, 1, 2);
+        IntStream.range(0, 3).forEach(node -> room.cluster.nodes().slowDownFsyncs(node, Duration.ofSeconds(3)));
+
+        assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
+        assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
+    }
+
+    @Test
+    void deletesADocumentWhoseCounterKeepsChanging() {
+        SimHttp cluster = SimHttp.start(3);
+        DocumentClient documents = DocumentClient.of(cluster, 1).withBucket();
+        String post = "/v1/kv/posts/42";
+        documents.patch(204, post, "{'merge':{'email':'x'},'inc':{'/views':1}}");
+        cluster.nodes().lag(0, Duration.ofMillis(10));
+
+        SimRequest clear = cluster.data(0).begin("POST", "/v1/clear/posts?timeout=30s", Map.of(), new byte[0]);
+        while (!clear.isDone()) {
+            documents.patch(204, post, DocumentClient.VIEW);
+            cluster.run(Duration.ofMillis(5));
+        }
+
+        assertThat(clear.response().json().toString()).isEqualTo("{\"deleted\":1,\"complete\":true}");
+        assertThat(cluster.data(2).get(post).text()).doesNotContain("email");
+    }
+}
