@@ -61,7 +61,7 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {boolean} hasItems whether a plain key shares its name with a collection
  * @property {boolean} merges whether the bucket holds documents
  * @property {string} operation the one selected in the patch form
- * @property {{body: string, id: string} | null} unconfirmed the form's last patch, until it has succeeded
+ * @property {{body: string, id: string, sent: number} | null} unconfirmed the form's last patch, until it has succeeded
  * @property {Sibling[]} siblings
  * @property {{lines: Set<string>, place: number}} difference how the siblings differ
  * @property {string} context
@@ -363,16 +363,21 @@ export async function writeDocument(now, draft, text) {
   return write(now, new TextEncoder().encode(patch ?? text), manner, patch ? "PATCH" : "PUT");
 }
 
+const RETRY_WINDOW_MILLIS = 50_000;
+
 /**
  * Applies a patch. If the user repeats one that has failed, it keeps its request id, so that it counts once.
  * @param {Sight} now
  * @param {string} body
  */
 export async function applyPatch(now, body) {
-  if (now.unconfirmed?.body !== body) {
-    now.unconfirmed = {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-")};
-  }
-  const headers = {"Content-Type": OPERATIONS, "Idempotency-Key": now.unconfirmed.id};
+  const earlier = now.unconfirmed?.body === body ? now.unconfirmed : null;
+  const patch = earlier ?? {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-"), sent: Date.now()};
+  const late = Date.now() - patch.sent > RETRY_WINDOW_MILLIS;
+  const repeat = late ? "late" : String(earlier !== null);
+  const headers = {"Content-Type": OPERATIONS, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat};
+  // A late repeat is only ever confirmed, so the user's next attempt is a new patch.
+  now.unconfirmed = late ? null : patch;
   await send(valuePath(now), {method: "PATCH", headers, body});
   now.unconfirmed = null;
   return read(now).then(

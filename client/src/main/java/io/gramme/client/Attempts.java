@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * first non-retryable response wins. All attempts of a write share one idempotency key, so it remains one write however
  * many nodes execute it.
  *
- * <p>A change of a strong key is sent in its repeat form once an earlier attempt may have had an effect. {@link
+ * <p>A write is sent in its repeat form once an earlier attempt may have had an effect. For a strong key, {@link
  * StrongChange} decides what the response proves about the other attempts.
  *
  * <p>A patch goes to the first live owner, where concurrent patches share a commit. It is identified by the number of a

@@ -8,9 +8,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the operations of a batch in one or more requests, one after another, and keeps their order for each key.
@@ -20,6 +23,8 @@ import java.util.stream.Collectors;
  *
  * <p>A request has a limited number of patches for each key, because each of them leaves a receipt in the document until
  * its sender is used again.
+ *
+ * <p>{@code Gramme-Repeat} applies to a whole request, so patches that repeat an earlier call get requests of their own.
  */
 record BatchSender(Calls calls) {
     private static final String START = "{\"operations\":[";
@@ -44,14 +49,21 @@ record BatchSender(Calls calls) {
         Map<Key, Integer> patches = new HashMap<>();
         long bytes = 0;
         boolean isFull = false;
+        String mark = operations.isEmpty() ? null : repeatMark(operations.get(0));
         for (BatchOperation operation : operations) {
             boolean isNext = !(operation instanceof StrongBatchOperation<?>) || strongKeys.add(operation.key());
             isFull |= operation instanceof PatchBatchOperation
                     && patches.merge(operation.key(), 1, Integer::sum) > MAX_PATCHES_PER_KEY;
+            isFull |= !part.isEmpty() && !Objects.equals(mark, repeatMark(operation));
             bytes += isNext ? operation.bytes() : 0;
             (isNext && !isFull && (part.isEmpty() || bytes <= PART_BYTES) ? part : later).add(operation);
         }
         long now = calls.requests().wire().nanos();
+        long firstNanos = part.stream()
+                .map(BatchSender::earlierCallNanos)
+                .filter(Objects::nonNull)
+                .reduce(now, Math::min);
+        Supplier<Call> repeat = () -> call(part, true).repeated(calls.requests().repeatMark(firstNanos));
         CompletableFuture<?> patchesOver =
                 patches.isEmpty() ? CompletableFuture.completedFuture(null) : startPatches(part, now);
         long deadline = patches.isEmpty()
@@ -60,8 +72,8 @@ record BatchSender(Calls calls) {
         calls.ask(
                         "batch",
                         null,
-                        call(part, false),
-                        new Calls.Retries(strongKeys.isEmpty() ? null : () -> call(part, true), deadline),
+                        mark == null ? call(part, false) : repeat.get(),
+                        new Calls.Retries(repeat, deadline),
                         response -> results(response, part.size()))
                 .thenApply(results -> deliver(part, results))
                 .thenCompose(again -> patchesOver.handle((nothing, ownFailure) -> again))
@@ -78,6 +90,15 @@ record BatchSender(Calls calls) {
                         send(again, done);
                     }
                 });
+    }
+
+    private static @Nullable Long earlierCallNanos(BatchOperation operation) {
+        return operation instanceof PatchBatchOperation patch ? patch.earlierCallNanos() : null;
+    }
+
+    private @Nullable String repeatMark(BatchOperation operation) {
+        Long earlier = earlierCallNanos(operation);
+        return earlier == null ? null : calls.requests().repeatMark(earlier);
     }
 
     /** Prepares the patches of a request, and returns a future that completes once all of them have their results. */

@@ -36,6 +36,18 @@ public record Call(
         return isPatch() && !headers.containsKey("Idempotency-Key") && !headers.containsKey(Senders.HEADER);
     }
 
+    /** Whether nodes can recognise a repeat of this call. */
+    boolean isIdentifiedWrite() {
+        return isPatch() || headers.containsKey("Idempotency-Key");
+    }
+
+    /** Returns a copy with a {@code Gramme-Repeat} header. */
+    Call repeated(String mark) {
+        Map<String, String> marked = new HashMap<>(headers);
+        marked.put("Gramme-Repeat", mark);
+        return new Call(method, path, query, marked, body, key);
+    }
+
     /** Whether this is a step of a clear or a count, which a healthy node may work on for much of the timeout. */
     boolean isStep() {
         return path.startsWith(Paths.CLEAR) || path.startsWith(Paths.COUNT);

@@ -46,8 +46,20 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
      */
     <T> CompletableFuture<T> ask(
             String operation, byte @Nullable [] bucket, Call call, Function<FinalResponse, T> reading) {
-        long deadline = call.isPatch() ? requests.patchDeadline(requests.wire().nanos()) : requests.deadline();
-        return ask(operation, bucket, call, new Retries(null, deadline), reading);
+        if (!call.isIdentifiedWrite()) {
+            return ask(operation, bucket, call, new Retries(null, requests.deadline()), reading);
+        }
+        long now = requests.wire().nanos();
+        SentPatches.Id id = call.isPatch()
+                ? SentPatches.Id.of(call.key(), call.headers().get("Idempotency-Key"), call.body())
+                : null;
+        Long earlier = id == null ? null : requests.sentPatches().begin(id, now);
+        Supplier<Call> repeat = () -> call.repeated(requests.repeatMark(earlier == null ? now : earlier));
+        Retries retries = new Retries(repeat, call.isPatch() ? requests.patchDeadline(now) : requests.deadline());
+        CompletableFuture<T> result = ask(operation, bucket, earlier == null ? call : repeat.get(), retries, reading);
+        return id == null
+                ? result
+                : result.whenComplete((value, failure) -> requests.sentPatches().end(id, failure));
     }
 
     /**

@@ -25,6 +25,8 @@ final class PatchBatchOperation implements BatchOperation {
     private final WriteOptions options;
     private final String text;
     private final int bytes;
+    private final SentPatches.@Nullable Id id;
+    private boolean isStarted;
     private Senders.@Nullable Sender sender;
     private @Nullable String sequence;
     private long firstSentNanos;
@@ -38,6 +40,7 @@ final class PatchBatchOperation implements BatchOperation {
         this.key = key;
         this.patch = patch;
         this.options = options;
+        this.id = SentPatches.Id.of(key, options.requestId(), patch.json().getBytes(StandardCharsets.UTF_8));
         this.text = json.put("idempotencyKey", options.requestId())
                 .put("w", options.w())
                 .put("pw", options.pw())
@@ -51,6 +54,12 @@ final class PatchBatchOperation implements BatchOperation {
         return future;
     }
 
+    /** Returns the start of an earlier call with the same request id, or {@code null} if there was none. */
+    @Nullable
+    Long earlierCallNanos() {
+        return id == null ? null : requests.sentPatches().firstNanos(id);
+    }
+
     boolean commutes() {
         return patch.commutes();
     }
@@ -61,7 +70,9 @@ final class PatchBatchOperation implements BatchOperation {
      * @param mayRepeat whether it may take effect after the later operations of that request
      */
     void start(long nowNanos, boolean mayRepeat) {
-        this.firstSentNanos = nowNanos;
+        Long earlier = id == null ? null : requests.sentPatches().begin(id, nowNanos);
+        this.isStarted = true;
+        this.firstSentNanos = earlier == null ? nowNanos : earlier;
         this.mayRepeat = mayRepeat;
         if (options.requestId() == null) {
             sender = requests.senders().take(key);
@@ -107,8 +118,11 @@ final class PatchBatchOperation implements BatchOperation {
 
     private void repeat(GrammeException first) {
         release(first.outcome());
-        Call call =
-                documents.call(key, options).header(Senders.HEADER, sequence).patch(patch, options);
+        Call call = documents
+                .call(key, options)
+                .header(Senders.HEADER, sequence)
+                .patch(patch, options)
+                .repeated(requests.repeatMark(firstSentNanos));
         Calls.Retries retries = new Calls.Retries(null, requests.patchDeadline(firstSentNanos));
         documents
                 .bucket()
@@ -133,6 +147,9 @@ final class PatchBatchOperation implements BatchOperation {
     @Override
     public void fail(Throwable failure) {
         release(failure instanceof GrammeException known ? known.outcome() : Outcome.UNKNOWN);
+        if (id != null && isStarted && !future.isDone()) {
+            requests.sentPatches().end(id, failure);
+        }
         future.completeExceptionally(failure);
     }
 

@@ -33,6 +33,7 @@ final class Requests {
     private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
     private final SinceVersions sinceVersions;
     private final Senders senders;
+    private final SentPatches sentPatches = new SentPatches();
     private volatile boolean closed;
 
     /** @param tracer {@code null} if requests are not traced */
@@ -100,6 +101,11 @@ final class Requests {
         long now = wire.nanos();
         long window = Senders.RETRY_WINDOW.toNanos() - (now - firstSentNanos);
         return now + Math.min(settings.requestTimeout().toNanos(), window);
+    }
+
+    /** Returns the {@code Gramme-Repeat} for an attempt, now, of a write that was first sent at the given time. */
+    String repeatMark(long firstSentNanos) {
+        return wire.nanos() - firstSentNanos > Senders.RETRY_WINDOW.toNanos() ? "late" : "true";
     }
 
     /** Returns a future that completes after a delay, or when the client closes. Completing it cancels the timer. */
@@ -207,6 +213,10 @@ final class Requests {
 
     SinceVersions sinceVersions() {
         return sinceVersions;
+    }
+
+    SentPatches sentPatches() {
+        return sentPatches;
     }
 
     Senders senders() {

@@ -3,7 +3,9 @@ package io.gramme.cli.api;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +40,12 @@ public final class PatchSender {
         if (responded != null && !responded.equals(node)) {
             http.region(List.of(responded, node));
         }
-        CliResponse response = http.send(node, request);
+        Map<String, String> headers = new LinkedHashMap<>(request.headers());
+        if (attempts.mayHaveBeenApplied()) {
+            headers.put("Gramme-Repeat", "true");
+        }
+        CliResponse response =
+                http.send(node, new CliRequest(request.method(), request.path(), headers, request.body()));
         responded = responded == null && !NodeHttp.isNotServing(response) ? node : responded;
         return response;
     }

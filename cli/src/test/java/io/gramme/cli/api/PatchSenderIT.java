@@ -62,6 +62,9 @@ class PatchSenderIT {
         second.on(PATCH, 200, Map.of(), "1");
         assertThat(inc()).isEqualTo(new Ran(0, "1\n", ""));
         assertThat(keys(second)).hasSize(1).doesNotContainNull().isEqualTo(keys(first));
+        assertThat(first.requests).noneMatch(request -> request.headers().containsKey("Gramme-Repeat"));
+        assertThat(second.requests)
+                .anyMatch(request -> "true".equals(request.headers().get("Gramme-Repeat")));
 
         inc();
         assertThat(keys(second)).hasSize(2).doesNotHaveDuplicates();

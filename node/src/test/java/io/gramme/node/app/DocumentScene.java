@@ -121,6 +121,7 @@ final class DocumentScene {
         private @Nullable RequestId id;
         private @Nullable Integer w;
         private Preconditions conditions = Preconditions.NONE;
+        private WriteRequest.Attempt attempt = WriteRequest.Attempt.FIRST;
         private boolean sequenced;
         private long ttlMillis;
         private int budgetMillis = 2_000;
@@ -161,6 +162,11 @@ final class DocumentScene {
             return this;
         }
 
+        Write as(WriteRequest.Attempt marked) {
+            attempt = marked;
+            return this;
+        }
+
         Write within(int millis) {
             budgetMillis = millis;
             return this;
@@ -189,7 +195,7 @@ final class DocumentScene {
                     mutation(node(to).clock.wallMillis()),
                     context,
                     id,
-                    new WriteRequest.Options(w, null, conditions, false),
+                    new WriteRequest.Options(w, null, conditions, false).withAttempt(attempt),
                     budgetMillis,
                     "test");
             node.control().execute(() -> node.coordinator(0).execute(request, onResult));

@@ -16,6 +16,7 @@ import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.storage.Header;
+import io.gramme.ring.FeatureLevel;
 import org.junit.jupiter.api.Test;
 
 class FoldThenTrimSimTest {
@@ -47,7 +48,7 @@ class FoldThenTrimSimTest {
         long now = scene.node(A).clock.wallMillis();
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
         for (int i = 1; i <= ACTORS; i++) {
-            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), now);
+            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), now, FeatureLevel.NEWEST);
             editor.apply(new DocumentEditor.Edit(increment, null, null, 0, 1_000), HybridClock.of(now) + 2 * i);
             record = editor.record();
         }

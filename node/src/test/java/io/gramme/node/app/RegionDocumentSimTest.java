@@ -70,7 +70,8 @@ class RegionDocumentSimTest {
             incrementTimes(1, 100);
             scene.run(Duration.ofMinutes(15));
         }
-        assertThat(List.of(receipts(0), receipts(1))).containsOnly((long) PatchReceipts.MAX_RECEIPTS);
+        // One more marks the eviction.
+        assertThat(List.of(receipts(0), receipts(1))).containsOnly(PatchReceipts.MAX_RECEIPTS + 1L);
 
         scene.heal();
 
@@ -182,5 +183,19 @@ class RegionDocumentSimTest {
 
         keys.until("the document is folded", () -> receipts(0) + receipts(1) + receipts(2) < 20);
         assertConvergesTo(61, 0, 1, 2);
+    }
+
+    @Test
+    void aFieldSurvivesRetriesInOppositeOrdersOnBothSidesOfACut() {
+        found("eu:3,us:3");
+        scene.cut("us");
+        int[] nodes = {0, 1, 3, 4};
+        for (int i = 0; i < nodes.length; i++) {
+            String value = List.of("1", "2", "2", "1").get(i);
+            RegionKeys.succeeds(patch(nodes[i], "{'merge':" + value + "}", "Idempotency-Key", value));
+        }
+        scene.heal();
+
+        assertConvergesTo(2, ALL);
     }
 }

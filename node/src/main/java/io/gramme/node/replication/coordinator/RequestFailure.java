@@ -86,6 +86,7 @@ public record RequestFailure(
         WRONG_TYPE("wrong-type"),
         COUNTER_OVERFLOW("counter-overflow"),
         DOCUMENT_TOO_LARGE("document-too-large"),
+        TOO_LATE("too-late"),
         CURSOR_TOO_OLD("cursor-too-old"),
         REGION_NOT_SERVING("region-not-serving");
 

@@ -73,13 +73,15 @@ public record WriteRequest(
      * @param pw how many of W must be owners, or {@code null} for the default
      * @param returnBody respond with the merged record
      * @param regions how many regions must reach W, or {@code null} for the bucket's default
+     * @param attempt whether an earlier attempt may have been applied
      */
     public record Options(
             @Nullable Integer w,
             @Nullable Integer pw,
             Preconditions preconditions,
             boolean returnBody,
-            @Nullable RegionQuorum regions) {
+            @Nullable RegionQuorum regions,
+            Attempt attempt) {
         public static final Options DEFAULT = new Options(null, null, Preconditions.NONE, false);
 
         /** Creates options with the bucket's default for the regions. */
@@ -87,13 +89,37 @@ public record WriteRequest(
             this(w, pw, preconditions, returnBody, null);
         }
 
+        /** Creates the options of a first attempt. */
+        public Options(
+                @Nullable Integer w,
+                @Nullable Integer pw,
+                Preconditions preconditions,
+                boolean returnBody,
+                @Nullable RegionQuorum regions) {
+            this(w, pw, preconditions, returnBody, regions, Attempt.FIRST);
+        }
+
+        public Options withAttempt(Attempt other) {
+            return new Options(w, pw, preconditions, returnBody, regions, other);
+        }
+
         public Options withRegions(@Nullable RegionQuorum quorum) {
-            return new Options(w, pw, preconditions, returnBody, quorum);
+            return new Options(w, pw, preconditions, returnBody, quorum, attempt);
         }
 
         /** Returns these options with a request for the merged record. */
         public Options returningBody() {
-            return new Options(w, pw, preconditions, true, regions);
+            return new Options(w, pw, preconditions, true, regions, attempt);
         }
+    }
+
+    /** Determines what a document does with an identified write whose receipt it does not hold. */
+    public enum Attempt {
+        /** No other attempt can have been applied, so the write is new. */
+        FIRST,
+        /** An earlier attempt may have been applied. The write is new unless receipts were evicted recently. */
+        REPEAT,
+        /** Like {@link #REPEAT}, but after the retry window. The write is never taken for new. */
+        LATE
     }
 }

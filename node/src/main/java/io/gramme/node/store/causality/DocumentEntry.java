@@ -46,8 +46,28 @@ public sealed interface DocumentEntry {
      *
      * @param tag identifies the patch across retries, or {@code null} if it cannot be retried
      * @param writes the number of dots after the receipt's own that the patch gave to its registers and elements
+     * @param seen for each actor, the newest receipt with writes that the coordinator held; {@code null} if the patch
+     *     has no writes or was applied below feature level 5
      */
-    record PatchReceipt(@Nullable PatchTag tag, int writes, List<Increment> increments) implements DocumentEntry {}
+    record PatchReceipt(
+            @Nullable PatchTag tag,
+            int writes,
+            List<Increment> increments,
+            @Nullable List<Dot> seen) implements DocumentEntry {
+        public PatchReceipt(@Nullable PatchTag tag, int writes, List<Increment> increments) {
+            this(tag, writes, increments, null);
+        }
+    }
+
+    /**
+     * Distinguishes the removal of fields and elements from their overwriting, while their patches may be doubled. It has
+     * the actor and the timestamp of its patch's receipt. Written from feature level 5 on.
+     *
+     * @param subjects hashes of the removed fields and elements; empty if there were too many to list
+     * @param seen for each actor, the newest receipt with writes that the remover had seen
+     * @param replaced whether the patch only set other values in their place, as a put does
+     */
+    record Removal(List<Long> subjects, List<Dot> seen, boolean replaced) implements DocumentEntry {}
 
     /**
      * Identifies a patch across retries.

@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.DocumentEntry.Increment;
 import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.DocumentEntry.Register;
+import io.gramme.node.store.causality.DocumentEntry.Removal;
 import io.gramme.node.store.causality.DocumentEntry.Reset;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.List;
  *       | 5 dot last total                              reset
  *       | 6                                             receipt without a tag
  *       | 7 sender(8) number fingerprint(8) writes n (path amount)*
+ *       | 8 (as 7) n dot*                               receipt with the receipts seen, from feature level 5 on
+ *       | 9 n subject(8)* n dot* replaced               removal, from feature level 5 on
  * path  = n name*
  * </pre>
  */
@@ -31,12 +34,15 @@ final class DocumentEntryCodec {
     private static final int RESET = 5;
     private static final int UNTAGGED = 6;
     private static final int RECEIPT = 7;
+    private static final int RECEIPT_WITH_SEEN = 8;
+    private static final int REMOVAL = 9;
 
     /** Above the depth that a patch may have. It bounds the recursion of the readers. */
     private static final int MOST_NAMES = 64;
 
     private static final int MOST_WRITES = 1 << 20;
     private static final int NUMBERS_BYTES = 48;
+    private static final int DOT_BYTES = 24;
 
     private DocumentEntryCodec() {}
 
@@ -53,6 +59,10 @@ final class DocumentEntryCodec {
         } else if (entry instanceof Reset reset) {
             ContextCodec.writeDot(0, reset.series(), sink.raw(RESET));
             signed(reset.total(), sink.varint(reset.last()));
+        } else if (entry instanceof Removal removal) {
+            sink.raw(REMOVAL).varint(removal.subjects().size());
+            removal.subjects().forEach(sink::fixed64);
+            dots(removal.seen(), sink).raw(removal.replaced() ? 1 : 0);
         } else {
             writeReceipt((PatchReceipt) entry, sink);
         }
@@ -64,11 +74,30 @@ final class DocumentEntryCodec {
             sink.raw(UNTAGGED);
             return;
         }
-        sink.raw(RECEIPT).fixed64(tag.sender()).varint(tag.number()).fixed64(tag.fingerprint());
+        List<Dot> seen = receipt.seen();
+        sink.raw(seen == null ? RECEIPT : RECEIPT_WITH_SEEN);
+        sink.fixed64(tag.sender()).varint(tag.number()).fixed64(tag.fingerprint());
         sink.varint(receipt.writes()).varint(receipt.increments().size());
         for (Increment increment : receipt.increments()) {
             signed(increment.amount(), path(increment.path(), sink));
         }
+        if (seen != null) {
+            dots(seen, sink);
+        }
+    }
+
+    private static ByteSink dots(List<Dot> dots, ByteSink sink) {
+        sink.varint(dots.size());
+        dots.forEach(dot -> ContextCodec.writeDot(0, dot, sink));
+        return sink;
+    }
+
+    private static List<Dot> dots(ByteSource source) throws MalformedRecordException {
+        Dot[] dots = new Dot[source.count(2)];
+        for (int i = 0; i < dots.length; i++) {
+            dots[i] = ContextCodec.readDot(0, source);
+        }
+        return List.of(dots);
     }
 
     private static ByteSink path(List<String> path, ByteSink sink) {
@@ -88,19 +117,28 @@ final class DocumentEntryCodec {
             case SHARE -> new Share(path(source), counter(source), signed(source), source.varint(Long.MAX_VALUE));
             case RESET -> new Reset(ContextCodec.readDot(0, source), counter(source), signed(source));
             case UNTAGGED -> new PatchReceipt(null, 0, List.of());
-            case RECEIPT -> readReceipt(source);
+            case RECEIPT, RECEIPT_WITH_SEEN -> readReceipt(kind == RECEIPT_WITH_SEEN, source);
+            case REMOVAL -> readRemoval(source);
             default -> throw new MalformedRecordException("document entry of kind " + kind);
         };
     }
 
-    private static PatchReceipt readReceipt(ByteSource source) throws MalformedRecordException {
+    private static Removal readRemoval(ByteSource source) throws MalformedRecordException {
+        Long[] subjects = new Long[source.count(Long.BYTES)];
+        for (int i = 0; i < subjects.length; i++) {
+            subjects[i] = source.fixed64();
+        }
+        return new Removal(List.of(subjects), dots(source), source.varint(1) == 1);
+    }
+
+    private static PatchReceipt readReceipt(boolean withSeen, ByteSource source) throws MalformedRecordException {
         PatchTag tag = new PatchTag(source.fixed64(), source.varint(Long.MAX_VALUE), source.fixed64());
         int writes = (int) source.varint(MOST_WRITES);
         Increment[] increments = new Increment[source.count(2)];
         for (int i = 0; i < increments.length; i++) {
             increments[i] = new Increment(path(source), signed(source));
         }
-        return new PatchReceipt(tag, writes, List.of(increments));
+        return new PatchReceipt(tag, writes, List.of(increments), withSeen ? dots(source) : null);
     }
 
     private static List<String> path(ByteSource source) throws MalformedRecordException {
@@ -145,9 +183,15 @@ final class DocumentEntryCodec {
             return sizeBound(exclusion.path()) + sizeBound(exclusion.json());
         } else if (entry instanceof Share share) {
             return sizeBound(share.path()) + NUMBERS_BYTES;
+        } else if (entry instanceof Removal removal) {
+            return NUMBERS_BYTES
+                    + (long) Long.BYTES * removal.subjects().size()
+                    + (long) DOT_BYTES * removal.seen().size();
         }
         long bound = NUMBERS_BYTES;
         if (entry instanceof PatchReceipt receipt) {
+            List<Dot> seen = receipt.seen();
+            bound += seen == null ? 0 : (long) DOT_BYTES * seen.size();
             for (int i = 0; i < receipt.increments().size(); i++) {
                 bound += sizeBound(receipt.increments().get(i).path()) + 10;
             }

@@ -30,6 +30,7 @@ final class Document {
     final Map<Dot, Sibling> resets = new HashMap<>();
 
     final List<Sibling> receipts = new ArrayList<>();
+    final List<Sibling> removals = new ArrayList<>(0);
     /** The number of registers in each plain JSON value, by its dot. */
     final Map<Dot, Integer> converted = new HashMap<>();
     /** The plain values that are no valid documents. */
@@ -50,6 +51,8 @@ final class Document {
                 receipts.add(sibling);
             } else if (sibling.entry() instanceof Reset reset) {
                 resets.merge(reset.series(), sibling, Document::laterReset);
+            } else if (sibling.entry() instanceof DocumentEntry.Removal) {
+                removals.add(sibling);
             }
         }
         doubled = DoubledPatches.of(record, receipts, resets);

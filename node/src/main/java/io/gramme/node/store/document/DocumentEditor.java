@@ -1,6 +1,7 @@
 package io.gramme.node.store.document;
 
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.DocumentEntry.Share;
@@ -34,6 +35,8 @@ public final class DocumentEditor {
     private final Document document;
     private final long actor;
     private final long nowMillis;
+    private final boolean recordsSeen;
+    private final long evictedUntilMillis;
     private long counter;
     private long hlc;
     private int evicted;
@@ -72,14 +75,19 @@ public final class DocumentEditor {
         CONFLICT
     }
 
-    /** @param actor an actor whose dots, if it has issued any, the record covers completely */
-    public DocumentEditor(KeyRecord base, long actor, long nowMillis) {
+    /**
+     * @param actor an actor whose dots, if it has issued any, the record covers completely
+     * @param featureLevel the cluster's level, which limits the kinds of entries
+     */
+    public DocumentEditor(KeyRecord base, long actor, long nowMillis, int featureLevel) {
         this.base = base;
         this.document = new Document(base, nowMillis);
         this.actor = actor;
         this.nowMillis = nowMillis;
         this.counter = base.context().greatestCounter(actor);
         this.hlc = base.hlc();
+        this.recordsSeen = featureLevel >= Removals.LEVEL;
+        this.evictedUntilMillis = PatchReceipts.evictedUntilMillis(document.receipts);
     }
 
     /** The timestamp that the next patch must exceed. */
@@ -93,6 +101,11 @@ public final class DocumentEditor {
         return tag != null
                 && receipt != null
                 && tag.equals(PatchReceipts.of(receipt).tag());
+    }
+
+    /** Whether the record may contain a patch that can still be retried, but has evicted its receipt. */
+    public boolean hasEvictedRecently() {
+        return evictedUntilMillis != 0 && nowMillis < evictedUntilMillis + PatchReceipts.KEEP_MILLIS;
     }
 
     /** Applies a patch completely or not at all. */
@@ -119,12 +132,26 @@ public final class DocumentEditor {
         }
         counter = effect.lastCounter();
         hlc = stamp;
-        Patch patch = edit.patch();
-        PatchReceipt receipt = tag == null
-                ? new PatchReceipt(null, 0, List.of())
-                : new PatchReceipt(tag, patch.writes(), patch.increments());
-        PatchReceipts.add(document, Sibling.of(dot, stamp, receipt, nowMillis, 0));
+        DocumentEntry removal = recordsSeen ? Removals.of(effect, edit, document.receipts) : null;
+        if (removal != null) {
+            document.removals.add(issue(removal));
+        }
+        PatchReceipts.add(document, Sibling.of(dot, stamp, receipt(tag, edit.patch()), nowMillis, 0));
         return new Applied(dot);
+    }
+
+    private PatchReceipt receipt(@Nullable PatchTag tag, Patch patch) {
+        if (tag == null) {
+            return new PatchReceipt(null, 0, List.of());
+        }
+        int writes = patch.writes();
+        List<Dot> seen = recordsSeen && writes > 0 ? Removals.newestWrites(document.receipts, null) : null;
+        return new PatchReceipt(tag, writes, patch.increments(), seen);
+    }
+
+    /** Gives an entry the next dot, and the timestamp of the last patch. */
+    private Sibling issue(DocumentEntry entry) {
+        return Sibling.of(new Dot(actor, ++counter), hlc, entry, nowMillis, 0);
     }
 
     /**
@@ -153,13 +180,14 @@ public final class DocumentEditor {
         if (!hasChanged()) {
             return base;
         }
-        evicted += PatchReceipts.evict(document);
+        evicted += PatchReceipts.evict(document, actor, this::issue);
         List<Sibling> siblings = document.fieldEntries();
         long last = document.converted.isEmpty() ? counter : storePlainValues(siblings);
         siblings.addAll(neededResets(siblings));
         document.hidden.values().forEach(siblings::addAll);
         siblings.addAll(document.receipts);
         siblings.addAll(document.foreign);
+        siblings.addAll(Removals.needed(document, document.receipts));
         siblings.sort(Comparator.comparing(Sibling::dot));
         CausalContext own = CausalContext.through(new Dot(actor, last), hlc);
         return new KeyRecord(base.context().union(own), siblings, SiblingsMode.KEEP, base.retired());

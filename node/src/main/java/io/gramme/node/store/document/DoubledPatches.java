@@ -2,7 +2,6 @@ package io.gramme.node.store.document;
 
 import io.gramme.node.store.causality.DocumentEntry.Increment;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
-import io.gramme.node.store.causality.DocumentEntry.Register;
 import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
@@ -31,6 +30,8 @@ final class DoubledPatches {
     private final Map<Dot, List<Sibling>> removed = new HashMap<>();
 
     private final Map<Dot, Long> surplus = new HashMap<>();
+    private Set<Dot> decisiveRemovals = Set.of();
+    private boolean hasCycle;
 
     private DoubledPatches() {}
 
@@ -79,37 +80,22 @@ final class DoubledPatches {
                 deduct(increment.amount(), positions, shares.getOrDefault(increment.path(), List.of()), resets);
             }
         }
-        keepMutuallyOverwritten(record);
-    }
-
-    /**
-     * If two owners applied two patches of one field or element in opposite orders, each overwrote a copy of the other.
-     * Nothing would be left, so an entry stays if the one that overwrote its counterpart no longer counts either.
-     */
-    private void keepMutuallyOverwritten(KeyRecord record) {
-        Map<Object, List<Dot>> bySubject = new HashMap<>();
-        for (Sibling sibling : record.siblings()) {
-            if (isRemoved(sibling)) {
-                Object subject = sibling.entry() instanceof Register field ? field.path() : sibling.entry();
-                bySubject.computeIfAbsent(subject, unused -> new ArrayList<>()).add(sibling.dot());
-            }
-        }
-        for (List<Dot> dots : bySubject.values()) {
-            List<Dot> overwritten = dots.stream()
-                    .filter(other -> dots.stream().anyMatch(one -> overwroteCopy(one, other)))
-                    .toList();
-            overwritten.forEach(removed::remove);
+        if (removed.keySet().stream().anyMatch(held::contains)) {
+            OverwriteCycles cycles = new OverwriteCycles(record, groups, removed);
+            cycles.kept.forEach(removed::remove);
+            decisiveRemovals = cycles.decisiveRemovals;
+            hasCycle = !cycles.kept.isEmpty();
         }
     }
 
-    /** Whether the actor of one entry had applied the patch of an entry of another actor. */
-    private boolean overwroteCopy(Dot one, Dot other) {
-        List<Sibling> copies = removed.getOrDefault(other, List.of());
-        return one.actor() != other.actor()
-                && !copies.equals(removed.get(one))
-                && copies.stream()
-                        .map(Sibling::dot)
-                        .anyMatch(copy -> copy.actor() == one.actor() && copy.counter() < one.counter());
+    /** Whether a removal decides about an entry of a doubled patch. */
+    boolean dependsOn(Sibling removal) {
+        return decisiveRemovals.contains(removal.dot());
+    }
+
+    /** Whether a value stays only because hidden entries show that doubled patches overwrote each other. */
+    boolean hasCycle() {
+        return hasCycle;
     }
 
     /** The copies number their registers and elements alike, so each has a counterpart at the same distance. */

@@ -121,6 +121,10 @@ public final class Folding {
         if (!settles) {
             kept.addAll(document.resets.values());
         }
+        if (!settles && document.doubled.hasCycle()) {
+            document.hidden.values().forEach(kept::addAll);
+        }
+        kept.addAll(Removals.needed(document, settles ? receipts : document.receipts));
         kept.sort(Comparator.comparing(Sibling::dot));
         return new KeyRecord(record.context(), kept, record.mode(), record.retired());
     }

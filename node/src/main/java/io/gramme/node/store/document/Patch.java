@@ -76,6 +76,17 @@ public record Patch(
         return replaces || merge != null || !removals.isEmpty();
     }
 
+    /** Whether the patch sets values, and names nothing to remove. */
+    boolean onlySets() {
+        return merge != null && removals.isEmpty() && !unsets(merge);
+    }
+
+    private static boolean unsets(Merge merge) {
+        return merge instanceof Members members
+                ? members.byName().values().stream().anyMatch(Patch::unsets)
+                : merge instanceof Unset;
+    }
+
     /** The number of registers and elements that the patch writes. */
     int writes() {
         return (merge == null ? 0 : assignments(merge)) + additions.size();

@@ -40,6 +40,11 @@ final class PatchEffect {
 
     private final List<Sibling> resets = new ArrayList<>(0);
     private final List<Dot> droppedHidden = new ArrayList<>(0);
+    /** The entries that the patch has dropped, including hidden ones. */
+    final List<Sibling> dropped = new ArrayList<>(0);
+
+    final List<DocumentEntry> written = new ArrayList<>(2);
+
     private long writeCounter;
     private long lastCounter;
     private long expiryMillis;
@@ -92,8 +97,8 @@ final class PatchEffect {
             return refused;
         }
         if (!droppedHidden.isEmpty()) {
-            Set<Dot> dropped = new HashSet<>(droppedHidden);
-            document.hidden.values().forEach(hidden -> hidden.removeIf(sibling -> dropped.contains(sibling.dot())));
+            Set<Dot> dots = new HashSet<>(droppedHidden);
+            document.hidden.values().forEach(hidden -> hidden.removeIf(sibling -> dots.contains(sibling.dot())));
         }
         resets.forEach(reset -> document.resets.put(Document.resetOf(reset).series(), reset));
         if (patch.replaces()) {
@@ -253,6 +258,7 @@ final class PatchEffect {
         for (Sibling sibling : document.hidden.getOrDefault(field, List.of())) {
             if (selected.test(sibling) && isSeen(sibling)) {
                 droppedHidden.add(sibling.dot());
+                dropped.add(sibling);
             }
         }
         for (int i = field.entries.size() - 1; i >= 0; i--) {
@@ -265,6 +271,7 @@ final class PatchEffect {
             }
             if (isSeen(sibling)) {
                 entries(field).remove(i);
+                dropped.add(sibling);
             }
         }
     }
@@ -296,6 +303,7 @@ final class PatchEffect {
 
     private void put(Field field, long counter, DocumentEntry entry) {
         entries(field).add(sibling(counter, entry));
+        written.add(entry);
     }
 
     private Sibling sibling(long counter, DocumentEntry entry) {

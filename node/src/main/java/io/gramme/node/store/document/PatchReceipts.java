@@ -1,5 +1,6 @@
 package io.gramme.node.store.document;
 
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.DocumentEntry.PatchReceipt;
 import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.HybridClock;
@@ -9,6 +10,7 @@ import io.gramme.node.store.causality.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,28 @@ public final class PatchReceipts {
     /** The number of old receipts that justifies a read from all owners. */
     private static final int WORTH_A_READ = 16;
 
+    /**
+     * The sender of eviction marks. A mark is a receipt whose number is the time of the newest evicted receipt, so release
+     * 0.4.0 stores and ages it like any other.
+     */
+    private static final long EVICTION_SENDER = 0x6576696374696f6eL;
+
     private PatchReceipts() {}
+
+    /** Returns the time of the newest receipt that is marked as evicted, or 0. */
+    static long evictedUntilMillis(List<Sibling> receipts) {
+        long newest = 0;
+        for (Sibling receipt : receipts) {
+            PatchTag tag = of(receipt).tag();
+            newest = tag != null && isEvictionMark(receipt) ? Math.max(newest, tag.number()) : newest;
+        }
+        return newest;
+    }
+
+    private static boolean isEvictionMark(Sibling receipt) {
+        PatchTag tag = of(receipt).tag();
+        return tag != null && tag.sender() == EVICTION_SENDER;
+    }
 
     /** Whether enough receipts could be dropped after a read from all owners. */
     public static boolean areDue(KeyRecord record, long nowMillis) {
@@ -84,14 +107,22 @@ public final class PatchReceipts {
         return one != null && other != null && one.sender() == other.sender() && one.number() < other.number();
     }
 
-    /** Drops the oldest receipts beyond the bounds, and returns their number. */
-    static int evict(Document document) {
+    /**
+     * Drops the oldest receipts beyond the bounds, and returns their number.
+     *
+     * @param issue gives the eviction mark its dot
+     */
+    static int evict(Document document, long actor, Function<DocumentEntry, Sibling> issue) {
         List<Sibling> receipts = document.receipts;
         if (receipts.size() <= MAX_RECEIPTS
                 && receipts.stream().mapToLong(RecordCodec::sizeBound).sum() <= MAX_BYTES) {
             return 0;
         }
         List<Sibling> newestFirst = new ArrayList<>(receipts);
+        List<Sibling> marks =
+                receipts.stream().filter(PatchReceipts::isEvictionMark).toList();
+        long untilMillis = evictedUntilMillis(marks);
+        newestFirst.removeIf(PatchReceipts::isEvictionMark);
         newestFirst.sort(Collections.reverseOrder(Sibling::byStamp));
         receipts.clear();
         int[] count = new int[2];
@@ -100,9 +131,19 @@ public final class PatchReceipts {
             int group = document.doubled.isDoubled(receipt) ? 1 : 0;
             if (count[group]++ < MAX_RECEIPTS && bytes[group] <= MAX_BYTES) {
                 receipts.add(receipt);
+            } else {
+                untilMillis = Math.max(untilMillis, HybridClock.millis(receipt.hlc()));
             }
             bytes[group] += RecordCodec.sizeBound(receipt);
         }
-        return newestFirst.size() - receipts.size();
+        int evicted = newestFirst.size() - receipts.size();
+        if (evicted == 0) {
+            receipts.addAll(marks);
+        } else {
+            // The actor keeps concurrent marks from looking like a doubled patch.
+            receipts.add(
+                    issue.apply(new PatchReceipt(new PatchTag(EVICTION_SENDER, untilMillis, actor), 0, List.of())));
+        }
+        return evicted;
     }
 }

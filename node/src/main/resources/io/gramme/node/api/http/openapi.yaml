@@ -103,6 +103,7 @@ paths:
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/idempotencyKey"
+        - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/meta"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
@@ -170,6 +171,7 @@ paths:
         To retry safely, send `Idempotency-Key` or `Gramme-Sequence`, and repeat it unchanged at any node. The patch then
         counts once, provided that all attempts arrive within 60 seconds of the first, and that fewer than 1,024 receipts
         accumulate on the key before its replicas meet. Each `Idempotency-Key` leaves a receipt for at least 90 seconds.
+        Add `Gramme-Repeat` to each retry, so that it fails with 409 `too-late` if its receipt may be gone.
 
         For busy keys, use `Gramme-Sequence`, which leaves one receipt per sender. Choose a random name for each sender, give it
         one patch in flight at a time, and raise its number for each patch. If the outcome of an attempt is unknown, repeat
@@ -185,6 +187,7 @@ paths:
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/patchId"
+        - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
@@ -342,6 +345,7 @@ paths:
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/idempotencyKey"
+        - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/meta"
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
@@ -394,6 +398,7 @@ paths:
         - $ref: "#/components/parameters/writeIfMatch"
         - $ref: "#/components/parameters/ifAbsent"
         - $ref: "#/components/parameters/patchId"
+        - $ref: "#/components/parameters/writeRepeat"
         - $ref: "#/components/parameters/sequence"
         - $ref: "#/components/parameters/patchPrefer"
       requestBody: {$ref: "#/components/requestBodies/Patch"}
@@ -1289,7 +1294,7 @@ paths:
 
         An operation consists of `op` (get, put, patch or delete), `bucket` and `key` (or `bucketBase64` and `keyBase64`). It may
         also have the parameters and headers of the corresponding single request: `r`, `w`, `pw`, `regions`, `context`,
-        `contentType`, `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force` and `idempotencyKey`. A put has one of `value`
+        `contentType`, `metadata`, `ttl`, `ifMatch`, `ifNoneMatch`, `siblings`, `force`, `idempotencyKey` and `repeat`. A put has one of `value`
         (JSON, stored verbatim), `text` and `base64`. With `sort` or `sortBase64`, the operation applies to an item, and its
         result has the same field.
 
@@ -2224,6 +2229,7 @@ components:
     writeIfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
+    writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "`true` after an attempt with an unknown outcome, or `late` from 50 seconds after the first attempt. A document that may have dropped the write's receipt then responds with 409 `too-late`."}
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
     patchTtl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`. It applies only if the patch creates the document; later patches keep the expiry time."}

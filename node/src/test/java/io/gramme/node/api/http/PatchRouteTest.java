@@ -285,4 +285,25 @@ class PatchRouteTest {
         assertThat(results.at("/8/sort").asText()).isEqualTo("a");
         TARGETS.forEach(target -> assertThat(client.read(target)).isEqualTo("{'views':1}"));
     }
+
+    @Test
+    void aLateRepeatIsConfirmedByItsReceiptButNeverApplied() {
+        client.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "true");
+        other.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "late");
+
+        String[] late = {"Idempotency-Key", "b", "Gramme-Repeat", "late"};
+        StatusTableTest.assertProblem(other.send(KEY, DocumentClient.VIEW, late), 409, "too-late", "unknown");
+        StatusTableTest.assertProblem(http.send("PUT " + KEY + " 1", late), 409, "too-late", "unknown");
+        StatusTableTest.assertProblem(http.send("DELETE " + KEY + "?force=true", late), 409, "too-late", "unknown");
+        String patch = "'idempotencyKey':'b','patch':" + DocumentClient.VIEW;
+        String batch =
+                "POST /v1/batch {'operations':[" + operation(patch) + "," + operation(patch + ",'repeat':false") + "]}";
+        var results = http.expect(200, DocumentClient.json(batch), "Gramme-Repeat", "late")
+                .json()
+                .path("results");
+
+        assertThat(results.get(0).toString()).contains("too-late", "unknown");
+        assertThat(results.get(1).path("status").asInt()).isEqualTo(204);
+        assertThat(client.read(KEY)).isEqualTo("{'views':2}");
+    }
 }

@@ -39,11 +39,26 @@ class DocumentCodecTest {
                     + "5d10000000040100000100000401016d0201010111010001010000061000000002000000010000020101"
                     + "730422c3a9221100000003000005000001010300ac0211000000040000030101730322612200";
 
+    private static final String GOLDEN_AT_LEVEL_5 =
+            "010083808080c58bc6d101020000010801000104000911000001010300080000000000000001000000000000"
+                    + "000000010201016e00ac0201016d010100100000000203000001000001010173095b2261222c2262225d1000"
+                    + "0000040300000100000401016d02010101110000000502000800000000000000020000000000000000000100"
+                    + "01000001011100000008010009019c84f3ef13d4574701000001050011010001010000061000000002000000"
+                    + "010000020101730422c3a9221100000003000005000001010300ac0211000000040000030101730322612200";
+
     /** A record with every kind of entry. */
     private static KeyRecord sample() {
+        return sample(5);
+    }
+
+    private static KeyRecord sample(int featureLevel) {
         DocumentReplica.Time time = new DocumentReplica.Time();
+        time.featureLevel = featureLevel;
         DocumentReplica first = new DocumentReplica(0, time);
         first.patch("{'merge':{'s':['a','b']},'inc':{'/n':300,'/m':-2}}", id(1)).fold();
+        if (featureLevel >= 5) {
+            first.patch("{'merge':{'t':1}}", id(2)).merge("{'t':null}");
+        }
         return new DocumentReplica(1, time)
                 .receive(first)
                 .patch("{'merge':{'n':null},'remove':{'/s':['a']},'add':{'/s':['é']}}")
@@ -65,7 +80,10 @@ class DocumentCodecTest {
                         .map(each -> each.entry().getClass())
                         .distinct())
                 .hasSameSizeAs(DocumentEntry.class.getPermittedSubclasses());
-        assertThat(HexFormat.of().formatHex(RecordCodec.encode(sample()))).isEqualTo(GOLDEN);
+        assertThat(HexFormat.of().formatHex(RecordCodec.encode(sample()))).isEqualTo(GOLDEN_AT_LEVEL_5);
+        assertThat(RecordCodec.decode(HexFormat.of().parseHex(GOLDEN_AT_LEVEL_5)))
+                .isEqualTo(sample());
+        assertThat(HexFormat.of().formatHex(RecordCodec.encode(sample(4)))).isEqualTo(GOLDEN);
         assertThat(DocumentReplica.view(RecordCodec.decode(HexFormat.of().parseHex(GOLDEN)), 0))
                 .isEqualTo(VIEW);
     }
@@ -94,11 +112,11 @@ class DocumentCodecTest {
     @Test
     void rejectsAnUnknownKindOfEntry() {
         byte[] wire = encode(sibling(new PatchReceipt(null, 0, List.of())));
-        wire[wire.length - 2] = 8;
+        wire[wire.length - 2] = 10;
 
         assertThatThrownBy(() -> RecordCodec.decode(wire))
                 .isInstanceOf(MalformedRecordException.class)
-                .hasMessageContaining("kind 8");
+                .hasMessageContaining("kind 10");
     }
 
     @Test

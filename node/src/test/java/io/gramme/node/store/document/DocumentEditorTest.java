@@ -16,6 +16,7 @@ import io.gramme.node.store.document.DocumentEditor.Edit;
 import io.gramme.node.store.document.DocumentEditor.Obstacle;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.Patch.Format;
+import io.gramme.ring.FeatureLevel;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -73,8 +74,8 @@ class DocumentEditorTest {
         Patch unfit = parse(
                 Format.OPERATIONS,
                 "{'merge':{'n':null,'new':{}},'remove':{'/s':['p']},'add':{'/s':['q']},'inc':{'/m':1,'/text':1}}");
-        DocumentEditor with = new DocumentEditor(base, 7, time.millis);
-        DocumentEditor without = new DocumentEditor(base, 7, time.millis);
+        DocumentEditor with = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
+        DocumentEditor without = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
 
         assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
         assertThat(with.hasChanged()).isFalse();

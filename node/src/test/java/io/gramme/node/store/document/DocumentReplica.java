@@ -29,6 +29,7 @@ import io.gramme.node.store.document.DocumentEditor.Edit;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.DocumentEditor.Result;
 import io.gramme.node.store.document.Patch.Format;
+import io.gramme.ring.FeatureLevel;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +60,10 @@ final class DocumentReplica {
     /** The receipts that this replica's patches have evicted. */
     int evicted;
 
-    /** The wall clock of a group of replicas. No two of their timestamps are equal. */
+    /** The wall clock and the feature level of a group of replicas. No two of their timestamps are equal. */
     static final class Time {
         long millis = 1_800_000_000_000L;
+        int featureLevel = FeatureLevel.NEWEST;
         private final Set<Long> issued = new HashSet<>();
 
         private long stamp(long skewMillis, long floor) {
@@ -122,7 +124,7 @@ final class DocumentReplica {
     Result apply(Edit edit, boolean afterReadOfAll) {
         StoredRecord base = new StoredRecord(stored.marker(), record());
         Marker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
-        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), time.millis);
+        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), time.millis, time.featureLevel);
         lastStamp = time.stamp(skewMillis, editor.stampFloor());
         Result result = editor.apply(edit, lastStamp);
         if (editor.hasChanged()) {

@@ -13,6 +13,7 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.document.DocumentEditor.Obstacle;
 import io.gramme.node.store.document.DocumentEditor.Repeated;
 import io.gramme.node.store.document.Patch.Format;
+import io.gramme.ring.FeatureLevel;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class PatchReceiptsTest {
 
     /** Commits increments with consecutive ids together, and returns the editor. */
     private DocumentEditor commit(KeyRecord base, int firstId, int count) {
-        DocumentEditor editor = new DocumentEditor(base, 7, time.millis);
+        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
         for (int i = 0; i < count; i++) {
             editor.apply(edit(PARSED, null, id(firstId + i)), editor.stampFloor() + 1);
         }

@@ -18,6 +18,7 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
@@ -78,26 +79,26 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             "ttl",
             "ifMatch",
             "ifNoneMatch",
-            "idempotencyKey");
+            "idempotencyKey",
+            "repeat");
     private static final Set<String> PLAIN_MEMBERS = Set.of(
             "sort", "sortBase64", "r", "w", "pw", "regions", "context", "siblings", "force", "patch", "sequence");
-    private static final Set<String> STRONG_MEMBERS = Set.of("amount", "fence", "since", "repeat");
+    private static final Set<String> STRONG_MEMBERS = Set.of("amount", "fence", "since");
     private static final List<String> VALUE_MEMBERS = List.of("value", "text", "base64", "contentType", "metadata");
     private static final List<String> PATCH_MEMBERS = List.of("patch", "sequence");
 
     /**
      * The state that all operations of a batch share.
      *
-     * @param repeat whether the batch has {@code Gramme-Repeat}, the default for its operations' {@code repeat}
+     * @param attempt from the batch's {@code Gramme-Repeat}, the default for its operations' {@code repeat}
      */
-    record Terms(EncodedContexts tokens, Grant grant, long nowMillis, boolean repeat) {}
+    record Terms(EncodedContexts tokens, Grant grant, long nowMillis, Attempt attempt) {}
 
     /** Parses one operation. Invalid input is reported as {@link Invalid}, never thrown. */
     static BatchOperation read(JsonNode json, Terms terms) {
         String name = json.path("op").asText("");
         boolean get = name.equals("get");
-        boolean repeat = !get
-                && (json.has("repeat") ? Repeats.isMarked(json.path("repeat").asText()) : terms.repeat);
+        boolean repeat = !get && attempt(json, terms) != Attempt.FIRST;
         Key key = null;
         try {
             if (!json.isObject() || !NAMES.contains(name)) {
@@ -115,6 +116,10 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         } catch (Refused refused) {
             return new BatchOperation(NAMES.contains(name) ? name : "", key, repeat, new Invalid(refused.problem));
         }
+    }
+
+    private static Attempt attempt(JsonNode json, Terms terms) {
+        return json.has("repeat") ? Repeats.attempt(json.path("repeat").asText()) : terms.attempt;
     }
 
     private static boolean isStrong(JsonNode json, String name) throws Refused {
@@ -179,7 +184,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         // In a batch, an invalid context takes precedence over invalid options.
         check(context.problem());
         boolean put = name.equals("put");
-        WriteOptions parsed = WriteOptions.parse(parameters(json, put || patch), context, conditions, terms.nowMillis);
+        WriteOptions parsed = WriteOptions.parse(
+                parameters(json, put || patch), context, conditions, attempt(json, terms), terms.nowMillis);
         check(parsed.problem());
         if (patch) {
             return patch(json).parse(parsed, terms.nowMillis);
@@ -209,7 +215,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             return new Strong(StrongCommand.GET, StrongRequest.Attempt.ONLY);
         }
         Map<String, String> members = new HashMap<>();
-        if (terms.repeat && json.has("idempotencyKey")) {
+        if (terms.attempt != Attempt.FIRST && json.has("idempotencyKey")) {
             members.put("repeat", "true");
         }
         for (String member : List.of("ifMatch", "ifNoneMatch", "idempotencyKey")) {

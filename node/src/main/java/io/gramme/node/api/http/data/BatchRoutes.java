@@ -144,7 +144,7 @@ public final class BatchRoutes {
                     services.shown().tokens(),
                     exchange.grant(),
                     services.clock().wallMillis(),
-                    Repeats.isMarked(exchange.header(Headers.REPEAT)));
+                    Repeats.attempt(exchange.header(Headers.REPEAT)));
             this.results = new ObjectNode[operations.size()];
             this.phases = new Phases[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budget * 1_000_000L;

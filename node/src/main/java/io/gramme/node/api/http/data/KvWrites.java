@@ -10,6 +10,7 @@ import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.api.http.exchange.Repeats;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -147,7 +148,9 @@ final class KvWrites {
         ContextHeader context = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.CONTEXT));
         Conditions conditions =
                 Conditions.ofWrite(exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
-        return WriteOptions.parse(query, context, conditions, services.clock().wallMillis());
+        WriteRequest.Attempt attempt = Repeats.attempt(exchange.header(Headers.REPEAT));
+        return WriteOptions.parse(
+                query, context, conditions, attempt, services.clock().wallMillis());
     }
 
     private static @Nullable RequestId requestId(HttpExchange exchange) {

@@ -29,7 +29,8 @@ record WriteOptions(
     private static final int MAX_METADATA_BYTES = 8 << 10;
     static final long MAX_TTL_MILLIS = 20L * 366 * 86_400_000;
 
-    static WriteOptions parse(Query query, ContextHeader context, Conditions conditions, long nowMillis) {
+    static WriteOptions parse(
+            Query query, ContextHeader context, Conditions conditions, WriteRequest.Attempt attempt, long nowMillis) {
         Integer w = query.number("w", 1, DataServices.MAX_QUORUM);
         Integer pw = query.number("pw", 0, DataServices.MAX_QUORUM);
         Long ttl = query.lifetime("ttl", MAX_TTL_MILLIS);
@@ -37,7 +38,7 @@ record WriteOptions(
         boolean reject = "reject".equals(siblings);
         Preconditions required = new Preconditions(conditions.ifMatch(), conditions.ifNoneMatchAny(), reject);
         WriteRequest.Options options =
-                new WriteRequest.Options(w, pw, required, query.flag("returnbody"), query.regions());
+                new WriteRequest.Options(w, pw, required, query.flag("returnbody"), query.regions(), attempt);
         boolean force = query.flag("force");
         Problem problem = query.problem() != null ? query.problem() : context.problem();
         if (problem == null) {

@@ -95,6 +95,7 @@ public record Problem(
                     STRONG_DISABLED,
                     WRONG_TYPE,
                     COUNTER_OVERFLOW,
+                    TOO_LATE,
                     DOCUMENT_TOO_LARGE -> 409;
             case INVALID_CONTEXT, INVALID_PARAMETER, INVALID_PATCH -> 400;
             case CURSOR_TOO_OLD -> 410;

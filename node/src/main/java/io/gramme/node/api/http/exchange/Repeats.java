@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,14 @@ public final class Repeats {
     /** Whether a header marks a repeat. An invalid value does, so that its rejection has an unknown outcome too. */
     public static boolean isMarked(@Nullable String header) {
         return header != null && !header.strip().equalsIgnoreCase("false");
+    }
+
+    /** Returns the attempt that a header marks. */
+    public static Attempt attempt(@Nullable String header) {
+        if (header == null || !isMarked(header)) {
+            return Attempt.FIRST;
+        }
+        return header.strip().equalsIgnoreCase("late") ? Attempt.LATE : Attempt.REPEAT;
     }
 
     /** Whether a request with this method may change data. */

@@ -22,6 +22,7 @@ public final class PauseDetector {
     private long turnedWallMillis;
     private long awakeMillis;
     private int pauses;
+    private long pausedMillis;
 
     PauseDetector(Clock clock, Timers timers) {
         this.clock = clock;
@@ -41,6 +42,8 @@ public final class PauseDetector {
         long now = clock.monotonicMillis();
         long wall = clock.ownWallMillis();
         if (now - turnedMillis > PAUSE_MILLIS || wall - turnedWallMillis > PAUSE_MILLIS) {
+            long length = Math.max(now - turnedMillis, wall - turnedWallMillis);
+            pausedMillis = turnedMillis - awakeMillis < WAKING_MILLIS ? Math.max(pausedMillis, length) : length;
             pauses++;
             awakeMillis = now;
         }
@@ -52,5 +55,10 @@ public final class PauseDetector {
     public int latest() {
         look();
         return pauses > 0 && turnedMillis - awakeMillis < WAKING_MILLIS ? pauses : 0;
+    }
+
+    /** Returns how long a request that is picked up now may have waited in a pause, or 0 if there was no recent pause. */
+    public long pausedMillis() {
+        return latest() == 0 ? 0 : pausedMillis;
     }
 }

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -27,11 +28,16 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * request = 1 | bucket | key | flags | [context] | [id(16)] | w+1 | pw+1 | n tags* | request id | content | [sequenced]
  * request = 2 | regions | bucket | ...     (from feature level 4 on, if the client named the regions)
+ * request = 3 | late | request of version 1 or 2     (from feature level 5 on, for a repeated attempt)
  * </pre>
  */
 public final class ForwardCodec {
+    /** The feature level from which a forwarded write can be marked as a repeat. */
+    static final int REPEAT_LEVEL = 5;
+
     private static final int VERSION = 1;
     private static final int VERSION_WITH_REGIONS = 2;
+    private static final int VERSION_OF_REPEAT = 3;
     private static final int TOMBSTONE = 1;
     private static final int CONTEXT = 2;
     private static final int IF_NONE_MATCH_ANY = 4;
@@ -54,6 +60,9 @@ public final class ForwardCodec {
         WriteRequest.Options options = request.options();
         Preconditions required = options.preconditions();
         ByteSink sink = new ByteSink(256 + content.value().length());
+        if (options.attempt() != Attempt.FIRST) {
+            sink.raw(VERSION_OF_REPEAT).raw(options.attempt() == Attempt.LATE ? 1 : 0);
+        }
         RegionQuorum regions = options.regions();
         sink.raw(regions == null ? VERSION : VERSION_WITH_REGIONS);
         if (regions != null) {
@@ -94,6 +103,11 @@ public final class ForwardCodec {
     public static WriteRequest decode(byte[] body, int budgetMillis, Phases phases) throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.raw();
+        Attempt attempt = Attempt.FIRST;
+        if (version == VERSION_OF_REPEAT) {
+            attempt = source.varint(1) == 1 ? Attempt.LATE : Attempt.REPEAT;
+            version = source.raw();
+        }
         if (version != VERSION && version != VERSION_WITH_REGIONS) {
             throw new MalformedRecordException("unsupported forwarded write version " + version + ", expected "
                     + VERSION + " or " + VERSION_WITH_REGIONS);
@@ -115,7 +129,8 @@ public final class ForwardCodec {
                 has(flags, PATCH) ? patch(content, source.varint(1) == 1) : Mutation.of(content, has(flags, FORCE));
         source.end();
         Preconditions required = new Preconditions(tags, has(flags, IF_NONE_MATCH_ANY), has(flags, REJECT_SIBLINGS));
-        WriteRequest.Options options = new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY), regions);
+        WriteRequest.Options options =
+                new WriteRequest.Options(w, pw, required, has(flags, RETURN_BODY), regions, attempt);
         return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, phases);
     }
 

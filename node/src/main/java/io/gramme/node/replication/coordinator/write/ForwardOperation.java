@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -25,6 +26,7 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RequestId;
+import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,7 +75,6 @@ public final class ForwardOperation {
 
     private boolean selfRefused;
     private boolean done;
-    private byte @Nullable [] body;
 
     public ForwardOperation(LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
         this(local, route, request, local.shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
@@ -131,13 +132,16 @@ public final class ForwardOperation {
     }
 
     public void start() {
-        RequestFailure blind = WriteConditions.lackOfContext(request, route);
-        if (blind != null) {
-            finish(blind);
+        boolean document = local.changesDocument(request);
+        RequestFailure refusal = WriteConditions.lackOfContext(request, route);
+        if (refusal == null && document) {
+            refusal = PatchRetries.refusalAfterLongPause(request, shard, route);
+        }
+        if (refusal != null) {
+            finish(refusal);
             return;
         }
         PreferenceList preferences = route.preferences();
-        boolean document = local.changesDocument(request);
         boolean conditional = document || !request.options().preconditions().isEmpty();
         List<Integer> outOfReach = new ArrayList<>();
         for (int slot = 0; slot < preferences.current().size(); slot++) {
@@ -191,11 +195,7 @@ public final class ForwardOperation {
     }
 
     private void ask(int node, long leftMillis) {
-        byte[] bytes = body;
-        if (bytes == null) {
-            bytes = ForwardCodec.encode(forOtherMembers(), id);
-            body = bytes;
-        }
+        byte[] bytes = ForwardCodec.encode(forOtherMembers(), id);
         shard.ports.metrics().forwarded();
         Asked asked = new Asked(node);
         pending++;
@@ -209,12 +209,20 @@ public final class ForwardOperation {
         }
     }
 
-    /** Below feature level 4, the cluster has one region, and its members may not know the option. */
+    /** Marks the next attempt as a repeat if another one may have been applied. */
+    private WriteRequest.Options nextOptions() {
+        WriteRequest.Options options = request.options();
+        boolean repeats = doubtful || PatchRetries.mayBeDuplicate(request, shard);
+        return repeats && options.attempt() == Attempt.FIRST ? options.withAttempt(Attempt.REPEAT) : options;
+    }
+
+    /** Omits the options that members may not know at the cluster's feature level. */
     private WriteRequest forOtherMembers() {
-        return request.options().regions() == null
-                        || MessageRegistry.maySend(Relay.class, route.ring().level())
-                ? request
-                : request.withOptions(request.options().withRegions(null));
+        FeatureLevel level = route.ring().level();
+        WriteRequest.Options options = level.number() >= ForwardCodec.REPEAT_LEVEL
+                ? nextOptions()
+                : request.options().withAttempt(Attempt.FIRST);
+        return request.withOptions(MessageRegistry.maySend(Relay.class, level) ? options : options.withRegions(null));
     }
 
     /** One attempt. It starts the next attempt exactly once, when it fails or its share of time ends. */
@@ -305,7 +313,7 @@ public final class ForwardOperation {
                 request.mutation(),
                 request.context(),
                 id,
-                request.options(),
+                nextOptions(),
                 budgetMillis,
                 request.requestId(),
                 request.phases());

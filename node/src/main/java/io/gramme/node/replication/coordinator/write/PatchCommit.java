@@ -115,6 +115,8 @@ final class PatchCommit {
             readAllOwners();
         } else if (local == null || lead.needsRead()) {
             readQuorum(local == null);
+        } else if (patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard))) {
+            readReceipts();
         } else {
             apply(local);
         }
@@ -170,8 +172,7 @@ final class PatchCommit {
     private void readAllOwners() {
         int owners = route.preferences().current().size();
         long wall = shard.ports.clock().wallMillis();
-        long budget = Math.min(lead.write.leftMillis() / 4, shard.settings.slowMillis());
-        read(new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, budget, outcome -> {
+        read(new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, optionalReadMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 fullReadMillis = wall;
                 onRead(read.merged());
@@ -184,6 +185,20 @@ final class PatchCommit {
                 onRead(null);
             }
         });
+    }
+
+    /** This owner may have missed an earlier attempt and the eviction of its receipt. If it is cut off, it proceeds. */
+    private void readReceipts() {
+        int majority = route.preferences().current().size() / 2 + 1;
+        read(
+                new ConsistencyLevel(majority, majority, false),
+                ReadCore.Options.PLAIN,
+                optionalReadMillis(),
+                outcome -> onRead(outcome instanceof QuorumRead.Merged read ? read.merged() : null));
+    }
+
+    private long optionalReadMillis() {
+        return Math.min(lead.write.leftMillis() / 4, shard.settings.slowMillis());
     }
 
     /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
@@ -257,7 +272,8 @@ final class PatchCommit {
         }
         long wall = shard.ports.clock().wallMillis();
         Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
-        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), wall);
+        DocumentEditor editor = new DocumentEditor(
+                base.record(), marker.actor(), wall, route.ring().level().number());
         WriteCore core = new WriteCore(lead.level, route.preferences());
         QuorumResult impossible = core.refusal();
         if (impossible != null) {
@@ -313,6 +329,10 @@ final class PatchCommit {
 
     private @Nullable RequestFailure judge(DocumentEditor editor, PendingPatch patch, long wall) {
         WriteRequest request = patch.request();
+        RequestFailure unrecognised = PatchRetries.refusal(request, editor.hasEvictedRecently(), shard, route);
+        if (unrecognised != null) {
+            return unrecognised;
+        }
         boolean guarded = request.mutation() instanceof Mutation.Put
                 && request.context() == null
                 && Boolean.TRUE.equals(patch.write.bucket().requireContext());

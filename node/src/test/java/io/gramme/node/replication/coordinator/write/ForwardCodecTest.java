@@ -73,6 +73,13 @@ class ForwardCodecTest {
                 "0204656163680162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176");
     }
 
+    @Test
+    void encodesARepeatInAThirdVersion() throws MalformedRecordException {
+        String first = "010162016b00000000000000000100000000000000020000000172d00fd00f0401016101620176";
+        check(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.REPEAT), "0300" + first);
+        check(PUT, null, Options.DEFAULT.withAttempt(WriteRequest.Attempt.LATE), "0301" + first);
+    }
+
     private static void check(Mutation mutation, @Nullable CausalContext context, Options options, String hex)
             throws MalformedRecordException {
         WriteRequest request = new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r");

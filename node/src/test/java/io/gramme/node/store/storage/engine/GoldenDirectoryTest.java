@@ -154,6 +154,7 @@ class GoldenDirectoryTest {
         assertThat(data.entries("post"))
                 .extracting(entry -> entry.getClass().getName())
                 .containsAll(Stream.of(DocumentEntry.class.getPermittedSubclasses())
+                        .filter(kind -> kind != DocumentEntry.Removal.class)
                         .map(Class::getName)
                         .toList());
         assertThat(data.isFolded("folded")).isTrue();

@@ -1,0 +1,135 @@
+package io.gramme.node.store.document;
+
+import io.gramme.node.store.causality.DocumentEntry.Removal;
+import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.Sibling;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the values that must stay although they were overwritten in another copy of their patch.
+ *
+ * <p>If two owners apply doubled patches in opposite orders, each patch overwrites a copy of the other, and nothing would
+ * be left. The patches are therefore ordered by the timestamps of their first copies. An entry stays if it was dropped
+ * only by earlier patches, and if its own patch has overwritten one in turn. A {@link Removal} by any other patch, or one
+ * that a client asked for by name, keeps it removed.
+ */
+final class OverwriteCycles {
+    /** The entries that stay. */
+    final Set<Dot> kept = new HashSet<>();
+    /** The removals that concern a copy of a doubled patch. */
+    final Set<Dot> decisiveRemovals = new HashSet<>();
+
+    private final List<Dropped> removals = new ArrayList<>();
+    private final Map<Long, List<Copy>> hidden = new HashMap<>();
+    /** The timestamp of each subject's newest entry that is not hidden. */
+    private final Map<Long, Long> newestShown = new HashMap<>();
+
+    /**
+     * An entry that one copy of a doubled patch wrote.
+     *
+     * @param patch the receipts of all copies
+     */
+    private record Copy(Dot dot, Sibling receipt, List<Sibling> patch) {
+        /** Returns {@code null} if none of the patch's copies wrote the entry. */
+        static @Nullable Copy of(Sibling entry, List<Sibling> patch) {
+            for (Sibling receipt : patch) {
+                if (receipt.dot().actor() == entry.dot().actor() && receipt.hlc() == entry.hlc()) {
+                    return new Copy(entry.dot(), receipt, patch);
+                }
+            }
+            return null;
+        }
+
+        Sibling firstReceipt() {
+            return patch.stream().min(Sibling::byStamp).orElseThrow();
+        }
+
+        boolean precedes(Copy other) {
+            return Sibling.byStamp(firstReceipt(), other.firstReceipt()) < 0;
+        }
+
+        boolean recordsSeen() {
+            return PatchReceipts.of(receipt).seen() != null;
+        }
+
+        /** Without a record of what its coordinator held, only the same actor's earlier patches are known. */
+        boolean hasSeen(Copy other) {
+            List<Dot> seen =
+                    Objects.requireNonNullElse(PatchReceipts.of(receipt).seen(), List.of(receipt.dot()));
+            return !patch.equals(other.patch) && Removals.includesAny(seen, other.patch);
+        }
+    }
+
+    /** @param replacer the doubled patch that set other values instead, if there is one */
+    private record Dropped(
+            Dot dot, Removal removal, @Nullable Copy replacer) {
+        /** A removal that had seen the entry itself, and left it, was about other subjects. */
+        boolean concerns(long subject, Copy entry) {
+            return (removal.subjects().isEmpty() || removal.subjects().contains(subject))
+                    && Removals.includesAny(removal.seen(), entry.patch)
+                    && !Removals.includesAny(removal.seen(), List.of(entry.receipt));
+        }
+
+        boolean yieldsTo(Copy entry) {
+            return replacer != null && replacer.precedes(entry) && entry.hasSeen(replacer);
+        }
+    }
+
+    /**
+     * @param patches the receipts of each doubled patch
+     * @param incomplete the entries that lack a counterpart, each with the receipts of its patch
+     */
+    OverwriteCycles(KeyRecord record, List<List<Sibling>> patches, Map<Dot, List<Sibling>> incomplete) {
+        for (Sibling sibling : record.siblings()) {
+            if (sibling.entry() instanceof Removal removal) {
+                removals.add(new Dropped(sibling.dot(), removal, removal.replaced() ? writer(sibling, patches) : null));
+            } else if (Removals.hasSubject(sibling.entry())) {
+                long subject = Removals.subjectOf(sibling.entry());
+                Copy copy = Copy.of(sibling, incomplete.getOrDefault(sibling.dot(), List.of()));
+                if (copy == null) {
+                    newestShown.merge(subject, sibling.hlc(), Math::max);
+                } else {
+                    hidden.computeIfAbsent(subject, unused -> new ArrayList<>()).add(copy);
+                }
+            }
+        }
+        hidden.forEach((subject, rivals) ->
+                rivals.stream().filter(entry -> stays(subject, entry, rivals)).forEach(entry -> kept.add(entry.dot)));
+    }
+
+    private static @Nullable Copy writer(Sibling entry, List<List<Sibling>> patches) {
+        return patches.stream()
+                .map(patch -> Copy.of(entry, patch))
+                .filter(Objects::nonNull)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** @param rivals the hidden entries of the subject, including this one */
+    private boolean stays(long subject, Copy entry, List<Copy> rivals) {
+        List<Copy> overwriters = rivals.stream()
+                .filter(rival -> rival.dot.actor() != entry.dot.actor() && rival.hasSeen(entry))
+                .toList();
+        if (!rivals.stream().allMatch(Copy::recordsSeen)) {
+            // The rule of feature level 4, at which all members must render a record as release 0.4.0 does.
+            return !overwriters.isEmpty();
+        }
+        List<Dropped> drops =
+                removals.stream().filter(drop -> drop.concerns(subject, entry)).toList();
+        drops.forEach(drop -> decisiveRemovals.add(drop.dot));
+        boolean inCycle =
+                !drops.isEmpty() || (!overwriters.isEmpty() && rivals.stream().anyMatch(entry::hasSeen));
+        return inCycle
+                && drops.stream().allMatch(drop -> drop.yieldsTo(entry))
+                && overwriters.stream().allMatch(rival -> rival.precedes(entry))
+                && newestShown.getOrDefault(subject, 0L) < entry.firstReceipt().hlc();
+    }
+}

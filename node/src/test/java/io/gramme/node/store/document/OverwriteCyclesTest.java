@@ -1,0 +1,141 @@
+package io.gramme.node.store.document;
+
+import static io.gramme.node.store.document.DocumentReplica.edit;
+import static io.gramme.node.store.document.DocumentReplica.id;
+import static io.gramme.node.store.document.DocumentReplica.parse;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.store.causality.DocumentEntry;
+import org.junit.jupiter.api.Test;
+
+/** Doubled patches that were applied in opposite orders, each copy by another process. */
+class OverwriteCyclesTest {
+    private static final String REMOVE = "{'merge':{'f':null},'remove':{'/s':['e']}}";
+
+    private final DocumentReplica.Time time = new DocumentReplica.Time();
+    private final DocumentReplica a = new DocumentReplica(0, time);
+    private final DocumentReplica b = new DocumentReplica(1, time);
+    private final DocumentReplica c = new DocumentReplica(2, time);
+
+    private DocumentReplica set(DocumentReplica owner, int... patches) {
+        for (int patch : patches) {
+            owner.restart().patch("{'merge':{'f':" + patch + "},'add':{'/s':['e']}}", id(patch));
+        }
+        return owner;
+    }
+
+    private void put(DocumentReplica owner, String... documents) {
+        for (String json : documents) {
+            owner.restart().apply(edit(parse(Patch.Format.REPLACEMENT, json), null, id(json.hashCode())));
+        }
+    }
+
+    /** The value must also survive folding. */
+    private void assertMerged(String expected) {
+        DocumentReplica.exchange(a, b, c);
+        assertThat(a.get()).isEqualTo(expected);
+        assertThat(a.fold().get()).isEqualTo(expected);
+        assertThat(a.fold().receive(b).get()).isEqualTo(expected);
+    }
+
+    @Test
+    void thePatchThatBeganLastKeepsItsFieldAndElement() {
+        set(a, 1, 2);
+        set(b, 2, 1);
+        assertMerged("{'f':2,'s':['e']}");
+    }
+
+    @Test
+    void aCycleOfThreePatchesKeepsTheLast() {
+        set(a, 1, 2);
+        set(b, 2, 3);
+        set(c, 3, 1);
+        assertMerged("{'f':3,'s':['e']}");
+    }
+
+    @Test
+    void otherWritesMayComeBetweenTheCopies() {
+        set(set(a, 1).merge("{'f':8}"), 2);
+        set(set(b, 2).merge("{'f':9}"), 1);
+        assertMerged("{'f':2,'s':['e']}");
+    }
+
+    @Test
+    void theLastOfTwoPutsStaysWhole() {
+        put(a, "{'f':1,'g':1}", "{'f':2,'h':2}");
+        put(b, "{'f':2,'h':2}", "{'f':1,'g':1}");
+        assertThat(c.receive(a).receive(b).get()).isEqualTo("{'f':2,'h':2}");
+        c.merge("{'f':3}");
+        assertMerged("{'f':3,'h':2}");
+    }
+
+    @Test
+    void theValueSurvivesAFoldThatOnlyClosesShares() {
+        set(a, 1, 2).patch("{'inc':{'/n':1}}", id(3));
+        set(b, 2, 1).patch("{'inc':{'/n':1}}", id(3));
+        assertMerged("{'f':2,'n':1,'s':['e']}");
+    }
+
+    @Test
+    void aRemovalAfterBothPatchesLasts() {
+        set(a, 1, 2);
+        set(b, 2, 1).patch(REMOVE);
+        assertMerged(DocumentReplica.ABSENT);
+    }
+
+    @Test
+    void aRemovalOfTheFirstCopiesLastsThroughLaterRemovals() {
+        c.receive(set(a, 1)).receive(set(b, 2)).merge("{'f':7,'h':0}").patch(REMOVE);
+        c.receive(set(a, 2)).receive(set(b, 1));
+        for (int i = 0; i < 2 * Removals.MAX_REMOVALS; i++) {
+            c.merge("{'g':1}").merge("{'g':null}");
+        }
+        assertThat(c.count(DocumentEntry.Removal.class)).isEqualTo(Removals.MAX_REMOVALS + 1);
+        assertMerged("{'h':0}");
+    }
+
+    @Test
+    void aDeleteOfMoreFieldsThanARemovalListsLasts() {
+        for (int i = 0; i <= Removals.MAX_SUBJECTS; i++) {
+            c.merge("{'g" + i + "':1}");
+        }
+        c.receive(set(a, 1)).receive(set(b, 2)).delete();
+        set(a, 2);
+        set(b, 1);
+        assertMerged(DocumentReplica.ABSENT);
+    }
+
+    @Test
+    void aLaterWriteOfTheFieldWins() {
+        c.receive(set(a, 1)).receive(set(b, 2)).merge("{'f':7}");
+        set(a, 2);
+        set(b, 1);
+        assertMerged("{'f':7,'s':['e']}");
+    }
+
+    @Test
+    void removalsAreDroppedWithTheReceiptsThatTheyHaveSeen() {
+        assertThat(set(a, 1).patch(REMOVE).count(DocumentEntry.Removal.class)).isEqualTo(1);
+        time.millis += PatchReceipts.KEEP_MILLIS;
+        assertThat(a.fold().count(DocumentEntry.Removal.class)).isZero();
+    }
+
+    @Test
+    void theFirstCopiesMayPrecedeTheUpgradeFromLevel4() {
+        time.featureLevel = 4;
+        set(a, 1);
+        set(b, 2);
+        time.featureLevel = 5;
+        set(a, 2);
+        set(b, 1);
+        assertMerged("{'f':2,'s':['e']}");
+    }
+
+    @Test
+    void level4KeepsTheValueIfOneProcessAppliedBothPatches() {
+        time.featureLevel = 4;
+        a.patch("{'merge':{'f':1}}", id(1)).patch("{'merge':{'f':2}}", id(2));
+        b.patch("{'merge':{'f':2}}", id(2)).patch("{'merge':{'f':1}}", id(1));
+        assertMerged("{'f':1}");
+    }
+}
