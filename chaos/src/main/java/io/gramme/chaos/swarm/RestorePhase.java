@@ -9,6 +9,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.app.SimSnapshots;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
@@ -30,7 +31,7 @@ import java.util.stream.IntStream;
  * Clients write while a stopped member keeps the checks of the restored disks pending.
  */
 final class RestorePhase {
-    private static final Duration PURGES = Duration.ofSeconds(90);
+    private static final Duration PURGES = Duration.ofSeconds(50);
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final int ROUNDS = 3;
     private static final int READ_ATTEMPTS = 20;
@@ -100,7 +101,13 @@ final class RestorePhase {
             changeRing();
         }
         boolean forgets = run.plan.forgetsPurges();
-        if (run.loop.runUntil(PURGES, POLL, () -> keys.deleted().stream().allMatch(key -> isGone(key, forgets)))
+        // A deleted document is purged only once its receipts are old, which is slow to simulate.
+        boolean awaitsDocuments = random.nextInt(4) == 0;
+        List<Key> awaited = keys.deleted().stream()
+                .filter(key -> awaitsDocuments || !RestoredKeys.isDocument(key))
+                .toList();
+        Duration patience = PURGES.plusMillis(awaitsDocuments ? PatchReceipts.KEEP_MILLIS : 0);
+        if (run.loop.runUntil(patience, POLL, () -> awaited.stream().allMatch(key -> isGone(key, forgets)))
                 && forgets) {
             events.add("purges forgotten");
             run.watch.count(CoverageEvent.SNAPSHOT_OUTLIVED_LEDGER);
@@ -163,13 +170,19 @@ final class RestorePhase {
                 .forEach(refused -> run.oracle.problem("a restored node failed to start: " + refused.getValue()));
     }
 
-    /** Picks one member, two, or as many as leave every partition an owner that is not restored. */
+    /** Picks one member, two, a region, or as many as leave every partition an owner that is not restored. */
     private List<Integer> chooseRestored() {
         Ring ring = ring();
         List<Integer> candidates = new ArrayList<>(members());
         candidates.removeIf(
                 machine -> !snapshots.containsKey(cluster.node(machine).id()));
         int wanted = any(List.of(1, 2, 2, candidates.size()));
+        if (ring.regions().isSeveral() && random.nextInt(3) == 0) {
+            candidates.retainAll(cluster.shape()
+                    .geography()
+                    .machinesIn(cluster.node(any(members())).region()));
+            wanted = candidates.size();
+        }
         List<Integer> chosen = new ArrayList<>();
         BitSet indices = new BitSet();
         while (chosen.size() < wanted && !candidates.isEmpty()) {

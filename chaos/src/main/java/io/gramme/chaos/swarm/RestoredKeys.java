@@ -184,7 +184,7 @@ final class RestoredKeys {
         }
     }
 
-    private static boolean isDocument(Key key) {
+    static boolean isDocument(Key key) {
         return DOCUMENTS.equals(new String(key.bucket(), StandardCharsets.UTF_8));
     }
 
