@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -252,5 +253,65 @@ class AbsentMemberPurgeSimTest {
         scene.delete(0, key);
         scene.run(PURGE);
         assertThat(IntStream.range(0, 3)).allMatch(node -> scene.held(node, key) != null);
+    }
+
+    private void damageEntry(int node) {
+        PurgeScene.damageLedgerEntry(scene.records(node).storage(), key);
+    }
+
+    @Test
+    void anOwnerWithAnUnreadableEntryRefusesALateHintUntilTheEntryIsRepaired() throws Exception {
+        purgeWithLongLedger("1d");
+        damageEntry(2);
+
+        scene.restart(ABSENT);
+        scene.run(Duration.ofSeconds(20));
+
+        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.records(2).purged(key)).isNotNull();
+        assertThat(scene.nodes.get(ABSENT).node.shards.get(0).hasHints()).isFalse();
+    }
+
+    @Test
+    void anOwnerWithAnUnreadableEntryDoesNotCountInReadsUntilTheEntryIsRepaired() throws Exception {
+        purgeWithLongLedger("1d");
+        for (int coordinator : List.of(2, 0)) {
+            damageEntry(2);
+            assertThat(scene.read(coordinator, key, 3)).isInstanceOf(RequestFailure.class);
+
+            scene.run(Duration.ofSeconds(40));
+            assertThat(scene.read(coordinator, key, 3)).isInstanceOf(ReadResult.NotFound.class);
+        }
+    }
+
+    @Test
+    void aWriteOverAnUnreadableEntryIsBasedOnAnotherOwnersEntry() throws Exception {
+        purgeWithLongLedger("1d");
+        CausalContext purged =
+                Objects.requireNonNull(scene.records(2).purged(key)).context();
+        damageEntry(2);
+
+        scene.put(2, key, "new");
+
+        assertThat(Objects.requireNonNull(scene.held(2, key)).context().covers(purged))
+                .isTrue();
+    }
+
+    @Test
+    void dropsAnUnreadableEntryOnlyOnceAllOwnersHaveShownThatTheyLackIt() throws Exception {
+        purgeWithLongLedger("1d");
+        loseEntry(0);
+        loseEntry(1);
+        damageEntry(2);
+        scene.run(Duration.ofSeconds(1));
+        scene.kill(1);
+        scene.read(2, key, 1);
+        scene.run(Duration.ofSeconds(40));
+        assertThat(scene.isListed(2, key)).isTrue();
+
+        scene.restart(1);
+        scene.run(Duration.ofSeconds(40));
+
+        assertNothingIsLeft();
     }
 }

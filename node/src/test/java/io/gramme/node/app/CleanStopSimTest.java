@@ -8,6 +8,7 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.purge.PurgeLedger;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -56,7 +57,7 @@ class CleanStopSimTest {
                 new PurgeLedger(records.storage(), scene.ring().shape().partitions(), scene.nodes.get(0).clock, 0);
 
         assertThat(records.storage().isClosed()).isTrue();
-        assertThat(ledger.entry(Key.of("b", "k"))).isNull();
+        assertThat(ledger.lookup(Key.of("b", "k"))).isEqualTo(LedgerRead.UNREADABLE);
     }
 
     @Test

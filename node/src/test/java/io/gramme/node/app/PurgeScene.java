@@ -226,4 +226,11 @@ public final class PurgeScene {
                         .map(each -> nodes.get(each).spec.at)
                         .toList());
     }
+
+    static void damageLedgerEntry(Storage storage, Key key) {
+        Storage.HeaderFound found = (Storage.HeaderFound) storage.header(Space.LEDGER, key);
+        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 1);
+        Storage.Entry undecodable = new Storage.Entry(found.header(), new byte[] {-1});
+        storage.write(room.reservation(), Space.LEDGER, key, undecodable, durability -> {});
+    }
 }

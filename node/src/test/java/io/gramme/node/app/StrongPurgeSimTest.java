@@ -56,6 +56,21 @@ class StrongPurgeSimTest {
     }
 
     @Test
+    void aLateAcceptDoesNotPassAnUnreadableLedgerEntry() {
+        Rule late = scene.wire.hold(Accept.class).to(c).once();
+        a.apply(put("v"));
+        a.apply(DELETE);
+        scene.run(Duration.ofSeconds(1));
+        scene.untilPurged(a, b, c);
+        PurgeScene.damageLedgerEntry(c.records().storage(), scene.key);
+
+        late.end();
+        scene.run(Duration.ofMillis(500));
+
+        assertThat(c.stored()).isNull();
+    }
+
+    @Test
     void anExpiredValueIsPurgedWithoutARead() {
         a.apply(put("v", 1_000));
         scene.run(Duration.ofSeconds(1));

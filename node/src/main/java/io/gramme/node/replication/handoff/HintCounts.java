@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a shard's hints by target node and partition, so that delivery scans only partitions that have hints. Memory
@@ -16,6 +17,9 @@ final class HintCounts {
     private static final long MINUTE_MILLIS = 60_000;
 
     private final TreeMap<Integer, Target> targets = new TreeMap<>();
+    /** By partition, with each hint counted once. */
+    private final TreeMap<Integer, Part> totals = new TreeMap<>();
+
     private long pending;
     private long bytes;
 
@@ -33,9 +37,14 @@ final class HintCounts {
      * The number of hints in one partition, and the earliest creation time since it was last empty. Delivery empties a
      * partition before it continues, so this is almost always the oldest remaining hint.
      */
-    private record Part(int hints, long oldestMillis) {
+    private record Part(int hints, long bytes, long oldestMillis) {
         Part and(Part other) {
-            return new Part(hints + other.hints, Math.min(oldestMillis, other.oldestMillis));
+            return new Part(hints + other.hints, bytes + other.bytes, Math.min(oldestMillis, other.oldestMillis));
+        }
+
+        @Nullable
+        Part without(int payloadBytes) {
+            return hints == 1 ? null : new Part(hints - 1, bytes - payloadBytes, oldestMillis);
         }
     }
 
@@ -78,18 +87,28 @@ final class HintCounts {
      */
     long oldestMillis(int node) {
         Target target = targets.get(node);
-        return target == null ? Long.MAX_VALUE : target.minutes.firstEntry().getValue().firstMillis;
+        if (target == null) {
+            return Long.MAX_VALUE;
+        }
+        // Both are lower bounds. The minutes still include the hints of a partition that was cleared.
+        long byPartition = target.partitions.values().stream()
+                .mapToLong(Part::oldestMillis)
+                .min()
+                .orElse(0);
+        return Math.max(byPartition, target.minutes.firstEntry().getValue().firstMillis);
     }
 
     void add(int partition, HintDeliveryState terms, int payloadBytes) {
         pending++;
         bytes += payloadBytes;
         long created = terms.createdMillis();
+        Part added = new Part(1, payloadBytes, created);
+        totals.merge(partition, added, Part::and);
         for (int node : terms.owners().toArray()) {
             Target target = targets.computeIfAbsent(node, ignored -> new Target());
             target.pending++;
             target.bytes += payloadBytes;
-            target.partitions.merge(partition, new Part(1, created), Part::and);
+            target.partitions.merge(partition, added, Part::and);
             target.minutes.merge(
                     created / MINUTE_MILLIS,
                     new Minute(1, created),
@@ -98,17 +117,20 @@ final class HintCounts {
     }
 
     void remove(int partition, HintDeliveryState terms, int payloadBytes) {
+        if (!totals.containsKey(partition)) {
+            return;
+        }
+        totals.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
         pending--;
         bytes -= payloadBytes;
         for (int node : terms.owners().toArray()) {
             Target target = targets.get(node);
-            if (target == null) {
+            if (target == null || !target.partitions.containsKey(partition)) {
                 continue;
             }
             target.pending--;
             target.bytes -= payloadBytes;
-            target.partitions.computeIfPresent(
-                    partition, (ignored, part) -> part.hints == 1 ? null : new Part(part.hints - 1, part.oldestMillis));
+            target.partitions.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
             target.minutes.computeIfPresent(
                     terms.createdMillis() / MINUTE_MILLIS,
                     (ignored, minute) -> minute.hints == 1 ? null : new Minute(minute.hints - 1, minute.firstMillis));
@@ -116,6 +138,23 @@ final class HintCounts {
                 targets.remove(node);
             }
         }
+    }
+
+    /** Forgets a partition's hints before they are counted again. */
+    void clear(int partition) {
+        Part all = totals.remove(partition);
+        if (all != null) {
+            pending -= all.hints;
+            bytes -= all.bytes;
+        }
+        for (Target target : targets.values()) {
+            Part part = target.partitions.remove(partition);
+            if (part != null) {
+                target.pending -= part.hints;
+                target.bytes -= part.bytes;
+            }
+        }
+        targets.values().removeIf(target -> target.pending == 0);
     }
 
     /** Every target, by ascending node index. */

@@ -242,7 +242,11 @@ public final class HintDelivery {
 
     private void handle(Ring ring, DeliveryTarget target, Key key) {
         Hints.Current hint = hints.current(key);
-        if (hint == null || !hint.hint().terms().owners().contains(target.node)) {
+        if (hint == null) {
+            hints.dropIfCorrupt(target.partition(), key);
+            return;
+        }
+        if (!hint.hint().terms().owners().contains(target.node)) {
             return;
         }
         int partition = target.partition();

@@ -37,12 +37,14 @@ import org.jspecify.annotations.Nullable;
  * majority of the replica set. {@link HintDelivery} collects them; all other hints stay until they are delivered.
  */
 public final class Hints implements HintStore {
+    private static final long RECOUNT_MILLIS = 60_000;
     private static final OnDurable NOBODY_WAITS = durability -> {};
 
     private final Ports ports;
     private final HandoffSettings settings;
     private final int[] partitions;
     private final BitSet counted = new BitSet();
+    private final BitSet awaitingRecount = new BitSet();
     private final HintCounts counts = new HintCounts();
     private RecordStore records;
     private Runnable onWork = () -> {};
@@ -90,52 +92,94 @@ public final class Hints implements HintStore {
     }
 
     private void ensureCounted(int partition) {
-        if (counted.get(partition)) {
-            return;
+        if (!counted.get(partition)) {
+            counted.set(partition);
+            recount(partition);
         }
-        counted.set(partition);
+    }
+
+    /** Drops a hint if it is corrupt. Its owners are then unknown, so its whole partition is counted again. */
+    void dropIfCorrupt(int partition, Key key) {
+        if (isCorrupt(storage().read(Space.HINT, key))) {
+            recount(partition);
+        }
+    }
+
+    private static boolean isCorrupt(ReadOutcome outcome) {
+        return outcome instanceof Unreadable unreadable && unreadable.corrupt();
+    }
+
+    /**
+     * Counts a partition's readable hints. Any other hint blocks the partition's purges, so a corrupt one is dropped, and
+     * one whose read failed is tried again later.
+     */
+    private void recount(int partition) {
         long pendingBefore = counts.pending();
         long bytesBefore = counts.bytes();
+        counts.clear(partition);
         List<Key> corrupt = new ArrayList<>();
+        boolean complete = true;
         try (Cursor cursor = storage().scan(Space.HINT, partition, null)) {
             while (cursor.next()) {
                 ReadOutcome outcome = cursor.read();
-                count(partition, outcome);
-                if (outcome instanceof Unreadable unreadable && unreadable.corrupt()) {
+                if (isCorrupt(outcome)) {
                     corrupt.add(cursor.key());
+                } else {
+                    complete &= count(partition, outcome);
                 }
             }
-            if (cursor.interruption() != null) {
-                ports.due().markDue(partition);
-            }
+            complete &= cursor.interruption() == null;
         }
-        corrupt.forEach(this::dropCorrupt);
-        if (counts.pending() > pendingBefore) {
-            ports.metrics().stored(counts.pending() - pendingBefore, counts.bytes() - bytesBefore);
-            onWork.run();
+        int dropped = removeUncounted(corrupt);
+        ports.metrics().stored(counts.pending() - pendingBefore + dropped, counts.bytes() - bytesBefore);
+        if (dropped > 0) {
+            ports.metrics().dropped(Drop.CORRUPT, dropped, 0);
+        }
+        if (!complete || !corrupt.isEmpty()) {
+            ports.due().markDue(partition);
+        }
+        if (!complete || dropped < corrupt.size()) {
+            recountLater(partition);
+        }
+        onWork.run();
+    }
+
+    private void recountLater(int partition) {
+        if (!awaitingRecount.get(partition)) {
+            awaitingRecount.set(partition);
+            ports.timers().schedule(RECOUNT_MILLIS, () -> {
+                awaitingRecount.clear(partition);
+                if (!storage().isClosed()) {
+                    recount(partition);
+                }
+            });
         }
     }
 
-    private void count(int partition, ReadOutcome outcome) {
+    /** Returns {@code false} if the hint cannot be read or decoded. */
+    private boolean count(int partition, ReadOutcome outcome) {
+        if (!(outcome instanceof Found found)) {
+            return false;
+        }
         try {
-            if (outcome instanceof Found found) {
-                byte[] payload = found.entry().payload();
-                counts.add(partition, HintRecord.termsOf(payload), payload.length);
-                return;
-            }
+            byte[] payload = found.entry().payload();
+            counts.add(partition, HintRecord.termsOf(payload), payload.length);
+            return true;
         } catch (MalformedRecordException malformed) {
-            // Treated like a failed read: the hint stays, and the partition is marked for repair.
+            return false;
         }
-        ports.due().markDue(partition);
     }
 
-    /** Removes an uncounted hint that can never be delivered, because it would block the partition's purges forever. */
-    private void dropCorrupt(Key key) {
-        if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
-            storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
-            ports.metrics().stored(1, 0);
-            ports.metrics().dropped(Drop.CORRUPT, 1, 0);
+    /** Returns the number of hints that the disk had space to remove. */
+    private int removeUncounted(List<Key> keys) {
+        int removed = 0;
+        for (Key key : keys) {
+            if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
+                storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
+                removed++;
+            }
         }
+        return removed;
     }
 
     /** A hint as currently stored. */

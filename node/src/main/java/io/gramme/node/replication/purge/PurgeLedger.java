@@ -8,6 +8,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.RecordStore.LedgerLookup;
 import io.gramme.node.store.storage.Space;
@@ -24,6 +25,7 @@ import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * version hash and newest timestamp of the purged record and the entry's expiry, so only a hit reads the log. For a
  * partition without entries, a lookup is a bit test.
  *
- * <p>An unreadable entry is treated as missing: the storage layer has reported it, and the partition is repaired from
- * owners whose ledgers are readable. Confined to the shard's event loop.
+ * <p>While an entry is unreadable, its key accepts no merges and is not reported as absent, until {@link LedgerRepair}
+ * has replaced the entry. Confined to the shard's event loop.
  */
 public final class PurgeLedger implements LedgerLookup {
     /** Limits on the entries scanned and returned per event loop task. */
@@ -47,6 +49,7 @@ public final class PurgeLedger implements LedgerLookup {
     private final long keepMillis;
     private final BitSet known = new BitSet();
     private final BitSet some = new BitSet();
+    private ObjIntConsumer<Key> onUnreadable = (key, partition) -> {};
 
     /** @param keepMillis the minimum retention of an entry */
     public PurgeLedger(Storage storage, Partitions partitions, Clock clock, long keepMillis) {
@@ -56,18 +59,37 @@ public final class PurgeLedger implements LedgerLookup {
         this.keepMillis = keepMillis;
     }
 
+    /** Sets the listener for the key and partition of each lookup that fails. */
+    void onUnreadable(ObjIntConsumer<Key> listener) {
+        onUnreadable = listener;
+    }
+
     @Override
-    public @Nullable LedgerEntry entry(Key key) {
-        if (isEmpty(partitions.of(key.hash())) || !(storage.header(Space.LEDGER, key) instanceof HeaderFound)) {
-            return null;
+    public LedgerRead lookup(Key key) {
+        LedgerRead result = read(key);
+        if (result.unreadable()) {
+            onUnreadable.accept(key, partitions.of(key.hash()));
+        }
+        return result;
+    }
+
+    /** Like {@link #lookup}, but starts no repair. */
+    LedgerRead read(Key key) {
+        if (isEmpty(partitions.of(key.hash())) || header(key) instanceof Storage.Absent) {
+            return LedgerRead.MISSING;
         }
         try {
             return storage.read(Space.LEDGER, key) instanceof Storage.Found found
-                    ? PurgeLedgerCodec.decode(found.entry().payload())
-                    : null;
+                    ? LedgerRead.of(PurgeLedgerCodec.decode(found.entry().payload()))
+                    : LedgerRead.UNREADABLE;
         } catch (MalformedRecordException malformed) {
-            return null;
+            return LedgerRead.UNREADABLE;
         }
+    }
+
+    /** Returns an entry's index header, which survives damage to the log. */
+    Storage.HeaderOutcome header(Key key) {
+        return storage.header(Space.LEDGER, key);
     }
 
     /** Returns a key's entry for other owners, or {@code null} if it is missing, unreadable or only a trim. */
@@ -106,9 +128,9 @@ public final class PurgeLedger implements LedgerLookup {
         return !some.get(partition);
     }
 
-    /** Builds the stored form of an entry, merged with the key's existing entry. */
+    /** Builds the stored form of an entry, merged with the key's existing entry if that is readable. */
     Entry entryOf(Key key, LedgerEntry newer, long versionHash) {
-        LedgerEntry older = entry(key);
+        LedgerEntry older = read(key).entry();
         LedgerEntry both = older == null ? newer : newer.after(older);
         long goes = PurgeRules.after(clock.wallMillis(), keepMillis);
         return new Entry(new Header(versionHash, 0, both.context().hlc(), goes), PurgeLedgerCodec.encode(both));
@@ -159,7 +181,7 @@ public final class PurgeLedger implements LedgerLookup {
         if (theirs.kind() != LedgerEntry.Kind.PURGED || holdsLwwTombstone(records, key, theirs)) {
             return true;
         }
-        LedgerEntry own = entry(key);
+        LedgerEntry own = read(key).entry();
         boolean covered = own != null && own.covers(theirs);
         return covered ? meet(records, key, theirs) : adopt(records, key, versionHash, payload);
     }

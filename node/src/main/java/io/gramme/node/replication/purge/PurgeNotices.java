@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Sends purge ledger entries to the other owners, which remove any copies of the purged versions. Confined to the
  * shard's event loop.
  *
- * <p>An owner whose entry is unreadable, or that has not yet completed a {@link LedgerCopy}, may accept an old copy
+ * <p>An owner that has lost an entry, or that has not yet completed a {@link LedgerCopy}, may accept an old copy
  * from a member that missed the purge. Any owner that still has the entry undoes this. It sends the entry when the
  * copy reaches it, and again before it drops the entry.
  */

@@ -309,8 +309,11 @@ final class PurgeReplica {
 
     private PurgeCheckResult unknown(int partition, PurgeCheckItem item) {
         // A trim counts too: the shorter vector no longer shows that the copy's versions were replaced.
-        LedgerEntry listed = ledger.entry(item.key());
-        if (listed != null && item.hlc() <= listed.asRecord().hlc()) {
+        Storage.HeaderOutcome listed = ledger.header(item.key());
+        if (listed instanceof Unreadable) {
+            return PurgeCheckResult.NOT_NOW;
+        }
+        if (listed instanceof HeaderFound found && item.hlc() <= found.header().hlc()) {
             return PurgeCheckResult.PURGED;
         }
         // A strong key's record that was never chosen can have a later timestamp than the tombstone that outranked it.

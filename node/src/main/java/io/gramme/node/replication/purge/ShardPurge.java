@@ -3,6 +3,7 @@ package io.gramme.node.replication.purge;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.PurgeMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
@@ -27,6 +28,7 @@ public final class ShardPurge {
     private final PurgePeers peers;
     private @Nullable PurgeLedger ledger;
     private @Nullable PurgeService service;
+    private @Nullable LedgerCopy copy;
     private boolean stopped;
 
     /** The dependencies. All are confined to the shard's event loop. */
@@ -92,6 +94,7 @@ public final class ShardPurge {
      * @param own this shard's partitions, ascending
      */
     public void open(Store store, IntPredicate unsettled, int[] own) {
+        copy = ledgerCopy(store.records());
         if (service != null) {
             service.actAs(store.records());
             return;
@@ -107,8 +110,11 @@ public final class ShardPurge {
                 ports.horizon(),
                 store.tidy(),
                 ports.metrics());
-        service = new PurgeService(
-                purging, settings.rounds(), ledger(store.records().storage()), store.records(), own);
+        PurgeLedger entries = ledger(store.records().storage());
+        LedgerRepair repair =
+                new LedgerRepair(ports, entries, () -> Invariants.present(copy, "the store is open"), () -> stopped);
+        entries.onUnreadable(repair::onUnreadable);
+        service = new PurgeService(purging, settings.rounds(), entries, store.records(), own);
         service.mayPurgeStrong(store.mayPurgeStrong());
         service.start();
     }

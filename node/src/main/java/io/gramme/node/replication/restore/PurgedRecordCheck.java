@@ -50,6 +50,7 @@ public final class PurgedRecordCheck {
     private final int partition;
     private final Consumer<Boolean> onEnd;
     private @Nullable Key after;
+    private boolean skippedRecord;
 
     /**
      * The dependencies. All are confined to the shard's event loop.
@@ -116,7 +117,7 @@ public final class PurgedRecordCheck {
             }
         }
         if (items.isEmpty()) {
-            onEnd.accept(true);
+            onEnd.accept(!skippedRecord);
         } else if (!ports.background()
                 .request(
                         Task.PURGE,
@@ -171,7 +172,7 @@ public final class PurgedRecordCheck {
         for (int i = 0; i < items.size(); i++) {
             List<PurgeCheckResult> said = answers.get(i);
             if (!said.contains(PurgeCheckResult.KNOWN) && said.contains(PurgeCheckResult.OTHER)) {
-                KeyRecord record = subject.record(items.get(i).key());
+                KeyRecord record = read(items.get(i).key());
                 if (record != null) {
                     unclear.add(withDots(items.get(i), record));
                 }
@@ -193,6 +194,17 @@ public final class PurgedRecordCheck {
         });
     }
 
+    /** A record that may be readable later must be checked then. A corrupt one is never served. */
+    private @Nullable KeyRecord read(Key key) {
+        KeyRecord record = subject.record(key);
+        if (record == null) {
+            skippedRecord |= subject.storage().read(subject.space(), key) instanceof Storage.Unreadable failed
+                    ? !failed.corrupt()
+                    : subject.record(key) != null;
+        }
+        return record;
+    }
+
     private static boolean mayBePurged(List<PurgeCheckResult> said) {
         return !said.contains(PurgeCheckResult.KNOWN)
                 && (said.contains(PurgeCheckResult.PURGED) || said.contains(PurgeCheckResult.BEHIND_HORIZON));
@@ -211,7 +223,7 @@ public final class PurgedRecordCheck {
     private void putAside(List<PurgeCheckItem> items) {
         List<Keyed> records = new ArrayList<>();
         for (PurgeCheckItem item : items) {
-            KeyRecord record = subject.record(item.key());
+            KeyRecord record = read(item.key());
             if (record != null && isUnchanged(item)) {
                 records.add(new Keyed(item.key(), RecordCodec.encode(record)));
             }
@@ -231,7 +243,7 @@ public final class PurgedRecordCheck {
 
     private void takeOut(List<Keyed> records) {
         for (Keyed each : records) {
-            KeyRecord now = subject.record(each.key());
+            KeyRecord now = read(each.key());
             // A record that was written meanwhile is new, and stays.
             boolean same = now != null && Arrays.equals(RecordCodec.encode(now), each.record());
             if (same && !subject.remove(partition, each.key())) {

@@ -24,6 +24,7 @@ import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
@@ -163,18 +164,19 @@ final class StrongAcceptor {
         } else if (isPromised(partition, prepare.ballot(), respond, () -> prepare(prepare, respond))) {
             RecordStore.Lookup lookup =
                     key == null ? RecordStore.Missing.MISSING : records().lookup(Space.LIVE, key);
-            KeyRecord newest = key == null ? null : newest(key, lookup);
+            LedgerRead listed = key == null ? LedgerRead.MISSING : records().ledger(key);
+            KeyRecord newest = newest(lookup, listed);
             byte[] record = newest == null ? NOTHING : RecordCodec.encode(newest);
             respond.accept(
-                    lookup instanceof RecordStore.Broken
+                    lookup instanceof RecordStore.Broken || listed.unreadable()
                             ? new WriteAck(WriteStatus.UNREADABLE, false)
                             : new Promise(votes(partition), purgeHorizon.applyAsLong(partition), record));
         }
     }
 
     /** Returns the higher of the stored record and the purge ledger's, or {@code null} if there is neither. */
-    private @Nullable KeyRecord newest(Key key, RecordStore.Lookup lookup) {
-        KeyRecord purged = records().purged(key);
+    private static @Nullable KeyRecord newest(RecordStore.Lookup lookup, LedgerRead listed) {
+        KeyRecord purged = listed.purged();
         if (!(lookup instanceof RecordStore.Held held)) {
             return purged;
         }
@@ -200,9 +202,10 @@ final class StrongAcceptor {
             return false;
         }
         RecordStore.Lookup lookup = records().lookup(Space.LIVE, accept.key());
-        KeyRecord newest = newest(accept.key(), lookup);
+        LedgerRead listed = records().ledger(accept.key());
+        KeyRecord newest = newest(lookup, listed);
         int order = newest == null ? 1 : StrongState.compare(record, newest);
-        if (lookup instanceof RecordStore.Broken) {
+        if (lookup instanceof RecordStore.Broken || listed.unreadable()) {
             respond.accept(new WriteAck(WriteStatus.UNREADABLE, false));
             return false;
         } else if (newest != null

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * written directly to the byte store.
  *
  * <p>Invariants: {@link #receive} merges an incoming record with the local one and never overwrites it. An unreadable
- * record is never treated as missing.
+ * record or ledger entry is never treated as missing.
  *
  * <p>Confined to the shard's event loop.
  */
@@ -85,14 +85,13 @@ public final class RecordStore {
         void onChanged(Key key, @Nullable Header header, Cause cause, Durability durability);
     }
 
-    /** Looks up a key in the purge ledger, returning {@code null} if it has no entry. */
+    /** Looks up a key in the purge ledger. */
     @FunctionalInterface
     public interface LedgerLookup {
-        @Nullable
-        LedgerEntry entry(Key key);
+        LedgerRead lookup(Key key);
 
         /** An empty ledger. */
-        LedgerLookup NONE = key -> null;
+        LedgerLookup NONE = key -> LedgerRead.MISSING;
     }
 
     /**
@@ -229,20 +228,18 @@ public final class RecordStore {
         return outcome instanceof Unreadable unreadable ? new Broken(unreadable.reason()) : Missing.MISSING;
     }
 
-    /**
-     * The record that represents a purged key in reads and in writes that find no local record: its context, without
-     * siblings.
-     *
-     * @return {@code null} if the ledger has no purge of this key
-     */
+    public LedgerRead ledger(Key key) {
+        return ledger.lookup(key);
+    }
+
+    /** The key's known purge, if any. Only {@link #ledger} can prove that there was none. */
     public @Nullable KeyRecord purged(Key key) {
-        LedgerEntry entry = ledger.entry(key);
-        return entry == null || entry.kind() != LedgerEntry.Kind.PURGED ? null : entry.asRecord();
+        return ledger(key).purged();
     }
 
     /** Removes previously trimmed actors from a record that its coordinator is about to store. */
     public StoredRecord trimmed(Key key, StoredRecord stored) {
-        LedgerEntry entry = ledger.entry(key);
+        LedgerEntry entry = ledger(key).entry();
         if (entry == null || entry.kind() != LedgerEntry.Kind.TRIMMED) {
             return stored;
         }
@@ -400,7 +397,11 @@ public final class RecordStore {
         } catch (MalformedRecordException e) {
             return new NotReadable(undecodable(e));
         }
-        LedgerEntry purged = ledger.entry(key);
+        LedgerRead listed = ledger(key);
+        if (listed.unreadable()) {
+            return new NotReadable("the key's purge ledger entry cannot be read");
+        }
+        LedgerEntry purged = listed.entry();
         if (purged != null) {
             Arrival arrival = new Arrival(held == null ? null : held.stored, incoming, purged);
             return receivePurged(kind, cause, key, arrival, onDurable);

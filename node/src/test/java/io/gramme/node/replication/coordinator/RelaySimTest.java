@@ -23,6 +23,7 @@ import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -293,7 +294,8 @@ class RelaySimTest {
         KeyRecord old = coordinator.held(KEY);
         LedgerEntry purged = LedgerEntry.purging(old);
         for (TestNode owner : regions.owners("us")) {
-            owner.seat(new RecordStore(owner.treed, owner.records.identity(), TestCluster.TREE_KEY, key -> purged));
+            owner.seat(new RecordStore(
+                    owner.treed, owner.records.identity(), TestCluster.TREE_KEY, key -> LedgerRead.of(purged)));
         }
         cluster.kill(regions.owner("us", 1));
 

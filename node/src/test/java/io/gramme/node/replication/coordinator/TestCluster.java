@@ -160,7 +160,7 @@ public final class TestCluster {
         public final NodeId id;
         public final SimExecutor executor;
         final SimExecutor writer;
-        final MemoryStorage storage;
+        public final MemoryStorage storage;
         public final TreedStorage treed;
         public final Transport transport;
         public final SimTimers timers;

@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import io.gramme.ring.ReplicaSet;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -369,5 +371,53 @@ class HintDeliverySimTest {
         asked.remove(0).run();
         node.runFor(1_000);
         assertThat(node.at(owner, key)).isEqualTo(ONE);
+    }
+
+    @Test
+    void dropsACorruptHintAndKeepsCountingTheOthersOfItsPartition() {
+        HandoffNode node = new HandoffNode();
+        Key corrupt = node.foreignKey(0);
+        Key intact = IntStream.iterate(1, i -> i + 1)
+                .mapToObj(node::foreignKey)
+                .filter(key -> node.ring.partition(key) == node.ring.partition(corrupt))
+                .findFirst()
+                .orElseThrow();
+        int down = owner(node, intact, 1);
+        node.alive(owner(node, corrupt, 0));
+        node.dead(down);
+        node.keep(corrupt, ONE, owner(node, corrupt, 0), down);
+        node.keep(intact, TWO, down);
+        node.runFor(10);
+        node.storage.failReads(Space.HINT, corrupt, new Storage.Unreadable("the checksum is wrong", true));
+
+        node.runFor(5_000);
+        assertThat(node.dropped).isEqualTo(1);
+        assertThat(node.due).contains(node.ring.partition(corrupt));
+        assertThat(node.hints.view()).extracting(HintTarget::pending).containsExactly(1L);
+
+        node.alive(down);
+        node.runFor(5_000);
+        assertThat(node.at(down, intact)).isEqualTo(TWO);
+        assertThat(node.scanned()).isZero();
+        assertThat(node.pending).isZero();
+        assertThat(node.pendingBytes).isZero();
+    }
+
+    @Test
+    void deliversAHintThatCouldNotBeReadAtStartup() {
+        HandoffNode node = new HandoffNode();
+        Key key = node.foreignKey(0);
+        node.keep(key, ONE, owner(node, key, 0));
+        node.runFor(10);
+        node.restart();
+        node.storage.failReads(Space.HINT, key, new Storage.Unreadable("too many open files"));
+        node.runFor(10);
+        node.storage.endReadFailures();
+        node.alive(owner(node, key, 0));
+
+        node.runFor(70_000);
+
+        assertThat(node.at(owner(node, key, 0), key)).isEqualTo(ONE);
+        assertThat(node.pending).isZero();
     }
 }

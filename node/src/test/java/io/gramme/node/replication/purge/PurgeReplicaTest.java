@@ -24,6 +24,7 @@ import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
@@ -271,6 +272,6 @@ class PurgeReplicaTest {
         ledger.forget(PARTITION, expired, clock.wallMillis());
         settle();
         assertThat(ledger.isEmpty(PARTITION)).isTrue();
-        assertThat(ledger.entry(KEY)).isNull();
+        assertThat(ledger.lookup(KEY)).isEqualTo(LedgerRead.MISSING);
     }
 }

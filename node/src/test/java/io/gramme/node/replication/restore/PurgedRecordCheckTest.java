@@ -85,6 +85,18 @@ class PurgedRecordCheckTest {
         assertThat(node.held(KEY)).isNotNull();
     }
 
+    @Test
+    void doesNotPassARecordThatItCannotReadNow() {
+        node.put(KEY, "restored", null);
+        node.storage.failReads(Space.LIVE, KEY, new Storage.Unreadable("too many open files"));
+        startAgainstOwnersThatKnowNothing();
+
+        granted.remove(0).run();
+        cluster.runFor(100);
+
+        assertThat(ended).containsExactly(false);
+    }
+
     private void startAgainstOwnersThatKnowNothing() {
         for (int other = 1; other < 3; other++) {
             cluster.node(other)

@@ -31,6 +31,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Space;
@@ -341,7 +342,11 @@ public final class ReplicaService {
         }
         Storage.ReadOutcome outcome = store.records().storage().read(Space.LIVE, read.key());
         if (outcome instanceof Storage.Absent && shard.trust().allows(read.partition(), ReplicaUse.REPORT_ABSENCE)) {
-            KeyRecord purged = store.records().purged(read.key());
+            LedgerRead listed = store.records().ledger(read.key());
+            if (listed.unreadable()) {
+                return new ReadUnreadable(false);
+            }
+            KeyRecord purged = listed.purged();
             return purged == null ? new ReadAbsent(false) : new ReadRecord(OWNER, RecordCodec.encode(purged));
         }
         if (!(outcome instanceof Storage.Found found)) {

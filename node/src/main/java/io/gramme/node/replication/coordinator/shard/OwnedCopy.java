@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.Cause;
+import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.storage.ReplicaUse;
@@ -49,7 +50,11 @@ final class OwnedCopy implements LocalCopy {
             return null;
         }
         // A write to a purged key builds on its ledger entry, so that the new dot is above all purged dots.
-        KeyRecord purged = store.records().purged(key);
+        LedgerRead listed = store.records().ledger(key);
+        if (listed.unreadable()) {
+            return null;
+        }
+        KeyRecord purged = listed.purged();
         return StoredRecord.unmarked(purged == null ? KeyRecord.empty(SiblingsMode.KEEP) : purged);
     }
 
@@ -70,7 +75,11 @@ final class OwnedCopy implements LocalCopy {
             return new NoVote("may miss keys until it is compared with other owners");
         }
         // A purged key reads as (V, no siblings), so that an older copy elsewhere is not treated as live.
-        KeyRecord purged = store.records().purged(key);
+        LedgerRead listed = store.records().ledger(key);
+        if (listed.unreadable()) {
+            return new NoVote("cannot read its purge ledger");
+        }
+        KeyRecord purged = listed.purged();
         return purged == null ? Absent.ABSENT : new Holds(OWNER, purged, 0);
     }
 

@@ -103,6 +103,10 @@ public final class MemoryStorage implements Storage {
         failures.put(indexKey(space, key), failure);
     }
 
+    public void endReadFailures() {
+        failures.clear();
+    }
+
     @Override
     public ReadOutcome read(Space space, Key key) {
         return read(indexKey(space, key));

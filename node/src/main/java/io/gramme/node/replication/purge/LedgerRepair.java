@@ -1,0 +1,85 @@
+package io.gramme.node.replication.purge;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.store.storage.Header;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Replaces unreadable purge ledger entries by copying the ledgers of the partition's other owners, in all regions.
+ * Confined to the shard's event loop.
+ *
+ * <p>If all of them respond and none supplies the entry, it is dropped as if it had expired. Those owners then still
+ * have the tombstone, or no member holds an older copy, unless every copy of the entry is damaged.
+ */
+final class LedgerRepair {
+    private static final long GATHER_MILLIS = 1_000;
+    private static final long RETRY_MILLIS = 30_000;
+
+    private final ShardPurge.Ports ports;
+    private final PurgeLedger ledger;
+    private final Supplier<LedgerCopy> copy;
+    private final BooleanSupplier stopped;
+    /** By partition, at most one page of keys. Any others are reported again by their next lookup. */
+    private final Map<Integer, Set<Key>> damaged = new HashMap<>();
+
+    LedgerRepair(ShardPurge.Ports ports, PurgeLedger ledger, Supplier<LedgerCopy> copy, BooleanSupplier stopped) {
+        this.ports = ports;
+        this.ledger = ledger;
+        this.copy = copy;
+        this.stopped = stopped;
+    }
+
+    void onUnreadable(Key key, int partition) {
+        Set<Key> keys = damaged.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
+        if (keys.isEmpty()) {
+            ports.timers().schedule(GATHER_MILLIS, () -> repair(partition, keys));
+        }
+        if (keys.size() < PurgeLedger.EXPIRED_AT_ONCE) {
+            keys.add(key);
+        }
+    }
+
+    private void repair(int partition, Set<Key> keys) {
+        keys.removeIf(key -> stopped.getAsBoolean() || !ledger.read(key).unreadable());
+        Ring ring = ports.views().current().ring();
+        if (keys.isEmpty() || ring == null) {
+            damaged.remove(partition);
+            return;
+        }
+        int self = ports.views().current().selfIndex();
+        List<Key> requested = List.copyOf(keys);
+        Gather.<Integer, Boolean>each(
+                Arrays.stream(ring.ownersEverywhere(partition))
+                        .filter(owner -> owner != self && !ring.isLost(owner))
+                        .boxed()
+                        .toList(),
+                (owner, onEnd) -> copy.get().start(partition, owner, onEnd),
+                copied -> {
+                    if (!copied.contains(false)) {
+                        requested.forEach(key -> dropIfUnreadable(partition, key));
+                    }
+                    ports.timers().schedule(RETRY_MILLIS, () -> repair(partition, keys));
+                });
+    }
+
+    /** An entry behind a damaged index page stays, because the next start recovers it from the log. */
+    private void dropIfUnreadable(int partition, Key key) {
+        if (ledger.read(key).unreadable() && ledger.header(key) instanceof Storage.HeaderFound found) {
+            Header header = found.header();
+            List<PurgeLedger.Expired> entry = List.of(new PurgeLedger.Expired(key, header.hlc()));
+            copy.get()
+                    .adoptHorizon(
+                            partition, header.hlc(), () -> ledger.forget(partition, entry, header.expiryMillis()));
+        }
+    }
+}
