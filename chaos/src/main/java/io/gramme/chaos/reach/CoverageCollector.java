@@ -35,6 +35,11 @@ public final class CoverageCollector {
         reached.count(event);
     }
 
+    /** Records that a feature or fault without a coverage event took effect. */
+    public void report(Aspect aspect) {
+        reached.report(aspect);
+    }
+
     /** Returns how often an event has occurred so far. */
     public long of(CoverageEvent event) {
         return reached.of(event);

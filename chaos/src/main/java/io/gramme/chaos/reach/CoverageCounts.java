@@ -2,6 +2,7 @@ package io.gramme.chaos.reach;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +13,8 @@ public final class CoverageCounts {
     public static final long LEAST_PER_THOUSAND = 10;
 
     private final Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
+    private final Set<Aspect> reported = EnumSet.noneOf(Aspect.class);
+    private final PairCoverage pairs = new PairCoverage();
     private final Set<CoverageEvent> impossible;
 
     public CoverageCounts() {
@@ -27,6 +30,10 @@ public final class CoverageCounts {
         counts.merge(event, 1L, Long::sum);
     }
 
+    synchronized void report(Aspect aspect) {
+        reported.add(aspect);
+    }
+
     public synchronized long of(CoverageEvent event) {
         return counts.getOrDefault(event, 0L);
     }
@@ -34,6 +41,19 @@ public final class CoverageCounts {
     /** Adds the counts of another run. */
     public synchronized void add(CoverageCounts other) {
         other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
+        pairs.add(other.aspects());
+    }
+
+    private Set<Aspect> aspects() {
+        Set<Aspect> aspects = EnumSet.allOf(Aspect.class);
+        aspects.removeIf(aspect ->
+                !reported.contains(aspect) && aspect.evidence().stream().noneMatch(counts::containsKey));
+        return aspects;
+    }
+
+    /** Describes the pairs of features and faults that none of the added runs combined. */
+    public synchronized List<String> missingPairs() {
+        return pairs.gaps();
     }
 
     /** Describes the events that were too rare for this many seeds. There is no minimum below a thousand seeds. */

@@ -73,6 +73,10 @@ final class SimRunner {
         }
         out.println("coverage of these seeds:");
         reached.lines().forEach(out::println);
+        if (seeds > 1) {
+            out.println("features and faults that no seed combined:");
+            reached.missingPairs().forEach(line -> out.println("  " + line));
+        }
         List<String> missing = reached.missing(seeds);
         missing.forEach(line -> out.println("insufficient coverage: " + line));
         red += missing.size();

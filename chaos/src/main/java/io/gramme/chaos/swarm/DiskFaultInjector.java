@@ -3,6 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Replicas;
+import io.gramme.chaos.reach.Aspect;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
@@ -78,6 +79,7 @@ final class DiskFaultInjector {
                 markAsRestored(restored);
             }
             cluster.machine(machine).insert(restored);
+            watch.report(Aspect.RESTORED_DISK);
             damaged.clear(machine);
             machines.start(machine);
         }
@@ -107,6 +109,7 @@ final class DiskFaultInjector {
         cluster.machine(machine).kill(Crash.syncedOnly());
         empty(machine);
         backup = null;
+        watch.report(Aspect.LOST_DISK);
         machines.start(machine);
     }
 
@@ -128,6 +131,7 @@ final class DiskFaultInjector {
                 && cluster.machine(machine).isRunning()) {
             spare.insert(cluster.machine(machine).disk().image(Crash.syncedOnly()));
             clones.set(last);
+            watch.report(Aspect.CLONED_DISK);
             machines.start(last);
         }
     }

@@ -2,6 +2,7 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.reach.Aspect;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.sim.DiskSpeed;
 import io.gramme.chaos.sim.SimNode;
@@ -28,6 +29,7 @@ final class Faults {
     private static final int PREFETCH_BATCH_PAGES = 8;
 
     private final Cluster cluster;
+    private final CoverageCollector watch;
     private final SimNetwork network;
     private final Duration longestDelay;
     private final int leastCachePages;
@@ -43,6 +45,7 @@ final class Faults {
 
     Faults(Cluster cluster, SwarmPlan plan, CoverageCollector watch) {
         this.cluster = cluster;
+        this.watch = watch;
         this.network = cluster.simulation().network();
         this.longestDelay = plan.longestDelay();
         this.leastCachePages = leastCachePages(plan);
@@ -68,6 +71,9 @@ final class Faults {
     void apply(Step step) {
         SimNode<RunningNode> machine = cluster.machine(step.machine());
         Randomness random = step.randomness();
+        if (machine.isRunning()) {
+            report(step.action());
+        }
         switch (step.action()) {
             case POWER_CUT,
                     PROCESS_DEATH,
@@ -100,6 +106,19 @@ final class Faults {
             case BIT_FLIP -> disks.flip(step.machine(), random);
             case NEW_RELEASE -> renew(step.machine());
             default -> throw new IllegalArgumentException("not a fault: " + step);
+        }
+    }
+
+    private void report(Action fault) {
+        switch (fault) {
+            case POWER_CUT, PROCESS_DEATH -> watch.report(Aspect.CRASH);
+            case PAUSE -> watch.report(Aspect.PAUSE);
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> watch.report(Aspect.NETWORK_PARTITION);
+            case ROUGH_LINKS, SLOW_LINKS, THIN_LINKS -> watch.report(Aspect.BAD_LINKS);
+            case REGION_CUT, REGION_ONE_WAY_CUT, REGION_PAIR_CUT -> watch.report(Aspect.REGION_CUT);
+            case CLOCK_STEP -> watch.report(Aspect.CLOCK_STEP);
+            case SLOW_DISK -> watch.report(Aspect.SLOW_DISK);
+            default -> {}
         }
     }
 
@@ -338,7 +357,9 @@ final class Faults {
     void heal(int crippled) {
         delaysFills = false;
         network.heal();
-
+        if (crippled >= 0) {
+            watch.report(Aspect.DEAD_MEMBER);
+        }
         disks.endCopies();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);

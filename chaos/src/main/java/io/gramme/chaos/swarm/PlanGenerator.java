@@ -273,8 +273,7 @@ final class PlanGenerator {
     private void chooseFaults() {
         for (Action action : Action.values()) {
             boolean begins = action.isFault() && action != Action.RING_CHANGE && durationOf(action) >= 0;
-            boolean early = action == Action.CLOCK_STEP && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY);
-            if (begins && !early && (victim >= 0 || !isOfVictim(action)) && random.nextInt(2) == 0) {
+            if (begins && (victim >= 0 || !isOfVictim(action)) && random.nextInt(2) == 0) {
                 faultWeights.put(action, 1 + random.nextInt(isOfVictim(action) ? 3 : 6));
             }
         }
@@ -357,6 +356,11 @@ final class PlanGenerator {
     private void fault(int stretch) {
         Action action = pick(faultWeights);
         int machine = isOfVictim(action) ? victim : random.nextInt(machines + spares);
+        if (action == Action.CLOCK_STEP && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY)) {
+            // Only one clock is wrong. A jump of the cluster time would drop ledger entries before delayed messages
+            // arrive.
+            machine = Math.floorMod(seed, machines);
+        }
         add(now, action, machine);
         int most = durationOf(action);
         if (most > 0) {

@@ -1,6 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
+import io.gramme.chaos.reach.Aspect;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageCounts;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -92,6 +93,12 @@ public final class SwarmScenario implements HistoryScenario {
         }
         if (!problems.isEmpty()) {
             problems.add("the plan was " + plan.summary());
+        }
+        if (plan.isLazy()) {
+            watch.report(Aspect.INTERVAL_FSYNC);
+        }
+        if (plan.losesNodes() && problems.isEmpty()) {
+            watch.report(Aspect.LOST_NODES);
         }
         reached.add(watch.finish(run.cluster()));
         if (figures != null) {

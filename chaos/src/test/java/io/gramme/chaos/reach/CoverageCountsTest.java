@@ -33,6 +33,23 @@ class CoverageCountsTest {
     }
 
     @Test
+    void listsPairsUntilOneRunHasBoth() {
+        addRun(CoverageEvent.KEY_CLEARED, Aspect.CRASH);
+        addRun(CoverageEvent.LOCK_GRANTED, Aspect.PAUSE);
+        assertThat(reached.missingPairs()).contains("clears: never with locks, pause", "feeds: never occurred");
+
+        addRun(CoverageEvent.KEY_CLEARED, Aspect.PAUSE);
+        assertThat(reached.missingPairs()).contains("clears: never with locks", "crash: never with pause");
+    }
+
+    private void addRun(CoverageEvent event, Aspect fault) {
+        CoverageCounts run = new CoverageCounts();
+        run.count(event);
+        run.report(fault);
+        reached.add(run);
+    }
+
+    @Test
     void addsUpRuns() {
         CoverageCounts run = new CoverageCounts();
         run.count(CoverageEvent.HINT_KEPT);
