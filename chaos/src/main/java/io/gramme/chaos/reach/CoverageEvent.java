@@ -115,6 +115,8 @@ public enum CoverageEvent {
     LAG_VERIFIED("a write was looked up in a region after the reported lag had passed it"),
     CROSSING_COUNTED("a dot crossed to another region in a run without faults"),
     REPLICAS_CHANGED("a region's N was changed"),
+    REPLICAS_MIXED("a cancelled change of N left replica sets of different sizes"),
+    HOME_CHANGED("another region became the home region"),
     REGION_ADDED("a region was filled and opened"),
     REGION_REMOVED("a region was drained and dropped"),
     REGION_LOST("a lost region was dropped by a plan"),

@@ -109,6 +109,10 @@ public enum Action {
     REGION_LOSS(true),
     /** An operator changes the N of the machine's region. */
     REPLICAS_CHANGE(true),
+    /** An operator cancels the change of N in the machine's region. */
+    REPLICAS_CANCELLATION(true),
+    /** An operator makes the machine's region the home region. */
+    HOME_CHANGE(true),
     /** An operator adds the machine's region. */
     REGION_ADDITION(true),
     /** An operator removes the machine's region. */
@@ -151,6 +155,7 @@ public enum Action {
                 && switch (this) {
                     case RING_CHANGE, RAISE_LEVEL, ENABLE_STRONG, CLOCK_DRIFT, CLOCK_STEP, BACKUP -> false;
                     case REGION_BACKUP, REPLICAS_CHANGE, REGION_ADDITION, REGION_REMOVAL -> false;
+                    case REPLICAS_CANCELLATION, HOME_CHANGE -> false;
                     default -> true;
                 };
     }

@@ -64,6 +64,7 @@ public enum Bias {
                         CoverageEvent.STRONG_MAJORITIES_SURVIVED,
                         CoverageEvent.CURSOR_TOO_OLD,
                         CoverageEvent.STALE_KEY_DISCARDED,
+                        CoverageEvent.REPLICAS_MIXED,
                         CoverageEvent.REGION_RECOVERED,
                         CoverageEvent.REGION_RESTORED);
         };

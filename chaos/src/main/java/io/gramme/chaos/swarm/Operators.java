@@ -267,7 +267,7 @@ final class Operators {
         }
     }
 
-    private void cancel(RunningNode desk) {
+    void cancel(RunningNode desk) {
         desk.loops()
                 .get(0)
                 .execute(() -> desk.node().moves().plans().cancelMoves(answer -> {

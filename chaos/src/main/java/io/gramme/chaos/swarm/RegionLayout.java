@@ -77,7 +77,12 @@ record RegionLayout(
             case 2 -> sizes.length > 1 ? Action.REGION_RESTORE : Action.REGION_LOSS;
             default -> null;
         };
-        return new RegionLayout(founded, added, ending, random.nextInt(sizes.length == 1 ? 2 : 5) == 0, weather);
+        return new RegionLayout(
+                founded,
+                added,
+                ending,
+                random.nextInt(sizes.length == 1 || weather == Weather.ALL_FAULTS ? 2 : 5) == 0,
+                weather);
     }
 
     boolean hasLocalFaults() {
@@ -101,7 +106,7 @@ record RegionLayout(
 
     /** Whether a machine may stay dead. Changes of regions wait for every owner. */
     boolean mayStayDead(int machine) {
-        return machine >= 0 && hasQuorumWithout(machine) && added.isEmpty() && ending == null && !changesReplicas;
+        return machine >= 0 && hasQuorumWithout(machine) && added.isEmpty() && ending == null;
     }
 
     private boolean hasQuorumWithout(int machine) {

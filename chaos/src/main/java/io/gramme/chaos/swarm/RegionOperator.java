@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds, removes, destroys and restores regions, and changes their N. An operator repeats each command until the ring shows
- * its result, so every change that a plan begins must be complete after healing.
+ * Adds, removes, destroys and restores regions, and changes their N and the home region. An operator repeats each
+ * command until the ring shows its result, so every change that a plan begins must be complete after healing.
  */
 final class RegionOperator {
     private static final long RETRY_NANOS = 2_500_000_000L;
@@ -60,6 +60,8 @@ final class RegionOperator {
             case REGION_BACKUP -> backUp(regionOf(step));
             case REGION_RESTORE -> restore(regionOf(step));
             case REPLICAS_CHANGE -> begin(new Resizing(step));
+            case REPLICAS_CANCELLATION -> begin(new Cancellation(step));
+            case HOME_CHANGE -> begin(new Handover(step));
             case REGION_ADDITION -> begin(new Addition(step));
             case REGION_REMOVAL -> begin(new Removal(step));
             case REGION_LOSS -> begin(new Loss(step));
@@ -124,7 +126,9 @@ final class RegionOperator {
 
     private void repeat(Task task) {
         Ring ring = cluster.newestRing();
-        if (ring != null && task.turn(ring, ring.regions().byName(task.name).orElse(null))) {
+        if (task.abandoned
+                || (ring != null
+                        && task.turn(ring, ring.regions().byName(task.name).orElse(null)))) {
             tasks.remove(task);
         } else {
             cluster.simulation().loop().schedule(RETRY_NANOS, "operator", () -> repeat(task));
@@ -136,6 +140,9 @@ final class RegionOperator {
         final Step step;
         final String name;
         final Randomness random;
+
+        /** Whether a later change has replaced this one. */
+        boolean abandoned;
 
         Task(Step step) {
             this.step = step;
@@ -162,6 +169,13 @@ final class RegionOperator {
             return parties.operators.lastAnswer();
         }
 
+        final void abandonChangesOfN() {
+            tasks.stream()
+                    .filter(task ->
+                            (task instanceof Resizing || task instanceof Cancellation) && task.name.equals(name))
+                    .forEach(task -> task.abandoned = true);
+        }
+
         boolean isBeingAdded() {
             return tasks.stream().anyMatch(task -> task instanceof Addition && task.name.equals(name));
         }
@@ -177,20 +191,21 @@ final class RegionOperator {
 
         Resizing(Step step) {
             super(step);
+            abandonChangesOfN();
         }
 
         @Override
         boolean turn(Ring ring, @Nullable Region region) {
-            boolean superseded = tasks.stream().skip(tasks.indexOf(this) + 1L).anyMatch(task -> task.name.equals(name));
-            if (region == null || region.state() == RegionState.LEAVING || superseded) {
+            if (region == null || region.state() == RegionState.LEAVING) {
                 return true;
             }
             if (replicas == 0) {
                 boolean losesDisk = plan.victim() >= 0 && machinesIn(name).contains(plan.victim());
+                boolean losesMember = machinesIn(name).contains(plan.crippled());
                 int most = Math.max(
                         SAFE_REPLICAS,
                         Math.min(MOST_REPLICAS, ring.members().in(region.id()).size() + 1));
-                int[] choices = IntStream.rangeClosed(losesDisk ? SAFE_REPLICAS : 1, most)
+                int[] choices = IntStream.rangeClosed(losesDisk || losesMember ? SAFE_REPLICAS : 1, most)
                         .filter(n -> n != region.replicas())
                         .toArray();
                 replicas = choices.length == 0 ? region.replicas() : choices[random.nextInt(choices.length)];
@@ -201,6 +216,58 @@ final class RegionOperator {
             }
             commit(new PlanEdit.Replicas(name, replicas));
             return false;
+        }
+    }
+
+    private final class Cancellation extends Task {
+        Cancellation(Step step) {
+            super(step);
+            abandonChangesOfN();
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            if (region == null) {
+                return true;
+            } else if (region.ownership().pending() > 0) {
+                RunningNode desk = parties.operators.desk(random);
+                if (desk != null) {
+                    parties.operators.cancel(desk);
+                }
+                return false;
+            }
+            if (IntStream.range(0, ring.shape().partitions().count())
+                    .anyMatch(p -> region.current(p).size() != region.current(0).size())) {
+                parties.watch.count(CoverageEvent.REPLICAS_MIXED);
+            }
+            return true;
+        }
+    }
+
+    /** Changes the home region, and waits until it has taken over the strong keys. */
+    private final class Handover extends Task {
+        private boolean requested;
+
+        Handover(Step step) {
+            super(step);
+            tasks.stream().filter(Handover.class::isInstance).forEach(task -> task.abandoned = true);
+        }
+
+        @Override
+        boolean turn(Ring ring, @Nullable Region region) {
+            if (region == null || !region.isServing()) {
+                return true;
+            } else if (ring.regions().home().id() != region.id()) {
+                requested = true;
+                commit(new PlanEdit.Home(name));
+                return false;
+            } else if (ring.regions().homeChange().isPending()) {
+                return false;
+            }
+            if (requested) {
+                parties.watch.count(CoverageEvent.HOME_CHANGED);
+            }
+            return true;
         }
     }
 
@@ -255,10 +322,7 @@ final class RegionOperator {
             } else if (region != null && region.state() != RegionState.LEAVING) {
                 commit(new PlanEdit.RemoveRegion(name, false));
             }
-            // The acceptors of strong keys cannot move, so their region stays.
-            return region != null
-                    && ring.hasStrongKeys()
-                    && ring.regions().home().id() == region.id();
+            return false;
         }
     }
 
@@ -311,8 +375,9 @@ final class RegionOperator {
 
         private void destroy(Ring ring, Region region) {
             destroyed = true;
+            // Until a handover ends, the latest changes of strong keys may be only in the former home region.
             parties.strong.onDisksLost(
-                    ring.atHome(),
+                    ring.regions().homeChange().from() == region.id() ? ring.in(region.id()) : ring.atHome(),
                     ring.members().in(region.id()).stream().map(Member::id).toList());
             switchOff();
             parties.oracles.onLoss(name, Long.MIN_VALUE, Long.MAX_VALUE);

@@ -62,7 +62,15 @@ final class RegionSteps {
         for (int i = layout.changesReplicas() ? 1 + random.nextInt(2) : 0; i > 0; i--) {
             add(anyTime(), Action.REPLICAS_CHANGE, anyMember());
         }
+        if (layout.changesReplicas() && layout.weather() == RegionLayout.Weather.ALL_FAULTS) {
+            addCancelledChange();
+        }
         Action ending = layout.ending();
+        if (layout.hasSeveral() && ending != Action.REGION_RESTORE && random.nextInt(4) == 0) {
+            for (int i = 1 + random.nextInt(2); i > 0; i--) {
+                add(anyTime(), Action.HOME_CHANGE, anyMember());
+            }
+        }
         if (ending != null) {
             end(ending, Math.max(settled, anyTime()));
         }
@@ -71,6 +79,18 @@ final class RegionSteps {
         }
         steps.sort(null);
         return plan.with(steps);
+    }
+
+    /** Stops a member while N changes, so that only some partitions have switched when the operator gives up. */
+    private void addCancelledChange() {
+        int machine = anyMember();
+        long at = random.nextInt(3) == 0
+                ? anyTime()
+                : steps.stream().mapToLong(Step::atNanos).max().orElse(0) + 3_000 * MILLI;
+        add(at, Action.REPLICAS_CHANGE, machine);
+        add(at + random.nextInt(300) * MILLI, Action.CLEAN_STOP, machine);
+        add(at + (6_000 + random.nextInt(6_000)) * MILLI, Action.REPLICAS_CANCELLATION, machine);
+        add(at + 14_000 * MILLI, Action.START, machine);
     }
 
     /** Removes the faults within one region. Its machines are still upgraded. */
