@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.replication.feed.FeedStart;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
@@ -217,6 +218,43 @@ class ReplicationFactorSimTest {
         assertThat(operator.cluster().findValuesAsText("reason")).containsExactly("region-growing");
         scene.untilBalanced();
         assertThat(operator.cluster().path("healthy").asBoolean()).isTrue();
+    }
+
+    @Test
+    void aClearLowersTheBucketsWToEachReplicaSet() {
+        RegionScene scene = cluster(4, 2);
+        cancelHalfWayToThree(scene);
+        Port data = scene.http.data(0);
+        data.send("PUT", "/v1/buckets/b", "{\"w\":3}");
+        assertServes(data, "k");
+
+        Response cleared = data.send("POST", "/v1/clear/b", "");
+
+        assertThat(cleared.json().path("deleted").asInt()).as(cleared.text()).isEqualTo(40);
+    }
+
+    @Test
+    void aFeedCopiesEachPartitionFromItsOwnMajority() {
+        RegionScene scene = cluster(3, 3);
+        new PlanCalls(scene, 0).commit("region/set", "{'n':1}");
+        int firstOwner = IntStream.range(0, 3)
+                .filter(node -> scene.ring(0).target(0).contains(scene.ringIndex(node)))
+                .findFirst()
+                .orElseThrow();
+        int other = (firstOwner + 1) % 3;
+        scene.nodes.kill(firstOwner);
+        scene.run(Duration.ofSeconds(30));
+        scene.http.admin(other).send("DELETE", "/v1/admin/plan?cancel=true", "");
+        scene.http.startNodes(firstOwner);
+        scene.untilBalanced();
+        assertThat(sizes(scene.ring(0))).containsExactly(3, 1);
+        assertServes(scene.http.data(0), "k");
+
+        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
+                .open(scene.process(0), FeedStart.Fresh.COPY)
+                .awaitCaughtUp();
+
+        assertThat(consumer.copy).hasSize(40);
     }
 
     private static void cancelHalfWayToThree(RegionScene scene) {

@@ -1,13 +1,14 @@
 package io.gramme.node.replication.coordinator;
 
 import io.gramme.node.base.requests.Phases;
+import io.gramme.ring.ReplicaSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A client's request for one page of a bucket's keys or of a collection's items.
  *
  * @param limit the maximum number of keys in the page, 1 to 1,000
- * @param r owners that must respond for each partition, or {@code null} for the default
+ * @param r owners that must respond for each partition, {@link #MAJORITY}, or {@code null} for the default
  * @param budgetMillis the remaining time; the page is cut short well before it runs out
  * @param requestId identifies the request in logs
  * @param phases records the timings of a collection's page
@@ -25,6 +26,9 @@ public record ListRequest(
         String requestId,
         Phases phases,
         WriteRequest.@Nullable Options clearing) {
+    /** The R that stands for a majority of each replica set. Their sizes differ while N changes. */
+    public static final int MAJORITY = -1;
+
     /** Creates a request that is not part of a clear. */
     public ListRequest(
             Selection selection,
@@ -51,6 +55,11 @@ public record ListRequest(
     public ListRequest part(ListPosition position, int itsLimit, int itsBudgetMillis) {
         return new ListRequest(
                 selection, position, itsLimit, detail, r, itsBudgetMillis, requestId, new Phases(), clearing);
+    }
+
+    /** Returns the R for one replica set, or {@code null} for the default. */
+    public @Nullable Integer quorumIn(ReplicaSet owners) {
+        return r != null && r == MAJORITY ? Integer.valueOf(owners.size() / 2 + 1) : r;
     }
 
     public ListRequest withBudget(int millis) {

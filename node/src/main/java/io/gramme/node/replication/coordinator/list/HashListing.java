@@ -155,7 +155,8 @@ final class HashListing {
                     : partitions.firstHash(partition);
             int[] owners = ring.current(partition).toArray();
             int needed = request.clearing() == null
-                    ? Quorums.listing(request.r(), bucket, shard.settings, ring, partition)
+                    ? Quorums.listing(
+                            request.quorumIn(ring.current(partition)), bucket, shard.settings, ring, partition)
                     : ownersNeeded(partition);
             PartitionListing listing = new PartitionListing(partition, owners, needed, from);
             open.addLast(listing);
@@ -286,8 +287,14 @@ final class HashListing {
             reading++;
             // As in a range, hints must not count.
             int owners = ownersNeeded(ring.partition(listed.key()));
-            ReadRequest read =
-                    new ReadRequest(listed.key(), request.r(), owners, (int) left, false, null, request.requestId());
+            ReadRequest read = new ReadRequest(
+                    listed.key(),
+                    request.quorumIn(ring.lookup(listed.key())),
+                    owners,
+                    (int) left,
+                    false,
+                    null,
+                    request.requestId());
             neighbours.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
                 reading--;
                 onRead(at, result);

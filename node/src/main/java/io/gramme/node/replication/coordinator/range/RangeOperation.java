@@ -288,7 +288,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         reads++;
         slot.isRead = true;
         slot.pending = true;
-        Integer r = isStrong() ? Integer.valueOf(needed) : request.r();
+        Integer r = isStrong() || request.r() != null ? Integer.valueOf(needed) : null;
         int leftMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
         ReadRequest read = new ReadRequest(key, r, needed, leftMillis, false, null, request.requestId());

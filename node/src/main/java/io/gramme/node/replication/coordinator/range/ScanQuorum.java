@@ -31,13 +31,16 @@ public record ScanQuorum(ListRequest request, BucketSettings bucket, Coordinator
 
     /** The number of owners that must respond in the route's region. */
     public int owners(Route route) {
-        int readers = Quorums.names(request.r(), bucket, settings, route);
+        int readers = Quorums.names(request.quorumIn(route.preferences().current()), bucket, settings, route);
         WriteRequest.Options deletes = request.clearing();
         if (deletes == null) {
             return readers;
         }
         NamedQuorum named = new NamedQuorum(deletes.w(), deletes.pw());
         return Math.max(
-                readers, Quorums.relayedWrite(named, bucket, settings, route).count());
+                readers,
+                Quorums.relayedWrite(named, bucket, settings, route)
+                        .in(route.preferences().current())
+                        .count());
     }
 }
