@@ -205,6 +205,12 @@ final class RegionOperator {
                 int most = Math.max(
                         SAFE_REPLICAS,
                         Math.min(MOST_REPLICAS, ring.members().in(region.id()).size() + 1));
+                // Only a change that moves partitions can be cancelled half way.
+                if (plan.steps().stream().anyMatch(later -> later.action() == Action.REPLICAS_CANCELLATION)) {
+                    most = Math.max(
+                            SAFE_REPLICAS,
+                            Math.min(most, ring.members().activeIn(region.id()).size()));
+                }
                 int[] choices = IntStream.rangeClosed(losesDisk || losesMember ? SAFE_REPLICAS : 1, most)
                         .filter(n -> n != region.replicas())
                         .toArray();

@@ -83,8 +83,8 @@ final class RegionSteps {
 
     /** Stops a member while N changes, so that only some partitions have switched when the operator gives up. */
     private void addCancelledChange() {
-        int machine = anyMember();
-        long at = random.nextInt(3) == 0
+        int machine = Math.min(anyMember(), anyMember()); // the first regions are the largest
+        long at = random.nextInt(4) == 0
                 ? anyTime()
                 : steps.stream().mapToLong(Step::atNanos).max().orElse(0) + 3_000 * MILLI;
         add(at, Action.REPLICAS_CHANGE, machine);

@@ -23,10 +23,16 @@ final class SettingSteps {
         this.number = steps.stream().mapToInt(Step::number).max().orElse(0) + 1;
     }
 
-    /** In three of five seeds, changes settings at the start, at random times, and at several nodes during cuts. */
+    /**
+     * Changes settings at the start, at random times, and at several nodes during cuts. It does so in three of five
+     * seeds, and whenever a change of N is cancelled.
+     */
     static SwarmPlan sometimesBeside(SwarmPlan plan) {
         Randomness random = new SeededRandomness(plan.seed()).fork("setting steps");
-        return random.nextInt(5) < 3 && !plan.steps().isEmpty() ? new SettingSteps(plan, random).draw() : plan;
+        boolean cancels = plan.steps().stream().anyMatch(step -> step.action() == Action.REPLICAS_CANCELLATION);
+        return (random.nextInt(5) < 3 || cancels) && !plan.steps().isEmpty()
+                ? new SettingSteps(plan, random).draw()
+                : plan;
     }
 
     private SwarmPlan draw() {
