@@ -3,6 +3,7 @@ package io.gramme.client;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,7 +22,13 @@ public final class ChangePage<K, V> implements Iterable<Change<K, V>> {
 
     /** The content of the line that ends a page. */
     record Progress(
-            String cursor, Duration behind, Duration elapsed, boolean caughtUp, boolean copying, List<String> silent) {}
+            String cursor,
+            Duration behind,
+            Duration slowestBehind,
+            Duration elapsed,
+            boolean caughtUp,
+            boolean copying,
+            List<String> silent) {}
 
     ChangePage(List<Change<K, V>> changes, boolean synced, Progress progress, long sizeBytes) {
         this(changes, synced, progress, sizeBytes, 0);
@@ -93,6 +100,12 @@ public final class ChangePage<K, V> implements Iterable<Change<K, V>> {
     /** Returns the time on the wire's clock up to which changes have been delivered, however long this page waited. */
     long currentAsOfNanos() {
         return sentNanos - TimeUnit.NANOSECONDS.convert(behind());
+    }
+
+    /** Like {@link #currentAsOfNanos} for the slowest member's log; empty if the node does not know it. */
+    OptionalLong allLogsAsOfNanos() {
+        Duration lag = progress.slowestBehind();
+        return lag.isNegative() ? OptionalLong.empty() : OptionalLong.of(sentNanos - TimeUnit.NANOSECONDS.convert(lag));
     }
 
     /** Returns the size of the page in the response. */

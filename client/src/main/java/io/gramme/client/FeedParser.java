@@ -106,9 +106,11 @@ final class FeedParser<K, V> {
         for (Json member : line.at("silent").items()) {
             silent.add(member.text(""));
         }
+        long behindMillis = line.at("behindMillis").longNumber(0);
         ChangePage.Progress progress = new ChangePage.Progress(
                 cursor,
-                Duration.ofMillis(line.at("behindMillis").longNumber(0)),
+                Duration.ofMillis(behindMillis),
+                Duration.ofMillis(line.at("slowestBehindMillis").longNumber(behindMillis)),
                 Duration.ofMillis(line.at("elapsedMillis").longNumber(0)),
                 line.at("caughtUp").truth(false),
                 line.at("copying").truth(false),

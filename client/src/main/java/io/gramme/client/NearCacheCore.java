@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * one. The same holds for a write of this client, except that a majority may lack it. The next load therefore passes
  * the write's context, which the result must cover.
  *
+ * <p>The feed skips what the logs held when it began. If a load missed such a version, only the log of the owner that
+ * stores it next reports it. An entry therefore outlives the staleness bound only while all logs are being followed.
+ *
  * <p>Eviction gives an entry that has been read a second chance (the CLOCK algorithm), so a hit only sets a flag.
  *
  * @param <T> the state of a key, as returned by a read
@@ -53,6 +56,8 @@ final class NearCacheCore<T> {
     private volatile boolean following;
     /** Every change that a majority had stored at this time has been applied. */
     private volatile long currentAsOfNanos;
+    /** Every member's log has been passed up to this time. */
+    private volatile long allLogsAsOfNanos;
 
     /** What a read that was not a hit must do. */
     enum Action {
@@ -95,14 +100,16 @@ final class NearCacheCore<T> {
         this.options = options;
         this.maxStalenessNanos = options.maxStaleness().toNanos();
         this.currentAsOfNanos = nowNanos;
+        this.allLogsAsOfNanos = nowNanos;
     }
 
     /** Returns the cached state of a key, or {@code null} if the caller must call {@link #miss}. */
     @Nullable
     T hit(Key key, long nowNanos) {
         // A page removes its entries before it advances the time, so the time must be read first.
+        long oldestNanos = nowNanos - allLogsAsOfNanos <= maxStalenessNanos ? FOREVER : maxStalenessNanos;
         Entry<T> entry = isServing(nowNanos) ? entries.get(key) : null;
-        if (entry == null || nowNanos - entry.begunNanos >= entry.lifetimeNanos) {
+        if (entry == null || nowNanos - entry.begunNanos >= Math.min(entry.lifetimeNanos, oldestNanos)) {
             return null;
         }
         if (!entry.wasRead) {
@@ -183,6 +190,13 @@ final class NearCacheCore<T> {
             currentAsOfNanos = asOfNanos;
         }
         following = true;
+    }
+
+    /** Call after {@link #onPage}. */
+    synchronized void onAllLogsPassed(long asOfNanos) {
+        if (asOfNanos - allLogsAsOfNanos > 0) {
+            allLogsAsOfNanos = asOfNanos;
+        }
     }
 
     /** Empties the cache, because the next page, if there is one, does not continue the last. */

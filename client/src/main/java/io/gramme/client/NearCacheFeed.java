@@ -99,6 +99,7 @@ final class NearCacheFeed {
         // Until a connection has caught up, its lag may come from the cursor, and so from another node's wall clock.
         currentAsOfNanos = page.caughtUp() ? page.currentAsOfNanos() : currentAsOfNanos;
         core.onPage(changed, currentAsOfNanos);
+        page.allLogsAsOfNanos().ifPresent(core::onAllLogsPassed);
         if (failures > 0) {
             LOG.info("the near cache of bucket {} follows its change feed now", Paths.segment(bucket.name()));
             failures = 0;

@@ -36,6 +36,7 @@ class NearCacheCoreTest {
         assertThat(core.miss(key("b"), BOUND_NANOS + 1).action()).isEqualTo(Action.BYPASS);
 
         core.onPage(List.of(), BOUND_NANOS);
+        core.onAllLogsPassed(BOUND_NANOS);
         assertThat(core.hit(key("a"), BOUND_NANOS + 1)).isEqualTo("a");
         assertThat(core.hit(key("b"), BOUND_NANOS + 1))
                 .as("the bypass may have returned a newer value")

@@ -197,6 +197,7 @@ class NearCacheModelTest {
             pages.add(() -> {
                 reveal.forEach(Runnable::run);
                 core.onPage(changed, asOf);
+                core.onAllLogsPassed(asOf);
             });
         }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A near cache with the client's real requests and feed, on virtual time. */
 class NearCacheTest {
@@ -110,6 +111,26 @@ class NearCacheTest {
         status = 404;
         stored = "";
         assertThat(get()).isEqualTo("absent");
+        assertThat(isHit()).isTrue();
+    }
+
+    /** The other owners may have stored a version before the feed began, so that only this one would report it. */
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 6_000})
+    void reloadsAnEntryThatIsOlderThanTheBoundWhileOneOwnersLogIsUnread(int slowestBehindMillis) {
+        get();
+        cluster.pass(Duration.ofSeconds(3));
+        cluster.last()
+                .send(FeedCluster.cursor("c", "\"caughtUp\":true,\"elapsedMillis\":3000,\"slowestBehindMillis\":3000"));
+        assertThat(isHit()).isTrue();
+
+        cluster.pass(Duration.ofSeconds(3));
+        cluster.last()
+                .send(FeedCluster.cursor(
+                        "c",
+                        "\"caughtUp\":true,\"elapsedMillis\":6000,\"slowestBehindMillis\":" + slowestBehindMillis));
+
+        assertThat(isHit()).isFalse();
         assertThat(isHit()).isTrue();
     }
 

@@ -12,6 +12,7 @@ import io.gramme.node.replication.feed.FeedRequest;
 import io.gramme.node.replication.feed.FeedSink;
 import io.gramme.node.replication.feed.FeedStart;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +153,7 @@ final class Connection implements FeedSink {
         consumer.onPage(this, page);
         if (!page.cursor().isCopying()) {
             checkComplete(page);
+            checkAllLogs(page);
         }
     }
 
@@ -178,6 +180,27 @@ final class Connection implements FeedSink {
         List<StoreWatch.Stored> states = oracle.store.states();
         for (; compared < states.size() && states.get(compared).nanos() <= completeNanos; compared++) {
             oracle.checkDelivered(consumer, states.get(compared), this);
+        }
+    }
+
+    /**
+     * Once all logs are passed, a copy must even have the versions of a single owner. Otherwise {@code behindMillis}
+     * would be wrong as soon as a second owner stored one and failed.
+     */
+    private void checkAllLogs(FeedPage page) {
+        long lagMillis = page.slowestBehindMillis();
+        Ring ring = oracle.store.ring();
+        if (lagMillis == FeedPage.UNKNOWN
+                || !consumer.style.copies()
+                || ring == null
+                || !ring.epoch().equals(page.cursor().epoch())) {
+            return;
+        }
+        long claimed = lastNanos - (lagMillis + 1 + (lagMillis + request.heartbeatMillis()) / DRIFT) * MILLI;
+        for (StoreWatch.Stored state : oracle.store.minorityStates()) {
+            if (state.nanos() <= claimed && oracle.store.hasLasted(state)) {
+                oracle.checkDelivered(consumer, state, this + ", in all logs,");
+            }
         }
     }
 

@@ -14,7 +14,9 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -32,9 +34,10 @@ final class StoreWatch {
     private final Supplier<List<Key>> keys;
     private final List<Stored> states = new ArrayList<>();
     private final Map<Key, Stored> newest = new HashMap<>();
+    private final Map<Key, Stored> onMinority = new LinkedHashMap<>();
     private int next;
 
-    /** A record that a majority of the key's owners had fsynced at that time. */
+    /** A record that the key's owners had fsynced at that time. */
     record Stored(Key key, KeyRecord record, long nanos) {}
 
     /** @param region the region whose owners the feeds read */
@@ -49,7 +52,12 @@ final class StoreWatch {
         return keys.get();
     }
 
-    /** All states that were found, oldest first. */
+    /** For each key, a record that only a minority of its owners had when the key was last sampled. */
+    Collection<Stored> minorityStates() {
+        return onMinority.values();
+    }
+
+    /** All states that were found on a majority, oldest first. */
     List<Stored> states() {
         return states;
     }
@@ -59,7 +67,9 @@ final class StoreWatch {
         List<Key> all = keys();
         for (int i = 0; i < Math.min(KEYS_PER_LOOK, all.size()); i++) {
             Key key = all.get(next++ % all.size());
-            KeyRecord record = onMajority(key);
+            Copies copies = copiesOf(key);
+            KeyRecord record = copies.onMajority();
+            sampleMinority(key, copies, record);
             Stored known = newest.get(key);
             if (record != null && (known == null || !known.record.sameVersions(record))) {
                 Stored state =
@@ -70,11 +80,31 @@ final class StoreWatch {
         }
     }
 
-    /** Whether a state has lasted until now, so that every read at a majority since then has returned it. */
+    private void sampleMinority(Key key, Copies copies, @Nullable KeyRecord majority) {
+        KeyRecord ahead = copies.records.stream()
+                .filter(copy -> majority == null || !majority.context().covers(copy.context()))
+                .findFirst()
+                .orElse(null);
+        Stored known = onMinority.get(key);
+        if (ahead == null) {
+            onMinority.remove(key);
+        } else if (known == null || !known.record.sameVersions(ahead)) {
+            onMinority.put(
+                    key, new Stored(key, ahead, cluster.simulation().loop().nowNanos()));
+        }
+    }
+
+    /**
+     * Whether a state has lasted until now, so that no read at a majority has returned a newer one. The other owners
+     * that stored it may be down.
+     */
     boolean hasLasted(Stored state) {
-        KeyRecord now = state.equals(newest.get(state.key)) ? onMajority(state.key) : null;
-        return now != null
-                && now.sameVersions(state.record)
+        if (!state.equals(newest.get(state.key)) && !state.equals(onMinority.get(state.key))) {
+            return false;
+        }
+        Copies copies = copiesOf(state.key);
+        return copies.running >= copies.majority
+                && copies.records.stream().anyMatch(state.record::sameVersions)
                 && state.record.context().covers(everythingOf(state.key));
     }
 
@@ -111,7 +141,18 @@ final class StoreWatch {
         return cluster.newestRing();
     }
 
-    private @Nullable KeyRecord onMajority(Key key) {
+    /** @param running the number of owners whose stores could be read */
+    private record Copies(List<KeyRecord> records, int running, int majority) {
+        @Nullable
+        KeyRecord onMajority() {
+            return records.stream()
+                    .filter(copy -> records.stream().filter(copy::sameVersions).count() >= majority)
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    private Copies copiesOf(Key key) {
         Ring ring = ring();
         int[] owners = ring == null
                 ? new int[0]
@@ -121,20 +162,15 @@ final class StoreWatch {
                         .current(ring.partition(key))
                         .toArray();
         List<KeyRecord> copies = new ArrayList<>();
+        int running = 0;
         for (int i = 0; ring != null && i < owners.length; i++) {
-            KeyRecord copy = durableCopy(ring.member(owners[i]), key);
-            if (copy != null) {
-                copies.add(copy);
-                if (copies.stream().filter(copy::sameVersions).count() > owners.length / 2) {
-                    return copy;
-                }
-            }
+            running += addDurableCopy(ring.member(owners[i]), key, copies) ? 1 : 0;
         }
-        return null;
+        return new Copies(copies, running, owners.length / 2 + 1);
     }
 
-    /** A member whose disk runs on two machines has no single copy. */
-    private @Nullable KeyRecord durableCopy(@Nullable Member owner, Key key) {
+    /** Returns whether the owner's state is known. A member whose disk runs on two machines has no single copy. */
+    private boolean addDurableCopy(@Nullable Member owner, Key key, List<KeyRecord> copies) {
         List<RunningNode> nodes = cluster.running().stream()
                 .filter(node -> owner != null && node.id().equals(owner.id()))
                 .toList();
@@ -144,9 +180,13 @@ final class StoreWatch {
                 || lookup instanceof RecordStore.Broken
                 || !isDurable(records, Space.LIVE, key)
                 || !isDurable(records, Space.LEDGER, key)) {
-            return null;
+            return false;
         }
-        return lookup instanceof RecordStore.Held held ? held.stored().record() : records.purged(key);
+        KeyRecord copy = lookup instanceof RecordStore.Held held ? held.stored().record() : records.purged(key);
+        if (copy != null) {
+            copies.add(copy);
+        }
+        return true;
     }
 
     private static boolean isDurable(RecordStore records, Space space, Key key) {

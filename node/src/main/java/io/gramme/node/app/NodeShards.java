@@ -23,11 +23,16 @@ import io.gramme.node.replication.restore.UnjoinedDataDetector;
 import io.gramme.node.replication.strong.HomeLists;
 import io.gramme.node.replication.strong.RejoinMonitor;
 import io.gramme.node.store.storage.engine.Engine;
+import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -144,8 +149,25 @@ final class NodeShards {
                         coordinators,
                         notices,
                         partitions(),
-                        member -> membership.member(member).map(MemberView::marks)),
+                        member -> membership.member(member).map(MemberView::marks),
+                        () -> awaitsNewTerm(membership)),
                 config.limits().feeds());
+    }
+
+    /** Whether this node was restored, and knows no majority of voters that has kept running with its ring. */
+    private static boolean awaitsNewTerm(Membership membership) {
+        Predicate<NodeId> mayBeRestored =
+                id -> membership.member(id).isEmpty() || membership.isRestored(id) || membership.isWithoutVote(id);
+        Ring ring = membership.ring();
+        if (ring == null || !mayBeRestored.test(membership.self())) {
+            return ring == null;
+        }
+        Set<Integer> restored = ring.members().all().stream()
+                .filter(member -> mayBeRestored.test(member.id()))
+                .map(Member::index)
+                .collect(Collectors.toSet());
+        return !ring.group().outlives(restored)
+                || !membership.holdersAfter(ring.epoch()).isEmpty();
     }
 
     private RejoinMonitor monitorRejoins(NodeShard.Shared node, Membership membership) {

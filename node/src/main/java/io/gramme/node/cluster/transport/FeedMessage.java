@@ -66,17 +66,24 @@ public sealed interface FeedMessage extends Message {
 
     /**
      * @param next the place after these notices
-     * @param end the fsynced end of the log, {@code endAfterMillis} or more after the request arrived
+     * @param end the fsynced end of the log, {@code endAfterMillis} or more after the request arrived, or {@link #NO_END}
      * @param horizonMillis the newest timestamp among the entries that the member has dropped from its purge ledger
      * @param keepMillis how long the member keeps the entries of its purge ledger
      */
     record Notices(List<Notice> notices, Place next, long end, int endAfterMillis, long horizonMillis, long keepMillis)
             implements FeedMessage, Reply {
+        /** The end of a log that lacks changes. No reader reaches it, including those of release 0.4.0. */
+        public static final long NO_END = Long.MAX_VALUE;
+
         public Notices {
             notices = List.copyOf(notices);
             if (notices.size() > MAX_NOTICES || end < 0 || endAfterMillis < 0 || horizonMillis < 0 || keepMillis < 0) {
                 throw new IllegalArgumentException("too many notices, or a negative position or time");
             }
+        }
+
+        public Notices withoutEnd() {
+            return new Notices(notices, next, NO_END, endAfterMillis, horizonMillis, keepMillis);
         }
     }
 

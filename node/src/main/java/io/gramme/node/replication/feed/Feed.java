@@ -14,6 +14,7 @@ import io.gramme.ring.Partitions;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class Feed {
     private final KeyReads reads;
     private final SortedMap<Integer, LogFollower> logs = new TreeMap<>();
     private final Set<ReplicaSet> replicaSets = new LinkedHashSet<>();
+    private final Set<Integer> rewound = new HashSet<>();
     private List<Change> changes = new ArrayList<>();
     private long changeBytes;
     private @Nullable Ring ring;
@@ -157,12 +159,36 @@ public final class Feed {
         }
         for (Member member : newest.localMembers()) {
             if (!logs.containsKey(member.index())) {
-                Place place = places.getOrDefault(member.index(), Place.BEGINNING);
-                LogFollower log = new LogFollower(ports, this, member, place, progress.completeNanos());
-                logs.put(member.index(), log);
-                log.poll();
+                follow(member, places.getOrDefault(member.index(), Place.BEGINNING));
             }
         }
+    }
+
+    private void follow(Member member, Place place) {
+        LogFollower log =
+                new LogFollower(ports, this, member, place, running().progress.completeNanos());
+        LogFollower replaced = logs.put(member.index(), log);
+        if (replaced != null) {
+            replaced.stop();
+        }
+        log.poll();
+    }
+
+    /** Reads a member's log again from its beginning, at most once. */
+    void rewind(int index) {
+        Member member = ring().member(index);
+        if (!closed && member != null && rewound.add(index)) {
+            follow(member, Place.BEGINNING);
+        }
+    }
+
+    Set<Integer> rewound() {
+        return Set.copyOf(rewound);
+    }
+
+    boolean isSilent(int member) {
+        LogFollower log = logs.get(member);
+        return log != null && log.isSilent();
     }
 
     private boolean failsIfLost() {
@@ -264,6 +290,7 @@ public final class Feed {
             LogFollower log = logs.get(member);
             return log == null ? progress.completeNanos() : log.passedNanos();
         });
+        running().copy.onComplete(progress.completeNanos());
         return progress.completeNanos() - openedNanos >= 0 && running().copy.position() == null;
     }
 
@@ -312,11 +339,30 @@ public final class Feed {
                 progress.horizonMillis(),
                 places,
                 running().copy.position());
-        FeedPage page = new FeedPage(changes, copying && !cursor.isCopying(), cursor, behindMillis, caughtUp, silent);
+        FeedPage page = new FeedPage(
+                changes,
+                copying && !cursor.isCopying(),
+                cursor,
+                behindMillis,
+                slowestBehindMillis(behindMillis),
+                caughtUp,
+                silent);
         ports.metrics().delivered(changes.size(), behindMillis);
         copying = cursor.isCopying();
         changes = new ArrayList<>();
         changeBytes = 0;
         return page;
+    }
+
+    private long slowestBehindMillis(long behindMillis) {
+        long nowNanos = ports.nowNanos();
+        long slowest = behindMillis;
+        for (LogFollower log : logs.values()) {
+            if (!log.hasReachedAnEnd()) {
+                return FeedPage.UNKNOWN;
+            }
+            slowest = Math.max(slowest, (nowNanos - log.passedNanos() + 999_999) / 1_000_000);
+        }
+        return slowest;
     }
 }

@@ -7,7 +7,9 @@ import java.util.List;
  *
  * @param synced whether the initial copy ends with this page
  * @param behindMillis every change that a majority of its owners had stored this long ago has been delivered
- * @param caughtUp whether that holds for the time at which the feed was opened, and the initial copy is complete
+ * @param slowestBehindMillis the lag of the slowest member's log, or {@link #UNKNOWN}. Unlike {@code behindMillis}, it
+ *     also covers a change that some owner had stored before a feed without an initial copy began
+ * @param caughtUp whether the feed is complete for the time at which the feed was opened, and the initial copy is complete
  * @param silent the names of the members that do not respond
  */
 public record FeedPage(
@@ -15,5 +17,8 @@ public record FeedPage(
         boolean synced,
         FeedCursor cursor,
         long behindMillis,
+        long slowestBehindMillis,
         boolean caughtUp,
-        List<String> silent) {}
+        List<String> silent) {
+    public static final long UNKNOWN = -1;
+}

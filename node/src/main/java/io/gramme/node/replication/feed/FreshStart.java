@@ -59,22 +59,16 @@ final class FreshStart {
         Partitions partitions = ring.shape().partitions();
         int first = feed.selection().firstPartition(partitions);
         for (int partition = first; copies && partition < feed.selection().endPartition(partitions); partition++) {
-            rereadIfOwnersAreReplaced(ring.current(partition), ring.target(partition));
+            rereadNewOwners(ring.current(partition), ring.target(partition));
         }
         ListPosition copy = copies ? ListPosition.atHash(partitions.firstHash(first)) : null;
         onCursor.accept(new FeedCursor(ring.epoch(), ring.region().id(), beganMillis, horizonMillis, places, copy));
     }
 
-    /**
-     * If a majority of the owners is leaving, the listing can miss a version that all future owners have already
-     * stored, so that no later frame reports it. Reading one of their logs from its beginning finds it.
-     */
-    private void rereadIfOwnersAreReplaced(ReplicaSet current, ReplicaSet target) {
-        long leaving = Arrays.stream(current.toArray())
-                .filter(owner -> !target.contains(owner))
-                .count();
-        if (!target.isEmpty() && leaving > current.size() / 2) {
-            places.put(target.owner(0), Place.BEGINNING);
-        }
+    /** Neither the listing nor its {@link CopyCheck} sees what the new owners of a move have already stored. */
+    private void rereadNewOwners(ReplicaSet current, ReplicaSet target) {
+        Arrays.stream(target.toArray())
+                .filter(owner -> !current.contains(owner))
+                .forEach(owner -> places.put(owner, Place.BEGINNING));
     }
 }

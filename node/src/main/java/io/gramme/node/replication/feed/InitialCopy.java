@@ -1,6 +1,7 @@
 package io.gramme.node.replication.feed;
 
 import io.gramme.node.base.requests.Phases;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -21,6 +22,8 @@ final class InitialCopy {
     private final FeedSelection selection;
     private @Nullable ListPosition position;
     private int failures;
+    /** The time at which the last page was delivered and checked. */
+    private @Nullable Long checkedNanos;
 
     InitialCopy(FeedPorts ports, Feed feed, FeedSelection selection, @Nullable ListPosition position) {
         this.ports = ports;
@@ -60,16 +63,30 @@ final class InitialCopy {
         }
         failures = 0;
         int end = selection.endPartition(partitions);
-        ListPosition next = page.next();
+        ListPosition from = Invariants.present(position, "the copy is running");
+        ListPosition next = page.next() == null || partitions.of(page.next().hash()) >= end ? null : page.next();
         feed.reads()
                 .copy(
                         page.keys().stream()
                                 .filter(listed -> partitions.of(listed.key()) < end)
                                 .toList(),
-                        () -> {
-                            position = next == null || partitions.of(next.hash()) >= end ? null : next;
-                            feed.onProgress(true);
-                            ports.loop().execute(this::proceed);
-                        });
+                        () -> new CopyCheck(ports, feed, page.keys(), () -> onChecked(next)).start(from, next));
+    }
+
+    private void onChecked(@Nullable ListPosition next) {
+        if (next == null) {
+            checkedNanos = ports.nowNanos();
+        } else {
+            position = next;
+            ports.loop().execute(this::proceed);
+        }
+        feed.onProgress(true);
+    }
+
+    /** Ends the copy once the logs are passed up to its last check. Earlier complete times rest on unchecked logs. */
+    void onComplete(long completeNanos) {
+        if (checkedNanos != null && completeNanos - checkedNanos >= 0) {
+            position = null;
+        }
     }
 }

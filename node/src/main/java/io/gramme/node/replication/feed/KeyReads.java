@@ -55,9 +55,16 @@ final class KeyReads {
      * One reason to read a key: a member's notice, or the initial copy if there is none.
      *
      * @param misses the number of reads that did not cover the notice
+     * @param overwritten whether the member no longer holds the noticed record. Some of its versions may be on a majority
+     *     all the same, so the next read is delivered whatever it covers
      */
     private record Claim(
-            Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses) {}
+            Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
+        /** A read that shows none of the noticed changes would report a new key as deleted. */
+        boolean wantsEvent(KeyState state) {
+            return notice == null || state.covers(notice) || (overwritten && !state.equals(KeyState.ABSENT));
+        }
+    }
 
     /** A key that is queued, being read or waiting for a retry. */
     private static final class Wanted {
@@ -81,7 +88,7 @@ final class KeyReads {
         Batch batch = new Batch(onPassed);
         for (Notice notice : notices) {
             batch.open++;
-            claim(notice.key(), notice.bytes(), new Claim(batch, member, notice, 0));
+            claim(notice.key(), notice.bytes(), new Claim(batch, member, notice, 0, false));
         }
         batch.passOne();
         proceed();
@@ -92,7 +99,7 @@ final class KeyReads {
         Batch batch = new Batch(onPassed);
         for (ListResult.Listed listed : keys) {
             batch.open++;
-            claim(listed.key(), listed.bytes(), new Claim(batch, null, null, 0));
+            claim(listed.key(), listed.bytes(), new Claim(batch, null, null, 0, false));
         }
         batch.passOne();
         proceed();
@@ -163,8 +170,7 @@ final class KeyReads {
     private void onRead(Wanted entry, int earlierClaims, StateRead.Read read) {
         wanted.remove(entry.key);
         KeyState state = read.state();
-        // A read that shows none of the noticed changes would report a new key as deleted.
-        if (entry.claims.stream().anyMatch(claim -> claim.notice == null || state.covers(claim.notice))) {
+        if (entry.claims.stream().anyMatch(claim -> claim.wantsEvent(state))) {
             KeyState earlier = states.put(entry.key, state, ports.allowance().stateBytes());
             if (earlier == null || state.differsFrom(earlier)) {
                 feed.onChange(read.change());
@@ -174,7 +180,10 @@ final class KeyReads {
             Claim claim = entry.claims.get(i);
             if (i >= earlierClaims) {
                 claim(entry.key, entry.bytes, claim);
-            } else if (claim.notice == null || claim.member == null || state.covers(claim.notice)) {
+            } else if (claim.notice == null
+                    || claim.member == null
+                    || claim.overwritten
+                    || state.covers(claim.notice)) {
                 claim.batch.passOne();
             } else {
                 awaitVisible(claim, claim.member, claim.notice);
@@ -184,12 +193,12 @@ final class KeyReads {
 
     private void awaitVisible(Claim claim, NodeId member, Notice notice) {
         ports.logs().mayHold(member, notice, held -> {
-            if (!held || !feed.follows(member)) {
-                claim.batch.passOne();
-                return;
-            }
-            ports.retry(claim.misses, () -> {
-                claim(notice.key(), notice.bytes(), new Claim(claim.batch, member, notice, claim.misses + 1));
+            boolean overwritten = !held || !feed.follows(member);
+            ports.retry(overwritten ? 0 : claim.misses, () -> {
+                claim(
+                        notice.key(),
+                        notice.bytes(),
+                        new Claim(claim.batch, member, notice, claim.misses + 1, overwritten));
                 proceed();
             });
         });

@@ -26,6 +26,7 @@ final class LogFollower {
     private @Nullable Goal goal;
 
     private boolean answered;
+    private boolean reachedAnEnd;
     private boolean passing;
     private int failures;
     private boolean stopped;
@@ -50,6 +51,11 @@ final class LogFollower {
     /** A time at which the log had nothing that the feed has not passed. */
     long passedNanos() {
         return passedNanos;
+    }
+
+    /** Whether {@link #passedNanos} comes from this log, and not from the feed's cursor. */
+    boolean hasReachedAnEnd() {
+        return reachedAnEnd;
     }
 
     /** While its notices wait for their reads, the member is not polled, so the failure detector must tell. */
@@ -91,12 +97,16 @@ final class LogFollower {
         passing = false;
         place = reply.next();
         long endNanos = Math.min(ports.nowNanos(), sentNanos + reply.endAfterMillis() * 1_000_000L);
-        if (goal == null || goal.generation != place.generation() || place.position() >= reply.end()) {
+        if (goal == null
+                || goal.end == Notices.NO_END
+                || goal.generation != place.generation()
+                || place.position() >= reply.end()) {
             goal = new Goal(place.generation(), reply.end(), endNanos);
         }
         // After a gap, compaction may have moved an older change beyond the goal.
         if (place.position() >= goal.end && !place.hasGap()) {
             passedNanos = goal.nanos;
+            reachedAnEnd = true;
             goal = null;
         }
         if (!stopped) {

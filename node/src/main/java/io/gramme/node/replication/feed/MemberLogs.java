@@ -10,12 +10,15 @@ import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.replication.coordinator.range.OwnerComparison;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
+import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.NodeId;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +32,11 @@ final class MemberLogs {
 
     private final NodeFeeds.Parts node;
     private final Shard shard;
+    private final LogTrust ownLog;
     private final SerialExecutor loop;
 
-    MemberLogs(NodeFeeds.Parts node, int number) {
+    MemberLogs(NodeFeeds.Parts node, int number, LogTrust ownLog) {
+        this.ownLog = ownLog;
         this.node = node;
         this.shard = node.shards().get(number).shard();
         this.loop = node.loops().get(number);
@@ -46,7 +51,7 @@ final class MemberLogs {
     }
 
     private void onNoticeRequest(NoticeRequest request, Transport.Responder responder) {
-        node.notices().serve(request, reply -> {
+        ownLog.serve(request, reply -> {
             if (reply == null) {
                 responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
             } else {
@@ -82,7 +87,7 @@ final class MemberLogs {
         if (isSelf(member)) {
             node.loops()
                     .get(0)
-                    .execute(() -> node.notices().serve(request, reply -> loop.execute(() -> onReply.accept(reply))));
+                    .execute(() -> ownLog.serve(request, reply -> loop.execute(() -> onReply.accept(reply))));
         } else {
             shard.ports
                     .transport()
@@ -90,7 +95,8 @@ final class MemberLogs {
                             member,
                             request,
                             request.waitMillis() + BUDGET_MILLIS,
-                            outcome -> onReply.accept(outcome instanceof Notices notices ? notices : null));
+                            outcome ->
+                                    onReply.accept(outcome instanceof Notices notices ? ownLog.screen(notices) : null));
         }
     }
 
@@ -115,6 +121,21 @@ final class MemberLogs {
                             BUDGET_MILLIS,
                             outcome -> onHeld.accept(!(outcome instanceof Held reply) || reply.held()));
         }
+    }
+
+    /** Compares a range on a partition's owners. The result is {@code null} while this node is starting. */
+    void compare(
+            int partition, NameRange range, Set<Integer> skipped, Consumer<OwnerComparison.@Nullable Result> onResult) {
+        int number = new Shards(node.shards().size()).of(partition);
+        Shard owner = node.shards().get(number).shard();
+        node.loops().get(number).execute(() -> {
+            if (owner.store() == null || owner.route(partition) == null) {
+                loop.execute(() -> onResult.accept(null));
+            } else {
+                new OwnerComparison(owner, partition, range, result -> loop.execute(() -> onResult.accept(result)))
+                        .start(skipped);
+            }
+        });
     }
 
     /** Returns the end of a member's log as it last announced it by gossip, or else the beginning. */

@@ -9,6 +9,7 @@ import io.gramme.ring.Partitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** Connects the feeds of a node's shards with each other and with the node's log. */
@@ -19,6 +20,8 @@ public final class NodeFeeds {
      * @param loops the shards' event loops, of which the first is the control loop
      * @param coordinators the coordinator for any key on each of those loops
      * @param announced the disk marks that a member has gossiped; called on the control loop
+     * @param restoreUndecided whether this node was restored and the whole cluster may have been too, which would
+     *     invalidate all cursors; called on the control loop
      */
     public record Parts(
             List<SerialExecutor> loops,
@@ -26,7 +29,8 @@ public final class NodeFeeds {
             List<Coordinator> coordinators,
             NoticeService notices,
             Partitions partitions,
-            Function<NodeId, Optional<Marks>> announced) {}
+            Function<NodeId, Optional<Marks>> announced,
+            BooleanSupplier restoreUndecided) {}
 
     /**
      * Registers the handlers. Call before anything runs.
@@ -35,6 +39,7 @@ public final class NodeFeeds {
      */
     public NodeFeeds(Parts parts, int limit) {
         FeedAllowance allowance = new FeedAllowance(limit);
+        LogTrust ownLog = new LogTrust(parts);
         for (int number = 0; number < parts.shards().size(); number++) {
             ShardCoordinator coordinator = parts.shards().get(number);
             coordinator.register(
@@ -43,7 +48,7 @@ public final class NodeFeeds {
                     coordinator.shard().ports,
                     parts.loops().get(number),
                     parts.coordinators().get(number),
-                    new MemberLogs(parts, number),
+                    new MemberLogs(parts, number, ownLog),
                     allowance)));
         }
     }

@@ -841,6 +841,7 @@ paths:
         |---|---|
         | `cursor` | The position from which to resume, at any node. It is valid for `repair.ledgerKeep` (24 hours by default). |
         | `behindMillis` | Every change that a majority of its owners had stored this long ago has been delivered, apart from an unfinished initial copy. On an idle feed it is up to half the heartbeat. |
+        | `slowestBehindMillis` | The lag of the slowest member's log, or -1 if it is unknown. With `from=now`, only this figure covers a change that one owner had stored before the feed began. |
         | `elapsedMillis` | The time from the arrival of the request to the sending of this line. Subtract it from the time since you sent the request to bound how long the page was in transit. |
         | `caughtUp` | Every change from before this response began has been delivered, and the initial copy is complete. |
         | `copying` | The initial copy is unfinished. |

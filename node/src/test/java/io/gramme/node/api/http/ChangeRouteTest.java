@@ -65,7 +65,8 @@ class ChangeRouteTest {
                 .allMatch(line -> line.path("copying").asBoolean(true));
         assertThat(lines.get(synced + 1).path("copying").asBoolean(true)).isFalse();
         assertThat(lines.get(lines.size() - 1).toString())
-                .matches("\\{\"type\":\"cursor\",\"cursor\":\"[\\w-]+\",\"behindMillis\":\\d+,\"elapsedMillis\":\\d+,"
+                .matches("\\{\"type\":\"cursor\",\"cursor\":\"[\\w-]+\",\"behindMillis\":\\d+,"
+                        + "\"slowestBehindMillis\":-?\\d+,\"elapsedMillis\":\\d+,"
                         + "\"caughtUp\":true,\"copying\":false,\"silent\":\\[]}");
     }
 

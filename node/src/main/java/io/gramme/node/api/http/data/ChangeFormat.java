@@ -86,6 +86,7 @@ final class ChangeFormat {
         begin(out, "cursor");
         out.writeStringField("cursor", cursor);
         out.writeNumberField("behindMillis", page.behindMillis());
+        out.writeNumberField("slowestBehindMillis", page.slowestBehindMillis());
         out.writeNumberField("elapsedMillis", elapsedMillis);
         out.writeBooleanField("caughtUp", page.caughtUp());
         out.writeBooleanField("copying", page.cursor().isCopying());

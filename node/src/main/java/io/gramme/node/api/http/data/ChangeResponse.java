@@ -70,7 +70,8 @@ final class ChangeResponse implements FeedSink {
 
         private static FeedPage onlyCursor(FeedPage page, long laterMillis) {
             long behindMillis = page.behindMillis() + laterMillis;
-            return new FeedPage(List.of(), false, page.cursor(), behindMillis, page.caughtUp(), page.silent());
+            return new FeedPage(
+                    List.of(), false, page.cursor(), behindMillis, FeedPage.UNKNOWN, page.caughtUp(), page.silent());
         }
     }
 

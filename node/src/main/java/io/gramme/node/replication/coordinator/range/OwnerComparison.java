@@ -1,0 +1,194 @@
+package io.gramme.node.replication.coordinator.range;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
+import io.gramme.node.cluster.transport.AdminMessage.Scanned;
+import io.gramme.node.cluster.transport.FeedMessage.Notice;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.shard.PeerFailure;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.MalformedRecordException;
+import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.storage.KeyNames;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Space;
+import io.gramme.ring.Key;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares one page of names on the owners of a partition, and fetches each owner's versions of the keys on which
+ * they differ. Unlike a list, it waits for all of them, and reports those that failed. Confined to the event loop of the
+ * partition's shard.
+ */
+public final class OwnerComparison {
+    private static final int PAGE_NAMES = 1_000;
+
+    private final Shard shard;
+    private final Route route;
+    private final NameRange range;
+    private final Consumer<Result> onResult;
+    private final Map<Integer, List<Notice>> versions = new TreeMap<>();
+    private final List<Listed> agreed = new ArrayList<>();
+    private final Set<Integer> failed = new TreeSet<>();
+    private final KeyNames.Decoder decoder = new KeyNames.Decoder();
+
+    /**
+     * @param agreed the keys that have the same value on all owners
+     * @param versions by owner, its records of the keys on which the owners differ
+     * @param failed the owners that could not be compared
+     * @param rest the part of the range that remains
+     */
+    public record Result(
+            List<Listed> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange rest) {}
+
+    /** Requires that the shard knows a ring and has opened its store. */
+    public OwnerComparison(Shard shard, int partition, NameRange range, Consumer<Result> onResult) {
+        this.shard = shard;
+        this.route = Invariants.present(shard.route(partition), "a ring is never forgotten");
+        this.range = range;
+        this.onResult = onResult;
+    }
+
+    /** @param skipped the members to leave out */
+    public void start(Set<Integer> skipped) {
+        List<Integer> owners = Arrays.stream(route.preferences().current().toArray())
+                .boxed()
+                .filter(owner -> !skipped.contains(owner))
+                .toList();
+        Gather.<Integer, Optional<NamePage>>each(owners, this::scan, pages -> {
+            for (int i = 0; i < owners.size(); i++) {
+                if (pages.get(i).isEmpty()) {
+                    failed.add(owners.get(i));
+                }
+            }
+            NameMerge merge =
+                    NameMerge.of(range, pages.stream().flatMap(Optional::stream).toList());
+            for (NameMerge.Candidate each : merge.candidates()) {
+                if (each.agreed() != null && each.agreed().visible()) {
+                    agreed.add(new Listed(
+                            decoder.key(each.name()), null, each.agreed().bytes()));
+                }
+            }
+            fetchNext(
+                    owners,
+                    merge.candidates().stream()
+                            .filter(each -> each.agreed() == null)
+                            .iterator(),
+                    range.rest(merge.position()));
+        });
+    }
+
+    private void scan(int owner, Consumer<Optional<NamePage>> onPage) {
+        ScanNames scan =
+                new ScanNames(route.partition(), route.rows(), range.from(), range.to(), false, PAGE_NAMES, false);
+        if (owner == route.preferences().self()) {
+            new NameScanner(shard)
+                    .scan(
+                            scan,
+                            result -> onPage.accept(
+                                    result instanceof NameScanner.Scan done
+                                            ? Optional.of(done.page())
+                                            : Optional.empty()));
+        } else {
+            ask(owner, scan, reply -> onPage.accept(Optional.ofNullable(pageOf(reply))));
+        }
+    }
+
+    private @Nullable NamePage pageOf(@Nullable Reply reply) {
+        try {
+            return reply instanceof Scanned scanned ? NamePage.decode(scanned.body(), range) : null;
+        } catch (MalformedRecordException malformed) {
+            return null;
+        }
+    }
+
+    private void fetchNext(List<Integer> owners, Iterator<NameMerge.Candidate> differing, NameRange rest) {
+        if (!failed.isEmpty() || !differing.hasNext()) {
+            onResult.accept(new Result(agreed, versions, failed, failed.isEmpty() ? rest : range));
+            return;
+        }
+        Key key = decoder.key(differing.next().name());
+        Gather.<Integer, Boolean>each(
+                owners,
+                (owner, onEnd) -> fetch(owner, key, fetched -> {
+                    if (!fetched) {
+                        failed.add(owner);
+                    }
+                    onEnd.accept(fetched);
+                }),
+                all -> fetchNext(owners, differing, rest));
+    }
+
+    private void fetch(int owner, Key key, Consumer<Boolean> onEnd) {
+        if (owner != route.preferences().self()) {
+            ask(
+                    owner,
+                    new ReplicaRead(route.partition(), route.rows(), ReadMode.FULL, key),
+                    reply -> onEnd.accept(take(owner, key, reply)));
+            return;
+        }
+        shard.prefetcher().whenCached(key, Prefetcher.Part.RECORD, 0, () -> {
+            RecordStore.Lookup lookup = records().lookup(Space.LIVE, key);
+            if (lookup instanceof RecordStore.Held held) {
+                add(owner, key, held.stored().record(), held.entry().payload().length);
+            }
+            onEnd.accept(!(lookup instanceof RecordStore.Broken));
+        });
+    }
+
+    private boolean take(int owner, Key key, @Nullable Reply reply) {
+        if (!(reply instanceof ReadRecord found)) {
+            return reply instanceof ReadAbsent;
+        }
+        try {
+            add(owner, key, RecordCodec.decode(found.record()), found.record().length);
+            return true;
+        } catch (MalformedRecordException malformed) {
+            return false;
+        }
+    }
+
+    private void add(int owner, Key key, KeyRecord record, int bytes) {
+        versions.computeIfAbsent(owner, unused -> new ArrayList<>())
+                .add(new Notice(key, records().versionHash(record), record.context(), bytes));
+    }
+
+    private RecordStore records() {
+        return Invariants.present(shard.store(), "the store must be open").records();
+    }
+
+    private void ask(int owner, Request request, Consumer<@Nullable Reply> onReply) {
+        shard.ask(route, owner, request, shard.settings.replicaMillis(), new Shard.OnAnswer() {
+            @Override
+            public void onReply(Reply reply) {
+                onReply.accept(reply);
+            }
+
+            @Override
+            public void onFailure(PeerFailure failure) {
+                onReply.accept(null);
+            }
+        });
+    }
+}

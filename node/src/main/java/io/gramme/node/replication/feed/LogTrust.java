@@ -1,0 +1,88 @@
+package io.gramme.node.replication.feed;
+
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
+import io.gramme.node.cluster.transport.FeedMessage.Notices;
+import io.gramme.node.cluster.transport.Shards;
+import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.storage.ReplicaUse;
+import io.gramme.ring.Ring;
+import java.util.BitSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this node's log may advance a feed's complete time. A restored or damaged log lacks changes that this
+ * node once stored, so its silence proves nothing. Confined to the control loop, except for {@link #screen}.
+ */
+final class LogTrust {
+    /** How long the shards' states are reused, so that busy feeds do not query them for every poll. */
+    private static final long REUSE_NANOS = 100_000_000;
+
+    private final NodeFeeds.Parts node;
+    private @Nullable BitSet untrusted;
+    private long queriedNanos;
+    private volatile boolean restoreUndecided = true;
+
+    LogTrust(NodeFeeds.Parts node) {
+        this.node = node;
+    }
+
+    /** Serves a request. The reply has no end if the log is incomplete for one of the selected partitions. */
+    void serve(NoticeRequest request, Consumer<@Nullable Notices> onReply) {
+        withUntrusted(partitions -> {
+            int next = partitions.nextSetBit(request.firstPartition());
+            restoreUndecided = node.restoreUndecided().getAsBoolean();
+            boolean trusted = (next < 0 || next >= request.endPartition()) && !restoreUndecided;
+            node.notices()
+                    .serve(request, reply -> onReply.accept(reply == null || trusted ? reply : reply.withoutEnd()));
+        });
+    }
+
+    /** Removes the end from a peer's reply while that peer may have begun a new term that this node has yet to learn. */
+    Notices screen(Notices reply) {
+        if (!restoreUndecided) {
+            return reply;
+        }
+        node.loops()
+                .get(0)
+                .execute(() -> restoreUndecided = node.restoreUndecided().getAsBoolean());
+        return reply.withoutEnd();
+    }
+
+    private void withUntrusted(Consumer<BitSet> then) {
+        long nowNanos = node.shards().get(0).shard().nowNanos();
+        if (untrusted != null && nowNanos - queriedNanos < REUSE_NANOS) {
+            then.accept(untrusted);
+            return;
+        }
+        Gather.<BitSet>onLoops(node.loops(), node.loops().get(0), this::untrustedOn, ofShards -> {
+            BitSet all = new BitSet();
+            ofShards.forEach(all::or);
+            untrusted = all;
+            queriedNanos = nowNanos;
+            then.accept(all);
+        });
+    }
+
+    /** Runs on the shard's event loop. */
+    private BitSet untrustedOn(int number) {
+        Shard shard = node.shards().get(number).shard();
+        Shards division = new Shards(node.shards().size());
+        ClusterView view = shard.ports.views().current();
+        Ring ring = view.ring();
+        BitSet partitions = new BitSet();
+        for (int p = 0; p < node.partitions().count(); p++) {
+            if (division.of(p) == number) {
+                partitions.set(
+                        p,
+                        ring == null
+                                || shard.store() == null
+                                || (ring.isOwner(p, view.selfIndex())
+                                        && !shard.trust().allows(p, ReplicaUse.REPORT_ABSENCE)));
+            }
+        }
+        return partitions;
+    }
+}
