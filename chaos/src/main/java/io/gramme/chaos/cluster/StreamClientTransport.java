@@ -9,6 +9,9 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
@@ -22,7 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamClientTransport implements ClientTransport {
     private static final int CUT_EVERY = 150;
     private static final int CANCEL_EVERY = 100;
+    private static final int WATCH_EVERY = 4;
     private static final int CUT_WITHIN_NANOS = 20_000_000;
 
     private final Cluster cluster;
@@ -41,6 +47,7 @@ public final class StreamClientTransport implements ClientTransport {
     private final Randomness random;
     private final Map<Integer, Connection> connections = new HashMap<>();
     private final Map<RequestId, String> names = new HashMap<>();
+    private final Map<Key, String> strongEtags = new HashMap<>();
     private final ClientTransport direct;
     private final Runnable onAnswer;
     private final Runnable onLost;
@@ -118,7 +125,42 @@ public final class StreamClientTransport implements ClientTransport {
         return call;
     }
 
+    /** Sends a request on a strong key or lock. Some reads become watches of the version that was read last. */
+    public Call<StrongResult> strong(int machine, StrongRequest request, Consumer<StrongResult> then) {
+        RunningNode node = cluster.node(machine);
+        if (node.ring() == null) {
+            return node.strong(request, then);
+        }
+        RequestId id = request.attempt().id();
+        boolean watches = request.command().kind() == StrongCommand.Kind.GET && random.nextInt(WATCH_EVERY) == 0;
+        StrongStreamRequest sent = new StrongStreamRequest(
+                request, id == null ? null : names.get(id), watches ? strongEtags.get(request.key()) : null);
+        Call<StrongResult> call = new Call<>(cluster.machine(machine).name(), time, sent.budgetMillis());
+        send(machine, new Open(sent::frame, call, (response, observed) -> {
+            StrongResult result = sent.resultOf(response, observed);
+            if (result instanceof StrongResult.Read read && read.value() != null) {
+                strongEtags.put(request.key(), read.view().etag());
+            }
+            call.end(result);
+            then.accept(result);
+        }));
+        return call;
+    }
+
     private void ask(int machine, StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {
+        RunningNode node = cluster.node(machine);
+        EncodedContexts contexts = Invariants.present(tokens, "the request was encoded with them");
+        send(
+                machine,
+                new Open(
+                        ask::frame,
+                        call,
+                        (response, observed) -> then.accept(
+                                ask.judged(response, observed, contexts),
+                                observed == null ? node.wallMillis() : observed.wallMillis())));
+    }
+
+    private void send(int machine, Open request) {
         RunningNode node = cluster.node(machine);
         Connection connection = connections.get(machine);
         if (connection == null || connection.node != node || connection.ended) {
@@ -128,13 +170,16 @@ public final class StreamClientTransport implements ClientTransport {
             connection = new Connection(node);
             connections.put(machine, connection);
         }
-        connection.ask(ask, call, then);
+        connection.send(request);
         if (random.nextInt(CUT_EVERY) == 0) {
             time.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection.link::cut);
         }
     }
 
-    private record Open(StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {}
+    private record Open(
+            IntFunction<Frame.Request> frame,
+            Call<?> call,
+            BiConsumer<Frame.Response, StreamService.@Nullable ObservedRequest> onResponse) {}
 
     /** The client's end of one stream. */
     private final class Connection implements StreamLink.Client {
@@ -152,11 +197,11 @@ public final class StreamClientTransport implements ClientTransport {
             link.open(port -> node.streams().open(port));
         }
 
-        void ask(StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {
+        void send(Open request) {
             int id = ++lastId;
-            open.put(id, new Open(ask, call, then));
+            open.put(id, request);
             FrameWriter out = new FrameWriter();
-            out.write(ask.frame(id));
+            out.write(request.frame.apply(id));
             if (random.nextInt(CANCEL_EVERY) == 0) {
                 out.write(new Frame.Cancel(id));
                 lose(id);
@@ -194,11 +239,7 @@ public final class StreamClientTransport implements ClientTransport {
                     node.streams().heard(String.valueOf(answer.fields().get("gramme-request-id")));
             if (asked != null) {
                 onAnswer.run();
-                Object result = asked.ask.judged(
-                        answer,
-                        heard,
-                        Invariants.present(tokens, "a node that received a request must have had a ring"));
-                asked.then.accept(result, heard == null ? node.wallMillis() : heard.wallMillis());
+                asked.onResponse.accept(answer, heard);
             }
         }
 

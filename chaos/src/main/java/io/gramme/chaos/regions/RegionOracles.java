@@ -12,6 +12,7 @@ import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
@@ -129,7 +130,10 @@ public final class RegionOracles implements RequestTap {
 
     @Override
     public Consumer<ListResult> onList(RunningNode node, ListRequest request) {
-        return independence.onLocal(node, "list");
+        // The home region lists the strong keys.
+        return request.selection() instanceof Selection.OfBucket bucket && bucket.strong()
+                ? result -> {}
+                : independence.onLocal(node, "list");
     }
 
     /** Checks the independence of a request unless it, or its bucket, may have required other regions. */

@@ -52,6 +52,9 @@ final class RetriedCall {
         /** Sends a request to a random machine. Returns {@code false} if that is not running. */
         boolean send(StrongRequest request, Randomness random, Consumer<StrongResult> onResult);
 
+        /** Returns the request id that nodes see when the client generates the given one. */
+        RequestId named(RequestId drawn);
+
         void after(long millis, Runnable task);
 
         void count(CoverageEvent event);
@@ -103,7 +106,7 @@ final class RetriedCall {
         this.style = style;
         this.random = random;
         boolean named = command.isChange() && style.attempts > 1;
-        this.id = named ? new RequestId(random.nextLong(), random.nextLong()) : null;
+        this.id = named ? port.named(new RequestId(random.nextLong(), random.nextLong())) : null;
     }
 
     /** @param version any number; a recent version avoids a round trip */

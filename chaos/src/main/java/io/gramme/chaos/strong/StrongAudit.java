@@ -84,7 +84,21 @@ public final class StrongAudit {
             cut.forEach(clients::resume);
             if (serve(clients.keys(), () -> Request.GET)) {
                 serve(clients.keys(), () -> Request.put("last" + ++values, 1, 0));
+                checkListed();
             }
+        }
+    }
+
+    private void checkListed() {
+        List<Boolean> complete = new ArrayList<>();
+        long end = cluster.simulation().loop().nowNanos() + SERVE.toNanos();
+        while (!clients.keys().isEmpty() && !complete.contains(true)) {
+            if (cluster.simulation().loop().nowNanos() >= end) {
+                clients.problem("no list of strong keys was complete within " + SERVE);
+                return;
+            }
+            clients.lists().list(clients.keys().get(0).bucket(), random, complete::add);
+            cluster.run(STEP);
         }
     }
 

@@ -3,6 +3,7 @@ package io.gramme.chaos.strong;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.history.Finding;
@@ -14,6 +15,7 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongRequest;
 import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -50,6 +52,8 @@ public final class StrongClients {
     private final Conditions conditions;
     private final Observers observers;
     private final StrongHistory history;
+    private final StrongLists lists;
+    private final StreamClientTransport streams;
     private final Set<Key> keys = new LinkedHashSet<>();
     private final Set<Key> cut = new HashSet<>();
     private final Map<Key, Integer> cuts = new HashMap<>();
@@ -69,8 +73,9 @@ public final class StrongClients {
      * @param longestDelay the maximum delay of a message
      * @param firstClockStepNanos when the first wall clock steps, counted from {@link #begin}; {@link Long#MAX_VALUE}
      *     if none does
+     * @param streams whether half of the calls use client streams
      */
-    public record Conditions(Duration longestDelay, long firstClockStepNanos) {
+    public record Conditions(Duration longestDelay, long firstClockStepNanos, boolean streams) {
         boolean clocksAgree() {
             return firstClockStepNanos == Long.MAX_VALUE;
         }
@@ -89,6 +94,9 @@ public final class StrongClients {
         this.conditions = conditions;
         this.observers = observers;
         this.history = new StrongHistory(observers.writer);
+        this.lists = new StrongLists(cluster, observers);
+        this.streams = new StreamClientTransport(
+                cluster, () -> count(CoverageEvent.STREAM_ANSWERED), () -> count(CoverageEvent.STREAM_CALL_LOST));
     }
 
     /** Marks the start of the plan's steps. */
@@ -104,6 +112,10 @@ public final class StrongClients {
     /** Whether every call has ended and no attempt is still on its way to a node. */
     boolean isIdle() {
         return busy == 0;
+    }
+
+    StrongLists lists() {
+        return lists;
     }
 
     String lastFailure() {
@@ -133,6 +145,7 @@ public final class StrongClients {
 
     /** Stops recording a key, because its acknowledged changes may be lost. Its calls in flight stay unknown. */
     void cut(Key key) {
+        lists.forget(key);
         if (cut.add(key)) {
             cuts.merge(key, 1, Integer::sum);
         }
@@ -162,9 +175,12 @@ public final class StrongClients {
         if (style.delayMillis() > 0) {
             later(style.delayMillis(), () -> {});
         }
-        new RetriedCall(new Network(key), key, request.command(), style, random).start(since(random), ending -> {
+        Consumer<RetriedCall.Ending> listed = isCut(key) ? ending -> {} : lists.onCall(key, request);
+        Network network = new Network(key, conditions.streams && random.nextInt(2) == 0);
+        new RetriedCall(network, key, request.command(), style, random).start(since(random), ending -> {
             busy--;
             StrongResult result = ending.result();
+            listed.accept(ending);
             lastFailure = result == null ? ending.error() : lastFailure;
             if (entry != null && !isCut(key)) {
                 record(entry, request, ending);
@@ -254,9 +270,16 @@ public final class StrongClients {
 
     private final class Network implements RetriedCall.Port {
         private final Key key;
+        private final boolean overStreams;
 
-        Network(Key key) {
+        Network(Key key, boolean overStreams) {
             this.key = key;
+            this.overStreams = overStreams;
+        }
+
+        @Override
+        public RequestId named(RequestId drawn) {
+            return overStreams ? streams.named(drawn) : drawn;
         }
 
         /** Most clients know which machines are running. */
@@ -270,7 +293,11 @@ public final class StrongClients {
             if (!cluster.machine(machine).isRunning()) {
                 return false;
             }
-            observers.onSent.accept(cluster.node(machine).strong(request, onResult), machine);
+            observers.onSent.accept(
+                    overStreams
+                            ? streams.strong(machine, request, onResult)
+                            : cluster.node(machine).strong(request, onResult),
+                    machine);
             return true;
         }
 

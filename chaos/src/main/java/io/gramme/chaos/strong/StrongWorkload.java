@@ -22,6 +22,7 @@ public final class StrongWorkload {
     static final int MOST_KEYS = 32;
 
     private static final int ROLES = 3;
+    private static final int LIST_EVERY = 25;
     private static final int MOST_IN_A_BURST = 8;
 
     private final StrongClients clients;
@@ -53,6 +54,9 @@ public final class StrongWorkload {
     /** Begins one client's turn, or occasionally those of several clients on one key. */
     public void step(Randomness random) {
         int number = random.nextInt(keys);
+        if (random.nextInt(LIST_EVERY) == 0) {
+            clients.lists().list(key(number).bucket(), random.fork("list"), complete -> {});
+        }
         int turns = random.nextInt(16) == 0 ? 2 + random.nextInt(MOST_IN_A_BURST - 1) : 1;
         for (int i = 0; i < turns; i++) {
             turn(number, random.fork("turn " + i));

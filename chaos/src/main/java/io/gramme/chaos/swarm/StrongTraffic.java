@@ -39,7 +39,9 @@ final class StrongTraffic {
         this.enabled = plan.hasStrongKeys();
         this.random = cluster.simulation().fork("strong traffic");
         this.clients = new StrongClients(
-                cluster, new StrongClients.Conditions(plan.longestDelay(), plan.firstClockStepNanos()), observers);
+                cluster,
+                new StrongClients.Conditions(plan.longestDelay(), plan.firstClockStepNanos(), plan.streams()),
+                observers);
         this.workload = new StrongWorkload(clients, random.fork("mix"));
         this.audit = new StrongAudit(cluster, clients);
     }

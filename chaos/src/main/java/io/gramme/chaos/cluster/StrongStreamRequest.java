@@ -1,0 +1,183 @@
+package io.gramme.chaos.cluster;
+
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.PercentEncoding;
+import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.Leases;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongCommand.Kind;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.StrongResult;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.Sibling;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request on a strong key or lock, encoded as a client stream frame. Verifies that the coordinator received exactly
+ * this request, and that the response frame matches the coordinator's result.
+ *
+ * @param name the idempotency key from which the request id was derived, or {@code null}
+ * @param watchedEtag makes a read a watch, which waits while the key has this ETag
+ */
+record StrongStreamRequest(
+        StrongRequest request,
+        @Nullable String name,
+        @Nullable String watchedEtag) {
+    private static final int WATCH_SECONDS = 1;
+
+    int budgetMillis() {
+        return request.budgetMillis() + (watchedEtag == null ? 0 : 1_000 * WATCH_SECONDS);
+    }
+
+    Frame.Request frame(int id) {
+        StrongCommand command = request.command();
+        String method = switch (command.kind()) {
+            case GET, SETTLE -> "GET";
+            case PUT, RENEW -> "PUT";
+            case ADD, ACQUIRE -> "POST";
+            case DELETE, RELEASE -> "DELETE";
+        };
+        byte[] body = command.kind() == Kind.PUT ? command.content().value().toByteArray() : new byte[0];
+        return new Frame.Request(id, method, target(command), fields(command), body);
+    }
+
+    private String target(StrongCommand command) {
+        String argument = switch (command.kind()) {
+            case GET, PUT, DELETE -> "";
+            case SETTLE -> "&settle";
+            case ADD -> "&add=" + command.number();
+            case ACQUIRE -> "&owner=" + Leases.owner(command.content());
+            case RENEW, RELEASE -> "&token=" + command.number();
+        };
+        return (command.kind().operation() == Operation.LOCK ? "/v1/locks/" : "/v1/strong/")
+                + PercentEncoding.segment(request.key().bucket()) + "/"
+                + PercentEncoding.segment(request.key().name()) + "?timeout=" + request.budgetMillis() + "ms" + argument
+                + (command.ttlMillis() == 0 ? "" : "&ttl=" + command.ttlMillis() + "ms");
+    }
+
+    private Fields fields(StrongCommand command) {
+        Fields fields = new Fields();
+        if (command.kind() == Kind.PUT) {
+            fields.add("content-type", command.content().contentType());
+        }
+        command.conditions().ifMatch().forEach(tag -> fields.add("if-match", tag.equals("*") ? tag : '"' + tag + '"'));
+        if (command.conditions().ifNoneMatchAny()) {
+            fields.add("if-none-match", "*");
+        }
+        if (command.fence() != 0) {
+            fields.add("gramme-fence", Long.toString(command.fence()));
+        }
+        if (name != null) {
+            fields.add("idempotency-key", name);
+            fields.add("gramme-since", String.valueOf(request.attempt().since()));
+            fields.add("gramme-repeat", Boolean.toString(request.attempt().repeat()));
+        }
+        if (watchedEtag != null) {
+            fields.add("prefer", "wait=" + WATCH_SECONDS);
+            fields.add("if-none-match", '"' + watchedEtag + '"');
+        }
+        return fields;
+    }
+
+    /** Returns the result that the response represents; throws if the two do not match. */
+    StrongResult resultOf(Frame.Response response, StreamService.@Nullable ObservedRequest observed) {
+        StrongResult result = observed == null
+                ? RequestFailure.of(RequestFailure.Reason.STARTING, Outcome.NONE, "no coordinator received the request")
+                : (StrongResult) observed.result();
+        boolean matches = observed == null
+                ? response.status() == 503 && member(response, "outcome").equals("none")
+                : isSame((StrongRequest) observed.request()) && shows(response, result);
+        Invariants.check(
+                matches,
+                "%s got the response %s %s %s, which does not match %s",
+                this,
+                response.status(),
+                response.fields(),
+                text(response),
+                String.valueOf(observed));
+        return result;
+    }
+
+    private boolean isSame(StrongRequest received) {
+        return received.key().equals(request.key())
+                && received.attempt().equals(request.attempt())
+                && received.budgetMillis() == request.budgetMillis()
+                && withoutTimes(received.command()).equals(withoutTimes(request.command()));
+    }
+
+    private static List<Object> withoutTimes(StrongCommand command) {
+        return List.of(
+                command.kind(),
+                command.content().value(),
+                command.content().contentType(),
+                command.ttlMillis(),
+                command.number(),
+                command.conditions(),
+                command.fence());
+    }
+
+    private boolean shows(Frame.Response response, StrongResult result) {
+        if (result instanceof StrongResult.Applied applied) {
+            String number = Long.toString(applied.number());
+            return response.status() < 300
+                    && hasVersion(response, applied.version())
+                    && switch (request.command().kind()) {
+                        case ADD -> text(response).strip().equals(number);
+                        case ACQUIRE, RENEW -> member(response, "token").equals(number);
+                        default -> true;
+                    };
+        } else if (result instanceof StrongResult.Read read) {
+            return showsValue(response, read.value());
+        } else if (result instanceof StrongResult.Refused refused) {
+            return isProblem(response, refused.why().text(), Outcome.NONE);
+        } else if (result instanceof StrongResult.TooLate late) {
+            return isProblem(response, "too-late", late.outcome()) && hasVersion(response, late.since());
+        }
+        RequestFailure failure = (RequestFailure) result;
+        return isProblem(response, failure.reason().text(), failure.outcome());
+    }
+
+    private boolean showsValue(Frame.Response response, @Nullable Sibling value) {
+        if (value == null) {
+            return response.status() == 404;
+        } else if (LiveView.etagOf(value.dot()).equals(watchedEtag)) {
+            return response.status() == 304;
+        }
+        return response.status() == 200
+                && hasVersion(response, value.hlc())
+                && Arrays.equals(response.body(), value.content().value().toByteArray());
+    }
+
+    /** The response to a repeat may leave the outcome open, because an earlier attempt may have been applied. */
+    private boolean isProblem(Frame.Response response, String type, Outcome outcome) {
+        String reported = member(response, "outcome");
+        return response.status() >= 400
+                && member(response, "type").endsWith("/" + type)
+                && (!request.command().isChange()
+                        || reported.equalsIgnoreCase(outcome.name())
+                        || (request.attempt().repeat() && reported.equals("unknown")));
+    }
+
+    private static boolean hasVersion(Frame.Response response, long version) {
+        return Long.toString(version).equals(response.fields().get("gramme-version"));
+    }
+
+    private static String member(Frame.Response response, String member) {
+        return Objects.requireNonNullElseGet(Json.parse(response.body()), Json::object)
+                .path(member)
+                .asText();
+    }
+
+    private static String text(Frame.Response response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
+    }
+}
