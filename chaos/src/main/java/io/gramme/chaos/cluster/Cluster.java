@@ -1,5 +1,7 @@
 package io.gramme.chaos.cluster;
 
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
@@ -41,7 +43,7 @@ public final class Cluster {
     private static final Duration START_PATIENCE = Duration.ofMinutes(1);
 
     private final Simulation simulation;
-    private final ClusterShape shape;
+    private ClusterShape shape;
     private final List<SimNode<RunningNode>> machines = new ArrayList<>();
     private final List<NodeHost> hosts = new ArrayList<>();
     private MessageTap tap = MessageTap.NONE;
@@ -149,6 +151,16 @@ public final class Cluster {
                             shape.geography().oneWay(number, other));
         }
         return number;
+    }
+
+    /** Like {@link #addMachine}, for a machine in an existing region that the cluster's shape did not foresee. */
+    public int addMachineIn(String region) {
+        if (shape.hasRegions()) {
+            Geography known = shape.geography();
+            Stream<String> placed = IntStream.range(0, machines.size()).mapToObj(known::regionOf);
+            shape = shape.with(new Geography(Stream.concat(placed, Stream.of(region)).toList(), known.roundTripsMillis()));
+        }
+        return addMachine(NodeMetrics.NONE);
     }
 
     /** Replaces the seeds of a machine, which are the initial members by default, effective from its next start. */

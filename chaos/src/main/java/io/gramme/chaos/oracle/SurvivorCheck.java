@@ -49,6 +49,18 @@ public final class SurvivorCheck {
         });
     }
 
+    /** Returns for each key whether its last change is a delete. */
+    public Map<Key, Boolean> changes() {
+        return new LinkedHashMap<>(deleted);
+    }
+
+    /** Returns the {@link #changes} that have survived the last loss. */
+    public Map<Key, Boolean> survivingChanges() {
+        Map<Key, Boolean> surviving = changes();
+        surviving.keySet().retainAll(holders.keySet());
+        return surviving;
+    }
+
     /** Describes the keys whose surviving value has not reached all of their owners. */
     public List<String> unrepaired() {
         Replicas replicas = new Replicas(cluster);

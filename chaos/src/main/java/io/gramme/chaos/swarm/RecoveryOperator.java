@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.ring.Region;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.api.http.admin.SimHealth;
@@ -35,6 +36,7 @@ final class RecoveryOperator {
     private final Randomness random;
     private final boolean plansFirst;
     private final boolean oneAtATime;
+private final boolean rebuildsRegions;
     private final List<String> commands = new ArrayList<>();
     private long plannedNanos;
     private boolean planFailed;
@@ -44,6 +46,7 @@ final class RecoveryOperator {
         this.random = random;
         this.plansFirst = random.nextInt(2) == 0;
         this.oneAtATime = random.nextInt(4) == 0;
+this.rebuildsRegions = random.nextInt(4) > 0;
     }
 
     /** Returns the newest ring of any running node. */
@@ -69,19 +72,23 @@ final class RecoveryOperator {
         return List.copyOf(commands);
     }
 
-    /** Commits a plan that adds, removes or replaces nodes, and does not wait for its moves. */
+    /** Commits a plan that adds, removes or replaces nodes or changes N in one region, and does not wait for its moves. */
     void changeRing() throws IOException {
-        List<Member> active = ring().members().activeInRing();
+        Ring ring = ring();
+Region region = ring.regions().all().get(random.nextInt(ring.regions().size()));
+List<Member> active = ring.members().activeIn(region.id());
         String chosen = active.get(random.nextInt(active.size())).name();
-        int draw = random.nextInt(4);
+        int draw = random.nextInt(cluster.shape().hasRegions() ? 5 : 4);
         List<PlanEdit> edits = new ArrayList<>();
-        if (draw == 0 && active.size() > MIN_MEMBERS) {
+        if (draw == 4) {
+edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())));
+} else if (draw == 0 && active.size() > MIN_MEMBERS) {
             edits.add(new PlanEdit.Leave(chosen));
         } else if (draw == 1 || active.size() >= MAX_MEMBERS) {
-            edits.add(new PlanEdit.Replace(chosen, newNode().toString()));
+            edits.add(new PlanEdit.Replace(chosen, newNode(region.id()).toString()));
         } else {
             for (int count = 1 + random.nextInt(2); count > 0; count--) {
-                edits.add(new PlanEdit.Join(newNode().toString()));
+                edits.add(new PlanEdit.Join(newNode(region.id()).toString()));
             }
         }
         commit(edits);
@@ -97,22 +104,41 @@ final class RecoveryOperator {
         List<Member> unplanned = unplanned();
         List<String> advised = SimHealth.advisedAsLost(anyMember().node(), strongMajorityLost);
         boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > PATIENCE.toNanos();
-        if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
+        Region destroyed = destroyedRegion();
+if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
+    drop(destroyed.name());
+} else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
             planFailed = false;
             note("recover " + advised, ask(anyMember(), (plans, then) -> plans.recover(advised, then)));
         } else if (!unplanned.isEmpty()) {
             List<PlanEdit> edits = new ArrayList<>();
             for (Member lost : oneAtATime ? unplanned.subList(0, 1) : unplanned) {
                 edits.add(
-                        random.nextInt(2) == 0
-                                ? new PlanEdit.Leave(lost.name())
-                                : new PlanEdit.Replace(lost.name(), newNode().toString()));
+                        random.nextInt(2) == 0 && destroyed == null ? new PlanEdit.Leave(lost.name())
+                                : new PlanEdit.Replace(lost.name(), newNode(lost.region()).toString()));
             }
             planFailed = !commit(edits);
             plannedNanos = cluster.simulation().loop().nowNanos();
         } else if (strongMajorityLost
                 && SimHealth.advisesAcceptingALoss(anyMember().node())) {
             note("recover", ask(anyMember(), (plans, then) -> plans.recover(List.of(), then)));
+        }
+    }
+
+    /** Returns a region without any running member, or {@code null}. */
+    private @Nullable Region destroyedRegion() {
+        List<String> running = members().stream().map(RunningNode::usedRegion).toList();
+        return ring().regions().all().stream().filter(region -> !running.contains(region.name())).findFirst().orElse(null);
+    }
+
+    /** Removes a destroyed region with the command that the health reasons advise. */
+    private void drop(String region) {
+        RunningNode node = anyMember();
+        String advice = String.join("\n", SimHealth.reasons(node.node()));
+        if (advice.contains("--lost-region " + region)) {
+            note("recover without " + region, ask(node, (plans, then) -> plans.recoverWithoutRegion(region, then)));
+        } else if (advice.contains("region remove " + region + " --lost")) {
+            commit(List.of(new PlanEdit.RemoveRegion(region, true)));
         }
     }
 
@@ -134,9 +160,9 @@ final class RecoveryOperator {
     }
 
     /** Starts a node on a new machine, with the running members as its seeds. */
-    private NodeId newNode() throws IOException {
+    private NodeId newNode(int region) throws IOException {
         List<String> seeds = members().stream().map(RunningNode::machine).toList();
-        int machine = cluster.addMachine(NodeMetrics.NONE);
+        int machine = cluster.addMachineIn(ring().in(region).region().name());
         cluster.upgrade(machine);
         cluster.seeds(machine, seeds);
         cluster.start(machine);
@@ -178,9 +204,8 @@ final class RecoveryOperator {
     List<String> unfinished() {
         Ring ring = ring();
         List<String> found = new ArrayList<>();
-        if (ring.ownership().pending() > 0) {
-            found.add(StuckMoves.describe(cluster, ring));
-        }
+        ring.regions().all().stream().filter(region -> region.ownership().pending() > 0)
+.forEach(region -> found.add(StuckMoves.describe(cluster, ring.in(region.id()))));
         ring.members().all().stream()
                 .filter(member -> !member.activeInRing())
                 .forEach(member -> found.add(member.name() + " is " + member.state()));

@@ -1,5 +1,8 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.ring.Epoch;
+import java.util.HashMap;
+import io.gramme.chaos.regions.RefillCheck;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.cluster.RunningNode;
@@ -31,7 +34,8 @@ import java.util.stream.Stream;
  * the middle of a move. The survivors keep running, restart or are restored from snapshots. An operator follows the
  * documented recovery, which must end with every key served and all surviving data in place.
  *
- * <p>The phase has its own keys and its own check, because the loss of several disks voids the other guarantees.
+ * <p>With several regions, the loss hits one of them or all. The phase has its own keys, documents, feed and checks,
+ * because the loss of several disks voids the other guarantees.
  */
 final class RecoveryPhase {
     private static final int WRITES_PER_ROUND = 16;
@@ -40,12 +44,17 @@ final class RecoveryPhase {
     private static final Duration RECOVERY = Duration.ofMinutes(8);
     private static final Duration REPAIR = Duration.ofMinutes(2);
     private static final int REPORTED = 6;
+private static final String BUCKET = "recovery";
+private static final Duration LOOK = Duration.ofMillis(250);
 
     private final Cluster cluster;
     private final Faults faults;
     private final Randomness random;
     private final RecoveryOperator operator;
     private final SurvivorCheck check;
+private final RefillCheck refills;
+private final RecoveryDocuments documents;
+private final RecoveryFeed feed = new RecoveryFeed(BUCKET);
     private final StrongTraffic strong;
     private final Map<Key, CausalContext> deletable = new LinkedHashMap<>();
     private int keys;
@@ -57,6 +66,8 @@ final class RecoveryPhase {
         this.random = random;
         this.operator = new RecoveryOperator(cluster, random.fork("operator"));
         this.check = new SurvivorCheck(cluster);
+this.refills = new RefillCheck(cluster);
+this.documents = new RecoveryDocuments(cluster, random.fork("documents"));
     }
 
     /** Runs the phase on a healthy cluster and returns the violations, one line each. */
@@ -71,11 +82,13 @@ final class RecoveryPhase {
         for (int round = random.nextInt(3); round >= 0; round--) {
             changeRing();
         }
-        lose(1 + random.nextInt(operator.members().size() - 1));
+        refills.beforeLoss(operator.ring(), check.changes());
+lose(1 + random.nextInt(Math.max(1, operator.members().size() - 1)));
         if (random.nextInt(4) == 0) {
             loseAnotherDuringRecovery();
         }
         List<String> problems = verify();
+feed.close();
         if (!problems.isEmpty()) {
             problems.add("the recovery phase was " + operator.commands());
         }
@@ -93,7 +106,7 @@ final class RecoveryPhase {
         write();
         int stage = random.nextInt(3);
         if (stage > 0) {
-            cluster.runUntil(DETECTION, () -> operator.ring().ownership().pending() == 0);
+            cluster.runUntil(DETECTION, () -> operator.ring().regions().all().stream().allMatch(region -> region.ownership().pending() == 0));
         }
         cluster.run(Duration.ofMillis(random.nextInt(stage == 2 ? 15_000 : 2_000)));
         if (away != null) {
@@ -111,13 +124,19 @@ final class RecoveryPhase {
         }
         for (int i = 0; i < WRITES_PER_ROUND; i++) {
             strong.turn();
-            Key key = Key.of("recovery", "k" + keys++);
+if (i % 4 == 0) { useDocumentsAndFeed(); }
+            Key key = Key.of(BUCKET, "k" + keys++);
             if (cluster.await(cluster.write(numberOf(anyMember()), key, "v", null))
                     instanceof WriteResult.Written written) {
                 check.onWritten(key);
                 deletable.put(key, written.context());
             }
         }
+    }
+
+    private void useDocumentsAndFeed() {
+        documents.increment(anyMember());
+        feed.connect(operator.ring(), operator.members(), random);
     }
 
     private void delete(Key key, CausalContext context) {
@@ -140,17 +159,14 @@ final class RecoveryPhase {
         List<RunningNode> safe = survivors.stream().filter(this::isSureToStay).toList();
         RunningNode spared = safe.get(random.nextInt(safe.size()));
         survivors.remove(spared);
-        List<RunningNode> lost = new ArrayList<>();
-        while (lost.size() < count && !survivors.isEmpty()) {
-            lost.add(survivors.remove(random.nextInt(survivors.size())));
-        }
-        survivors.add(spared);
+        List<RunningNode> lost = draw(count, survivors);
+survivors.removeAll(lost);
+survivors.add(spared);
         int fate = random.nextInt(5);
         Map<RunningNode, SimFiles> restored =
                 snapshots(fate == 0 ? survivors : fate == 1 ? List.of(spared) : List.of());
         String loss = "lost " + names(lost) + " at epoch " + operator.ring().epoch();
-        strong.onDisksLost(
-                operator.ring(),
+        strong.onDisksLost(operator.ring().atHome(),
                 Stream.concat(lost.stream(), restored.keySet().stream())
                         .map(RunningNode::id)
                         .toList());
@@ -163,8 +179,22 @@ final class RecoveryPhase {
         }
         operator.note(loss, "restarted " + names(restarted) + (restored.isEmpty() ? "" : " from snapshots"));
         cluster.run(DETECTION);
-        restarted.forEach(node -> strong.onRestarted(operator.ring(), numberOf(node), node));
+        restarted.forEach(node -> strong.onRestarted(operator.ring().atHome(), numberOf(node), node));
         check.onLoss(operator.members());
+        refills.onLoss(operator.ring());
+        documents.onLoss();
+    }
+
+    /** Draws up to {@code count} nodes, from a single region in half of the cases. */
+    private List<RunningNode> draw(int count, List<RunningNode> nodes) {
+        List<RunningNode> left = new ArrayList<>(nodes);
+        List<RunningNode> drawn = new ArrayList<>();
+        boolean oneRegion = random.nextInt(2) == 0;
+        while (drawn.size() < count && !left.isEmpty()) {
+            drawn.add(left.remove(random.nextInt(left.size())));
+            left.removeIf(node -> oneRegion && !node.region().equals(drawn.get(0).region()));
+        }
+        return drawn;
     }
 
     private boolean isSureToStay(RunningNode node) {
@@ -172,14 +202,14 @@ final class RecoveryPhase {
         return node.records(0) != null
                 && ring.members().byId(node.id()).stream()
                         .anyMatch(member -> member.activeInRing()
-                                || ring.ownership().current().loads(Member.MAX_INDICES)[member.index()] > 0);
+                                || ring.in(member.region()).ownership().current().loads(Member.MAX_INDICES)[member.index()] > 0);
     }
 
     /** Takes snapshots and returns the restored disks; none if the ring changed meanwhile. */
     private Map<RunningNode, SimFiles> snapshots(List<RunningNode> nodes) {
         Map<RunningNode, SimFiles> disks = new LinkedHashMap<>();
         Ring ring = operator.ring();
-        if (!nodes.stream().allMatch(node -> node.records(0) != null && ring.equals(node.ring()))) {
+        if (!nodes.stream().allMatch(node -> node.records(0) != null && node.ring() != null && ring.epoch().equals(node.ring().epoch()))) {
             return disks;
         }
         List<List<String>> begun =
@@ -211,7 +241,24 @@ final class RecoveryPhase {
         long end = cluster.simulation().loop().nowNanos() + limit.toNanos();
         while (!operator.unfinished().isEmpty() && cluster.simulation().loop().nowNanos() < end) {
             operator.recoverStep(strong.hasLostAMajority());
-            cluster.run(OPERATOR_TURN);
+            useDocumentsAndFeed();
+            watchOneTurn();
+        }
+    }
+
+    /** Checks one member, and each member as soon as its ring changes, because new owners begin to serve then. */
+    private void watchOneTurn() {
+        Map<RunningNode, Epoch> seen = new HashMap<>();
+        refills.look(anyMember());
+        for (long left = OPERATOR_TURN.dividedBy(LOOK); left > 0; left--) {
+            for (RunningNode node : operator.members()) {
+                Epoch epoch = Objects.requireNonNull(node.ring()).epoch();
+                Epoch before = seen.put(node, epoch);
+                if (before != null && !before.equals(epoch)) {
+                    refills.look(node);
+                }
+            }
+            cluster.run(LOOK);
         }
     }
 
@@ -224,13 +271,23 @@ final class RecoveryPhase {
             recoverWithin(RECOVERY.dividedBy(2));
         }
         List<String> problems = await("the recovery has not ended", Duration.ZERO, operator::unfinished);
-        if (problems.isEmpty()) {
+        problems.addAll(await("a region was not refilled first", Duration.ZERO, refills::problems));
+if (problems.isEmpty()) {
             problems = await("surviving data is lost", REPAIR, check::unrepaired);
         }
         if (problems.isEmpty()) {
             problems = await("not every key is served", REPAIR, () -> check.unserved(numberOf(anyMember())));
         }
         if (problems.isEmpty()) {
+problems = await("a counter is wrong", REPAIR, () -> documents.miscounted(numberOf(anyMember())));
+}
+if (problems.isEmpty()) {
+problems = await("the feed has not delivered every surviving change", REPAIR, () -> {
+feed.connect(operator.ring(), operator.members(), random);
+return feed.undelivered(check.survivingChanges());
+});
+}
+if (problems.isEmpty()) {
             strong.checkRecovered();
         }
         return problems;

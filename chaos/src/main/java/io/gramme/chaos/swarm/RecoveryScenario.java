@@ -29,6 +29,6 @@ public final class RecoveryScenario implements HistoryScenario {
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
         int few = Math.min(operations, MAX_OPERATIONS);
         SwarmPlan plan = SwarmPlan.draw(seed, few, seed % 2 == 0 ? Bias.STRONG : Bias.NONE);
-        return swarm.run(plan.shape().hasRegions() ? plan : plan.losingNodes(), trace, history, null);
+        return swarm.run(plan.losingNodes(), trace, history, null);
     }
 }

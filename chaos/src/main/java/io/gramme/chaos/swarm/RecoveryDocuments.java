@@ -1,0 +1,104 @@
+package io.gramme.chaos.swarm;
+
+import java.util.ArrayList;
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.store.causality.Content;
+import io.gramme.chaos.documents.DocumentClients;
+import java.util.HashMap;
+import java.io.IOException;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.ring.Key;
+import java.util.LinkedHashMap;
+import java.util.List;
+import io.gramme.node.store.causality.LiveView;
+import java.util.Map;
+import io.gramme.node.replication.coordinator.Mutation;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.gramme.node.store.document.Patch;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.chaos.cluster.RunningNode;
+import java.io.UncheckedIOException;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+/**
+ * Increments counters in documents throughout a {@link RecoveryPhase}. Each loss of nodes starts a new counter in every
+ * document. No counter may exceed its attempts, and the last one must include every acknowledged increment.
+ */
+final class RecoveryDocuments {
+    private static final int DOCUMENTS = 4;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Cluster cluster;
+    private final Randomness random;
+    private final Map<Counter, Integer> attempted = new LinkedHashMap<>();
+    private final Map<Counter, Integer> acknowledged = new HashMap<>();
+    private int losses;
+
+    private record Counter(Key key, int losses) {
+        String field() {
+            return "n" + losses;
+        }
+    }
+
+    RecoveryDocuments(Cluster cluster, Randomness random) {
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** Sends one increment to a node, unless the run has no documents. */
+    void increment(RunningNode node) {
+        if (!DocumentClients.knowsBucket(node)) {
+            return;
+        }
+        Counter counter = new Counter(Key.of(DocumentClients.BUCKET, "recovery" + random.nextInt(DOCUMENTS)), losses);
+        WriteRequest request = new WriteRequest(
+                counter.key, patch(counter, node.wallMillis()), null,
+                new RequestId(random.nextLong(), random.nextLong()),
+                WriteRequest.Options.DEFAULT, Cluster.BUDGET_MILLIS, "increment");
+        attempted.merge(counter, 1, Integer::sum);
+        node.write(request, result -> {
+            if (result instanceof WriteResult.Written written && written.achieved().durable() > 0) {
+                acknowledged.merge(counter, 1, Integer::sum);
+            }
+        });
+    }
+
+    private static Mutation patch(Counter counter, long wallMillis) {
+        ValueBytes body = ValueBytes.of("{\"inc\":{\"/" + counter.field() + "\":1}}");
+        try {
+            return Mutation.Patch.of(Patch.Format.OPERATIONS, body, wallMillis, 0, false);
+        } catch (InvalidPatchException invalid) {
+            throw new IllegalStateException(invalid);
+        }
+    }
+
+    void onLoss() {
+        losses++;
+    }
+
+    /** Reads the counters through a machine, and describes the wrong ones. */
+    List<String> miscounted(int machine) {
+        List<String> found = new ArrayList<>();
+        attempted.forEach((counter, attempts) -> {
+            ReadResult result = cluster.await(cluster.read(machine, counter.key));
+            int least = counter.losses == losses ? acknowledged.getOrDefault(counter, 0) : 0;
+            long value = result instanceof ReadResult.Found document ? valueOf(counter, document.view()) : 0;
+            if (result instanceof RequestFailure || value < least || value > attempts) {
+                found.add(counter + " is " + value + " instead of " + least + " to " + attempts + ": " + result);
+            }
+        });
+        return found;
+    }
+
+    private static long valueOf(Counter counter, LiveView view) {
+        try {
+            return JSON.readTree(view.siblings().get(0).content().value().toByteArray()).path(counter.field()).asLong();
+        } catch (IOException malformed) {
+            throw new UncheckedIOException("a document is not JSON", malformed);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.feed.Feed;
+import io.gramme.node.replication.feed.FeedPage;
+import io.gramme.node.replication.feed.FeedRequest;
+import io.gramme.node.replication.feed.FeedSelection;
+import io.gramme.node.replication.feed.FeedSink;
+import io.gramme.node.replication.feed.FeedStart;
+import java.util.HashSet;
+import io.gramme.ring.Key;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.ring.Ring;
+import io.gramme.chaos.cluster.RunningNode;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import io.gramme.node.replication.feed.Change;
+/**
+ * Follows a bucket's change feed throughout a {@link RecoveryPhase}. It resumes on another node when its own is lost,
+ * and starts a new copy when its cursor is refused or its region is gone.
+ */
+final class RecoveryFeed implements FeedSink {
+    private static final int HEARTBEAT_MILLIS = 5_000;
+
+    private final FeedSelection selection;
+    private final Set<Key> live = new HashSet<>();
+    private FeedStart start = FeedStart.Fresh.COPY;
+    private String region = "";
+    private @Nullable RunningNode server;
+    private @Nullable Feed feed;
+    private Object lastResponse = "none";
+
+    RecoveryFeed(String bucket) {
+        this.selection = new FeedSelection(bucket.getBytes(StandardCharsets.UTF_8), new byte[0], 1, 1);
+    }
+
+    /** Connects to one of the running members, unless it is connected to one or the cluster has no feeds yet. */
+    void connect(Ring ring, List<RunningNode> members, Randomness random) {
+        if ((server != null && members.contains(server)) || !CollectionLevel.isReached(ring)) {
+            return;
+        }
+        if (ring.regions().byName(region).isEmpty()) {
+            region = members.get(random.nextInt(members.size())).usedRegion();
+            startAgain();
+        }
+        List<RunningNode> local = members.stream().filter(node -> node.usedRegion().equals(region)).toList();
+        close();
+        if (!local.isEmpty()) {
+            RunningNode node = local.get(random.nextInt(local.size()));
+            FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS);
+            server = node;
+            node.loops().get(0).execute(() -> feed = node.node().feeds(0).open(request, this));
+        }
+    }
+
+    void close() {
+        if (server != null && feed != null) {
+            server.loops().get(0).execute(feed::close);
+        }
+        server = null;
+        feed = null;
+    }
+
+    private void startAgain() {
+        start = FeedStart.Fresh.COPY;
+        live.clear();
+    }
+
+    @Override
+    public void onPage(FeedPage page) {
+        for (Change change : page.changes()) {
+            if (change.kind() == Change.Kind.VALUE) {
+                live.add(change.key());
+            } else {
+                live.remove(change.key());
+            }
+        }
+        start = page.cursor();
+        lastResponse = page;
+    }
+
+    @Override
+    public boolean isFull() {
+        return false;
+    }
+
+    @Override
+    public void onFailure(RequestFailure failure) {
+        server = null;
+        lastResponse = failure;
+        if (failure.reason() == RequestFailure.Reason.CURSOR_TOO_OLD) {
+            startAgain();
+        }
+    }
+
+    /**
+     * Describes the changes that the consumer's copy lacks.
+     *
+     * @param deleted for each key, whether its last change is a delete
+     */
+    List<String> undelivered(Map<Key, Boolean> deleted) {
+        List<Key> wrong = deleted.keySet().stream()
+                .filter(key -> Boolean.valueOf(live.contains(key)).equals(deleted.get(key)))
+                .toList();
+        return wrong.isEmpty() || region.isEmpty()
+                ? List.of()
+                : List.of(wrong + " in " + region + "; last response: " + lastResponse);
+    }
+}
