@@ -27,7 +27,9 @@ public enum MemberFlag {
     /** Cannot rejoin some partitions until an operator accepts that their strong keys may have lost changes. */
     STRONG_NEEDS_RECOVERY(11),
     /** Its zone text has the form {@code region/zone}. */
-    ZONE_HAS_REGION(12);
+    ZONE_HAS_REGION(12),
+    /** Has restored or damaged partitions that it has not completed from the other owners yet. */
+    UNTRUSTED(13);
 
     private final int bit;
 

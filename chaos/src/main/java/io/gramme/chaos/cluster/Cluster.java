@@ -1,7 +1,5 @@
 package io.gramme.chaos.cluster;
 
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.node.app.NodeMetrics;
@@ -30,6 +28,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster whose machines run complete nodes. Machines are numbered from 0. */
@@ -158,7 +158,8 @@ public final class Cluster {
         if (shape.hasRegions()) {
             Geography known = shape.geography();
             Stream<String> placed = IntStream.range(0, machines.size()).mapToObj(known::regionOf);
-            shape = shape.with(new Geography(Stream.concat(placed, Stream.of(region)).toList(), known.roundTripsMillis()));
+            shape = shape.with(
+                    new Geography(Stream.concat(placed, Stream.of(region)).toList(), known.roundTripsMillis()));
         }
         return addMachine(NodeMetrics.NONE);
     }

@@ -1,29 +1,30 @@
 package io.gramme.chaos.regions;
 
-import java.util.ArrayList;
 import io.gramme.chaos.cluster.Cluster;
-import io.gramme.ring.Key;
-import io.gramme.node.store.causality.KeyRecord;
-import java.util.LinkedHashSet;
-import java.util.List;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.gramme.node.base.requests.Phases;
-import io.gramme.chaos.oracle.Reaches;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
-import io.gramme.ring.Region;
-import io.gramme.node.replication.region.RegionStatus;
-import io.gramme.chaos.oracle.Replicas;
-import io.gramme.ring.Ring;
-import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.region.RegionStatus;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.ring.Key;
+import io.gramme.ring.Region;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Checks that a region which has lost nodes does not hide what it lacks. If a majority of its owners held a key's last
  * change, and an owner in another region still does, then no quorum read or list returns an older state, and no node
@@ -98,7 +99,10 @@ public final class RefillCheck {
         List<RunningNode> local = cluster.runningIn(node.region());
         List<Expected> lacking = expected.stream()
                 .filter(change -> change.region.equals(node.region()))
-                .filter(change -> owners(ring, change.key).filter(local::contains).filter(change::isOwnedBy).count()
+                .filter(change -> owners(ring, change.key)
+                                .filter(local::contains)
+                                .filter(change::isOwnedBy)
+                                .count()
                         <= ring.lookup(change.key).size() / 2)
                 .toList();
         if (lacking.isEmpty()) {
@@ -110,8 +114,11 @@ public final class RefillCheck {
             // A tombstone may have been purged.
             lacking.stream()
                     .filter(change -> !change.deleted)
-                    .filter(change -> local.stream().allMatch(each -> Replicas.everyCopy(each, change.key).isEmpty()))
-                    .forEach(change -> problems.add(node.machine() + " reports no lag, but its region lacks " + change));
+                    .filter(change -> local.stream()
+                            .allMatch(
+                                    each -> Replicas.everyCopy(each, change.key).isEmpty()))
+                    .forEach(
+                            change -> problems.add(node.machine() + " reports no lag, but its region lacks " + change));
         }
     }
 
@@ -140,10 +147,17 @@ public final class RefillCheck {
     private void list(RunningNode node, List<Expected> changes) {
         ListRequest request = new ListRequest(
                 new Selection.OfBucket(changes.get(0).key.bucket(), new byte[0], false),
-                ListPosition.START, PAGE, ListRequest.Detail.NAMES, null, Cluster.BUDGET_MILLIS, "list", new Phases());
+                ListPosition.START,
+                PAGE,
+                ListRequest.Detail.NAMES,
+                null,
+                Cluster.BUDGET_MILLIS,
+                "list",
+                new Phases());
         node.list(request, result -> {
             if (result instanceof ListResult.Page page && page.next() == null && page.unread() == 0) {
-                List<Key> listed = page.keys().stream().map(ListResult.Listed::key).toList();
+                List<Key> listed =
+                        page.keys().stream().map(ListResult.Listed::key).toList();
                 changes.stream()
                         .filter(change -> listed.contains(change.key) == change.deleted)
                         .forEach(change -> problems.add("a complete list on " + node.machine() + " misses " + change));

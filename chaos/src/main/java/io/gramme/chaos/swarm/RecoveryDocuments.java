@@ -1,29 +1,29 @@
 package io.gramme.chaos.swarm;
 
-import java.util.ArrayList;
-import io.gramme.chaos.cluster.Cluster;
-import io.gramme.node.store.causality.Content;
-import io.gramme.chaos.documents.DocumentClients;
-import java.util.HashMap;
-import java.io.IOException;
-import io.gramme.node.store.document.InvalidPatchException;
-import io.gramme.ring.Key;
-import java.util.LinkedHashMap;
-import java.util.List;
-import io.gramme.node.store.causality.LiveView;
-import java.util.Map;
-import io.gramme.node.replication.coordinator.Mutation;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gramme.node.store.document.Patch;
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.store.causality.RequestId;
-import io.gramme.chaos.cluster.RunningNode;
-import java.io.UncheckedIOException;
-import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.InvalidPatchException;
+import io.gramme.node.store.document.Patch;
+import io.gramme.ring.Key;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /**
  * Increments counters in documents throughout a {@link RecoveryPhase}. Each loss of nodes starts a new counter in every
  * document. No counter may exceed its attempts, and the last one must include every acknowledged increment.
@@ -56,12 +56,17 @@ final class RecoveryDocuments {
         }
         Counter counter = new Counter(Key.of(DocumentClients.BUCKET, "recovery" + random.nextInt(DOCUMENTS)), losses);
         WriteRequest request = new WriteRequest(
-                counter.key, patch(counter, node.wallMillis()), null,
+                counter.key,
+                patch(counter, node.wallMillis()),
+                null,
                 new RequestId(random.nextLong(), random.nextLong()),
-                WriteRequest.Options.DEFAULT, Cluster.BUDGET_MILLIS, "increment");
+                WriteRequest.Options.DEFAULT,
+                Cluster.BUDGET_MILLIS,
+                "increment");
         attempted.merge(counter, 1, Integer::sum);
         node.write(request, result -> {
-            if (result instanceof WriteResult.Written written && written.achieved().durable() > 0) {
+            if (result instanceof WriteResult.Written written
+                    && written.achieved().durable() > 0) {
                 acknowledged.merge(counter, 1, Integer::sum);
             }
         });
@@ -96,7 +101,9 @@ final class RecoveryDocuments {
 
     private static long valueOf(Counter counter, LiveView view) {
         try {
-            return JSON.readTree(view.siblings().get(0).content().value().toByteArray()).path(counter.field()).asLong();
+            return JSON.readTree(view.siblings().get(0).content().value().toByteArray())
+                    .path(counter.field())
+                    .asLong();
         } catch (IOException malformed) {
             throw new UncheckedIOException("a document is not JSON", malformed);
         }

@@ -1,24 +1,25 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.CollectionLevel;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.feed.Change;
 import io.gramme.node.replication.feed.Feed;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.replication.feed.FeedRequest;
 import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.replication.feed.FeedSink;
 import io.gramme.node.replication.feed.FeedStart;
-import java.util.HashSet;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.gramme.node.base.runtime.Randomness;
-import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.ring.Ring;
-import io.gramme.chaos.cluster.RunningNode;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import io.gramme.node.replication.feed.Change;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Follows a bucket's change feed throughout a {@link RecoveryPhase}. It resumes on another node when its own is lost,
  * and starts a new copy when its cursor is refused or its region is gone.
@@ -47,7 +48,9 @@ final class RecoveryFeed implements FeedSink {
             region = members.get(random.nextInt(members.size())).usedRegion();
             startAgain();
         }
-        List<RunningNode> local = members.stream().filter(node -> node.usedRegion().equals(region)).toList();
+        List<RunningNode> local = members.stream()
+                .filter(node -> node.usedRegion().equals(region))
+                .toList();
         close();
         if (!local.isEmpty()) {
             RunningNode node = local.get(random.nextInt(local.size()));

@@ -1,16 +1,15 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.ring.Region;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.api.http.admin.SimHealth;
-import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +19,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +32,13 @@ final class RecoveryOperator {
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 6;
     private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Pattern RESIZE = Pattern.compile("plan region set (\\S+) --n (\\d)");
 
     private final Cluster cluster;
     private final Randomness random;
     private final boolean plansFirst;
     private final boolean oneAtATime;
-private final boolean rebuildsRegions;
+    private final boolean rebuildsRegions;
     private final List<String> commands = new ArrayList<>();
     private long plannedNanos;
     private boolean planFailed;
@@ -46,7 +48,7 @@ private final boolean rebuildsRegions;
         this.random = random;
         this.plansFirst = random.nextInt(2) == 0;
         this.oneAtATime = random.nextInt(4) == 0;
-this.rebuildsRegions = random.nextInt(4) > 0;
+        this.rebuildsRegions = random.nextInt(4) > 0;
     }
 
     /** Returns the newest ring of any running node. */
@@ -75,14 +77,14 @@ this.rebuildsRegions = random.nextInt(4) > 0;
     /** Commits a plan that adds, removes or replaces nodes or changes N in one region, and does not wait for its moves. */
     void changeRing() throws IOException {
         Ring ring = ring();
-Region region = ring.regions().all().get(random.nextInt(ring.regions().size()));
-List<Member> active = ring.members().activeIn(region.id());
+        Region region = ring.regions().all().get(random.nextInt(ring.regions().size()));
+        List<Member> active = ring.members().activeIn(region.id());
         String chosen = active.get(random.nextInt(active.size())).name();
         int draw = random.nextInt(cluster.shape().hasRegions() ? 5 : 4);
         List<PlanEdit> edits = new ArrayList<>();
         if (draw == 4) {
-edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())));
-} else if (draw == 0 && active.size() > MIN_MEMBERS) {
+            edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())));
+        } else if (draw == 0 && active.size() > MIN_MEMBERS) {
             edits.add(new PlanEdit.Leave(chosen));
         } else if (draw == 1 || active.size() >= MAX_MEMBERS) {
             edits.add(new PlanEdit.Replace(chosen, newNode(region.id()).toString()));
@@ -105,30 +107,50 @@ edits.add(new PlanEdit.Replicas(region.name(), 1 + random.nextInt(active.size())
         List<String> advised = SimHealth.advisedAsLost(anyMember().node(), strongMajorityLost);
         boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > PATIENCE.toNanos();
         Region destroyed = destroyedRegion();
-if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
-    drop(destroyed.name());
-} else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
+        if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
+            drop(destroyed.name());
+        } else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
             planFailed = false;
             note("recover " + advised, ask(anyMember(), (plans, then) -> plans.recover(advised, then)));
         } else if (!unplanned.isEmpty()) {
             List<PlanEdit> edits = new ArrayList<>();
-            for (Member lost : oneAtATime ? unplanned.subList(0, 1) : unplanned) {
+            for (Member lost : ofOnePlan(unplanned)) {
                 edits.add(
-                        random.nextInt(2) == 0 && destroyed == null ? new PlanEdit.Leave(lost.name())
-                                : new PlanEdit.Replace(lost.name(), newNode(lost.region()).toString()));
+                        random.nextInt(2) == 0 && destroyed == null
+                                ? new PlanEdit.Leave(lost.name())
+                                : new PlanEdit.Replace(
+                                        lost.name(), newNode(lost.region()).toString()));
             }
             planFailed = !commit(edits);
             plannedNanos = cluster.simulation().loop().nowNanos();
         } else if (strongMajorityLost
                 && SimHealth.advisesAcceptingALoss(anyMember().node())) {
             note("recover", ask(anyMember(), (plans, then) -> plans.recover(List.of(), then)));
+        } else {
+            Matcher advice = RESIZE.matcher(
+                    String.join("\n", SimHealth.reasons(anyMember().node())));
+            if (advice.find()) {
+                commit(List.of(new PlanEdit.Replicas(advice.group(1), Integer.parseInt(advice.group(2)))));
+            }
         }
+    }
+
+    /** A plan changes only one region. */
+    private List<Member> ofOnePlan(List<Member> unplanned) {
+        int region = unplanned.get(random.nextInt(unplanned.size())).region();
+        return unplanned.stream()
+                .filter(member -> member.region() == region)
+                .limit(oneAtATime ? 1 : unplanned.size())
+                .toList();
     }
 
     /** Returns a region without any running member, or {@code null}. */
     private @Nullable Region destroyedRegion() {
         List<String> running = members().stream().map(RunningNode::usedRegion).toList();
-        return ring().regions().all().stream().filter(region -> !running.contains(region.name())).findFirst().orElse(null);
+        return ring().regions().all().stream()
+                .filter(region -> !running.contains(region.name()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Removes a destroyed region with the command that the health reasons advise. */
@@ -150,7 +172,10 @@ if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())
                 .filter(member -> !running.contains(member.id()))
                 .filter(member -> member.activeInRing()
                         || IntStream.range(0, ring.shape().partitions().count())
-                                .anyMatch(p -> ring.ownership().intended(p).contains(member.index())))
+                                .anyMatch(p -> ring.in(member.region())
+                                        .ownership()
+                                        .intended(p)
+                                        .contains(member.index())))
                 .toList();
     }
 
@@ -204,8 +229,9 @@ if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())
     List<String> unfinished() {
         Ring ring = ring();
         List<String> found = new ArrayList<>();
-        ring.regions().all().stream().filter(region -> region.ownership().pending() > 0)
-.forEach(region -> found.add(StuckMoves.describe(cluster, ring.in(region.id()))));
+        ring.regions().all().stream()
+                .filter(region -> region.ownership().pending() > 0)
+                .forEach(region -> found.add(StuckMoves.describe(cluster, ring.in(region.id()))));
         ring.members().all().stream()
                 .filter(member -> !member.activeInRing())
                 .forEach(member -> found.add(member.name() + " is " + member.state()));

@@ -1,12 +1,10 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.ring.Epoch;
-import java.util.HashMap;
-import io.gramme.chaos.regions.RefillCheck;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.SurvivorCheck;
+import io.gramme.chaos.regions.RefillCheck;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.app.SimSnapshots;
 import io.gramme.node.base.runtime.Randomness;
@@ -16,12 +14,14 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,17 +44,17 @@ final class RecoveryPhase {
     private static final Duration RECOVERY = Duration.ofMinutes(8);
     private static final Duration REPAIR = Duration.ofMinutes(2);
     private static final int REPORTED = 6;
-private static final String BUCKET = "recovery";
-private static final Duration LOOK = Duration.ofMillis(250);
+    private static final String BUCKET = "recovery";
+    private static final Duration LOOK = Duration.ofMillis(250);
 
     private final Cluster cluster;
     private final Faults faults;
     private final Randomness random;
     private final RecoveryOperator operator;
     private final SurvivorCheck check;
-private final RefillCheck refills;
-private final RecoveryDocuments documents;
-private final RecoveryFeed feed = new RecoveryFeed(BUCKET);
+    private final RefillCheck refills;
+    private final RecoveryDocuments documents;
+    private final RecoveryFeed feed = new RecoveryFeed(BUCKET);
     private final StrongTraffic strong;
     private final Map<Key, CausalContext> deletable = new LinkedHashMap<>();
     private int keys;
@@ -66,8 +66,8 @@ private final RecoveryFeed feed = new RecoveryFeed(BUCKET);
         this.random = random;
         this.operator = new RecoveryOperator(cluster, random.fork("operator"));
         this.check = new SurvivorCheck(cluster);
-this.refills = new RefillCheck(cluster);
-this.documents = new RecoveryDocuments(cluster, random.fork("documents"));
+        this.refills = new RefillCheck(cluster);
+        this.documents = new RecoveryDocuments(cluster, random.fork("documents"));
     }
 
     /** Runs the phase on a healthy cluster and returns the violations, one line each. */
@@ -83,12 +83,12 @@ this.documents = new RecoveryDocuments(cluster, random.fork("documents"));
             changeRing();
         }
         refills.beforeLoss(operator.ring(), check.changes());
-lose(1 + random.nextInt(Math.max(1, operator.members().size() - 1)));
+        lose(1 + random.nextInt(Math.max(1, operator.members().size() - 1)));
         if (random.nextInt(4) == 0) {
             loseAnotherDuringRecovery();
         }
         List<String> problems = verify();
-feed.close();
+        feed.close();
         if (!problems.isEmpty()) {
             problems.add("the recovery phase was " + operator.commands());
         }
@@ -106,7 +106,10 @@ feed.close();
         write();
         int stage = random.nextInt(3);
         if (stage > 0) {
-            cluster.runUntil(DETECTION, () -> operator.ring().regions().all().stream().allMatch(region -> region.ownership().pending() == 0));
+            cluster.runUntil(
+                    DETECTION,
+                    () -> operator.ring().regions().all().stream()
+                            .allMatch(region -> region.ownership().pending() == 0));
         }
         cluster.run(Duration.ofMillis(random.nextInt(stage == 2 ? 15_000 : 2_000)));
         if (away != null) {
@@ -124,7 +127,9 @@ feed.close();
         }
         for (int i = 0; i < WRITES_PER_ROUND; i++) {
             strong.turn();
-if (i % 4 == 0) { useDocumentsAndFeed(); }
+            if (i % 4 == 0) {
+                useDocumentsAndFeed();
+            }
             Key key = Key.of(BUCKET, "k" + keys++);
             if (cluster.await(cluster.write(numberOf(anyMember()), key, "v", null))
                     instanceof WriteResult.Written written) {
@@ -160,13 +165,14 @@ if (i % 4 == 0) { useDocumentsAndFeed(); }
         RunningNode spared = safe.get(random.nextInt(safe.size()));
         survivors.remove(spared);
         List<RunningNode> lost = draw(count, survivors);
-survivors.removeAll(lost);
-survivors.add(spared);
+        survivors.removeAll(lost);
+        survivors.add(spared);
         int fate = random.nextInt(5);
         Map<RunningNode, SimFiles> restored =
                 snapshots(fate == 0 ? survivors : fate == 1 ? List.of(spared) : List.of());
         String loss = "lost " + names(lost) + " at epoch " + operator.ring().epoch();
-        strong.onDisksLost(operator.ring().atHome(),
+        strong.onDisksLost(
+                operator.ring().atHome(),
                 Stream.concat(lost.stream(), restored.keySet().stream())
                         .map(RunningNode::id)
                         .toList());
@@ -192,7 +198,8 @@ survivors.add(spared);
         boolean oneRegion = random.nextInt(2) == 0;
         while (drawn.size() < count && !left.isEmpty()) {
             drawn.add(left.remove(random.nextInt(left.size())));
-            left.removeIf(node -> oneRegion && !node.region().equals(drawn.get(0).region()));
+            left.removeIf(
+                    node -> oneRegion && !node.region().equals(drawn.get(0).region()));
         }
         return drawn;
     }
@@ -202,14 +209,21 @@ survivors.add(spared);
         return node.records(0) != null
                 && ring.members().byId(node.id()).stream()
                         .anyMatch(member -> member.activeInRing()
-                                || ring.in(member.region()).ownership().current().loads(Member.MAX_INDICES)[member.index()] > 0);
+                                || ring.in(member.region())
+                                                .ownership()
+                                                .current()
+                                                .loads(Member.MAX_INDICES)[member.index()]
+                                        > 0);
     }
 
     /** Takes snapshots and returns the restored disks; none if the ring changed meanwhile. */
     private Map<RunningNode, SimFiles> snapshots(List<RunningNode> nodes) {
         Map<RunningNode, SimFiles> disks = new LinkedHashMap<>();
         Ring ring = operator.ring();
-        if (!nodes.stream().allMatch(node -> node.records(0) != null && node.ring() != null && ring.epoch().equals(node.ring().epoch()))) {
+        if (!nodes.stream()
+                .allMatch(node -> node.records(0) != null
+                        && node.ring() != null
+                        && ring.epoch().equals(node.ring().epoch()))) {
             return disks;
         }
         List<List<String>> begun =
@@ -272,22 +286,22 @@ survivors.add(spared);
         }
         List<String> problems = await("the recovery has not ended", Duration.ZERO, operator::unfinished);
         problems.addAll(await("a region was not refilled first", Duration.ZERO, refills::problems));
-if (problems.isEmpty()) {
+        if (problems.isEmpty()) {
             problems = await("surviving data is lost", REPAIR, check::unrepaired);
         }
         if (problems.isEmpty()) {
             problems = await("not every key is served", REPAIR, () -> check.unserved(numberOf(anyMember())));
         }
         if (problems.isEmpty()) {
-problems = await("a counter is wrong", REPAIR, () -> documents.miscounted(numberOf(anyMember())));
-}
-if (problems.isEmpty()) {
-problems = await("the feed has not delivered every surviving change", REPAIR, () -> {
-feed.connect(operator.ring(), operator.members(), random);
-return feed.undelivered(check.survivingChanges());
-});
-}
-if (problems.isEmpty()) {
+            problems = await("a counter is wrong", REPAIR, () -> documents.miscounted(numberOf(anyMember())));
+        }
+        if (problems.isEmpty()) {
+            problems = await("the feed has not delivered every surviving change", REPAIR, () -> {
+                feed.connect(operator.ring(), operator.members(), random);
+                return feed.undelivered(check.survivingChanges());
+            });
+        }
+        if (problems.isEmpty()) {
             strong.checkRecovered();
         }
         return problems;

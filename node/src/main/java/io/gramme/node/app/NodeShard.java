@@ -377,7 +377,13 @@ final class NodeShard {
     private void openRebalancer(OpenStore store, ShardRebalancer moves) {
         LedgerImporter ledger = (key, hash, payload) -> purge.adopt(store.records(), key, hash, payload);
         moves.open(new TransferStore(
-                store.records(), store.trees(), ledger, ShardAdapters.horizons(horizon), trust, strong()::isWitness));
+                store.records(),
+                store.trees(),
+                ledger,
+                ShardAdapters.horizons(horizon),
+                trust,
+                strong()::isWitness,
+                config.replication().w().orElse(Integer.MAX_VALUE)));
     }
 
     private void openCoordinator(OpenStore store, ShardRebalancer moves) {

@@ -6,6 +6,7 @@ import io.gramme.node.base.config.GrammeConfig;
 import io.gramme.node.base.requests.NodeRequests;
 import io.gramme.node.cluster.clocks.ClockSkewMonitor;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.Coordinator;
@@ -86,6 +87,7 @@ final class NodeShards {
                                 shard.trust(), shard.loop().loop()))
                         .toList(),
                 doubts);
+        trust.onUntrusted(any -> membership.onCondition(Condition.UNTRUSTED, any));
         this.repair = new NodeRepair(
                 new NodeRepair.Ports(
                         ports.loops(),

@@ -17,7 +17,8 @@ final class RegionWiring {
         ShardRegions.Settings settings = ShardRegions.Settings.of(
                 config.regions().throttleBytesPerSecond(),
                 config.repair().interval(),
-                node.ports().shards().size());
+                node.ports().shards().size(),
+                writeQuorum(config));
         return new ShardRegions(ports(node, number, "rounds " + number), parts, settings, own);
     }
 
@@ -31,7 +32,11 @@ final class RegionWiring {
                         new RingProposer(node.ring(), node.register(), node.membership(), node.board())),
                 node.shards.all().stream().map(NodeShard::regions).toList(),
                 new SavedReports(savedReports, NodeDisk.Cell.LAG_REPORTS.writer(node.ports)),
-                config.replication().w().orElse(Integer.MAX_VALUE));
+                writeQuorum(config));
+    }
+
+    private static int writeQuorum(GrammeConfig config) {
+        return config.replication().w().orElse(Integer.MAX_VALUE);
     }
 
     private static RegionPorts ports(NodeShard.Shared node, int shard, String name) {

@@ -1,27 +1,32 @@
 package io.gramme.node.app;
 
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.ring.plan.Edit;
-import java.util.stream.IntStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.gramme.node.base.runtime.sim.SimFiles;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
 /** A region that has lost the owners of a partition gets their data from the other regions. Node 0 is in eu. */
 class RegionRefillSimTest {
     private static final Duration DETECTION = Duration.ofSeconds(40);
-    private static final List<String> KEYS = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
+    private static final List<String> KEYS =
+            IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
 
     private RegionKeys keys;
     private RegionScene scene;
     private RegionReplicas replicas;
 
     private void found(String layout, int n) {
-        keys = new RegionKeys(layout, "replication.partitions", "4", "replication.n", Integer.toString(n), "repair.interval", "10h");
+        keys = new RegionKeys(
+                layout, "replication.partitions", "4", "replication.n", Integer.toString(n), "repair.interval", "10h");
         scene = keys.scene;
         replicas = new RegionReplicas(scene);
         replicas.untilAllCaughtUp();
@@ -33,13 +38,15 @@ class RegionRefillSimTest {
 
     /** Stores the keys as if only these owners had acknowledged them. */
     private void plantOn(int... nodes) {
-        IntStream.of(nodes).forEach(node -> KEYS.forEach(key -> replicas.plant(node, key, RegionReplicas.foreignRecord())));
+        IntStream.of(nodes)
+                .forEach(node -> KEYS.forEach(key -> replicas.plant(node, key, RegionReplicas.foreignRecord())));
     }
 
     /** Starts a successor for each node, kills the nodes, and returns the edits that replace them. */
     private Edit[] lose(int... nodes) {
         Edit[] edits = IntStream.of(nodes)
-                .mapToObj(node -> new Edit.Replace(scene.ringIndex(node), scene.joining(scene.start(scene.spec(node).region))))
+                .mapToObj(node ->
+                        new Edit.Replace(scene.ringIndex(node), scene.joining(scene.start(scene.spec(node).region))))
                 .toArray(Edit[]::new);
         IntStream.of(nodes).forEach(scene.nodes::kill);
         scene.run(DETECTION);
@@ -76,7 +83,10 @@ class RegionRefillSimTest {
 
     private void assertRefusesReads(int node) {
         assertThat(keys.get(node, "k0").status()).isEqualTo(503);
-        assertThat(scene.http.data(node).request("PUT", "/v1/kv/b/k0", Map.of("If-None-Match", "*"), new byte[1]).status())
+        assertThat(scene.http
+                        .data(node)
+                        .request("PUT", "/v1/kv/b/k0", Map.of("If-None-Match", "*"), new byte[1])
+                        .status())
                 .isEqualTo(503);
     }
 
@@ -97,7 +107,8 @@ class RegionRefillSimTest {
         assertRefusesReads(6);
         assertThat(due("eu", "us")).isEqualTo(4);
         assertThat(replicas.lag(0, "us").millis()).isGreaterThan(30_000);
-        assertThat(scene.node(0).regions().missingSinceMillis(replicas.id("eu"))).isEmpty();
+        assertThat(scene.node(0).regions().missingSinceMillis(replicas.id("eu")))
+                .isEmpty();
         assertThat(health(0)).contains("region-refilling");
 
         IntStream.of(scene.in("eu")).forEach(scene.nodes::resumeBackground);
@@ -110,8 +121,11 @@ class RegionRefillSimTest {
     void refillsTheOnlyOwnerWithSeveralPagesAndThePurgeLedger() {
         found("eu:2,us:2", 1);
         KEYS.forEach(key -> keys.put(0, key + "?regions=each", "v".repeat(400_000)));
-        String purged = IntStream.range(0, 99).mapToObj(i -> "p" + i)
-                .filter(key -> replicas.owners("us", key)[0] == 3).findFirst().orElseThrow();
+        String purged = IntStream.range(0, 99)
+                .mapToObj(i -> "p" + i)
+                .filter(key -> replicas.owners("us", key)[0] == 3)
+                .findFirst()
+                .orElseThrow();
         keys.put(0, purged, "v");
         keys.delete(0, purged);
         keys.until("the key is purged", () -> keys.listing(purged, 0, 1, 3).size() == 2);
@@ -141,7 +155,11 @@ class RegionRefillSimTest {
         scene.run(DETECTION);
         plantOn(0, 1);
 
-        scene.commit(0, new Edit.Leave(scene.ringIndex(4)), new Edit.Leave(scene.ringIndex(5)), new Edit.Replicas(replicas.id("us"), 1));
+        scene.commit(
+                0,
+                new Edit.Leave(scene.ringIndex(4)),
+                new Edit.Leave(scene.ringIndex(5)),
+                new Edit.Replicas(replicas.id("us"), 1));
 
         untilServed(3);
     }
@@ -161,7 +179,20 @@ class RegionRefillSimTest {
 
         scene.commit(desk, new Edit.RemoveRegion(replicas.id("us"), true));
 
-        scene.http.await("the partition starts empty", () -> keys.get(desk, "k0").status(), status -> status == 404);
+        scene.http.await(
+                "the partition starts empty", () -> keys.get(desk, "k0").status(), status -> status == 404);
+    }
+
+    @Test
+    void advisesARecoveryIfALostRegionAndDeadVotersElsewhereLeaveNoMajority() {
+        found("eu:3,us:2", 3);
+        IntStream.of(2, 3, 4).forEach(scene.nodes::kill);
+        scene.run(DETECTION);
+
+        assertThat(health(0))
+                .contains("gramme cluster recover --lost-region us")
+                .doesNotContain("plan region remove");
+        recover(0, "{'lostRegion':'us'}");
     }
 
     @Test
@@ -175,7 +206,7 @@ class RegionRefillSimTest {
 
         recover(desk, "{'lost':['n" + (inEurope + 1) + "','n" + (inAmerica + 1) + "']}");
         scene.run(Duration.ofSeconds(5));
-        scene.commit(desk, edits);
+        Stream.of(edits).forEach(edit -> scene.commit(desk, edit));
 
         scene.untilBalanced();
         assertThat(keys.get(4, "k0").status()).isEqualTo(404);
@@ -208,8 +239,11 @@ class RegionRefillSimTest {
         scene.run(DETECTION);
         assertThat(keys.get(2, "k0").status()).isEqualTo(503);
 
+        assertThat(health(2)).contains("n3 has restored or damaged partitions");
+
         scene.heal();
         untilServed(2);
+        scene.http.await("n3 is trusted", () -> health(0), text -> !text.contains("untrusted"));
     }
 
     @Test
@@ -225,6 +259,21 @@ class RegionRefillSimTest {
         untilServed(1);
         replicas.untilAllCaughtUp();
         assertThat(keys.get(0, "absent").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aDamagedOnlyOwnerAndARestoredOneDoNotWaitForEachOther() throws Exception {
+        found("eu:1,us:1", 1);
+        SimFiles backup = scene.nodes.backUp(1);
+        putEverywhere();
+        scene.nodes.kill(1);
+        damage(0);
+
+        scene.nodes.replaceDisk(1, backup);
+        scene.http.launch(1);
+        scene.run(Duration.ofSeconds(1));
+
+        untilServed(1);
     }
 
     private void damage(int node) {

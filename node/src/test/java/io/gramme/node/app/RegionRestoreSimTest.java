@@ -116,11 +116,16 @@ class RegionRestoreSimTest {
     }
 
     @Test
-    void twoRestoredNodesDoNotConfirmEachOthersRecordsAndNeedNoOtherRegion() throws Exception {
+    void twoRestoredNodesDoNotConfirmEachOthersRecordsEvenWhileCutOff() throws Exception {
         backUpAndMoveOn("eu:3,us:3");
         scene.cut("us");
 
         restore(3, 4);
+        keys.until(
+                "the purged key is quarantined",
+                () -> keys.holders("purged", all).isEmpty());
+        // They may have been the only owners in their region that had stored a write.
+        scene.heal();
 
         untilTrustedWithoutOldReads(3, 4);
         assertThat(keys.get(3, "newer").text()).isEqualTo("new");

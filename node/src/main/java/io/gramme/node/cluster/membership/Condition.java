@@ -29,7 +29,9 @@ public enum Condition {
     /** The node may have lost votes on strong keys, and does not vote in some partitions until it has rejoined them. */
     STRONG_REJOINING("strong-rejoining", MemberFlag.STRONG_REJOINING),
     /** Too few owners vote for the node to rejoin some partitions, so it waits for {@code cluster recover}. */
-    STRONG_NEEDS_RECOVERY("strong-needs-recovery", MemberFlag.STRONG_NEEDS_RECOVERY);
+    STRONG_NEEDS_RECOVERY("strong-needs-recovery", MemberFlag.STRONG_NEEDS_RECOVERY),
+    /** The node has restored or damaged partitions, which do not fully count in quorums yet. */
+    UNTRUSTED("untrusted", MemberFlag.UNTRUSTED);
 
     private final String text;
     private final MemberFlag flag;

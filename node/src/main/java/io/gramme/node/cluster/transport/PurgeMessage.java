@@ -211,11 +211,6 @@ public sealed interface PurgeMessage extends Message {
             this.code = code;
         }
 
-        /** Whether the copy is from a backup. */
-        public boolean isRestored() {
-            return this == CHECKED || this == UNCHECKED;
-        }
-
         /** The wire code, 0..255. */
         public int code() {
             return code;

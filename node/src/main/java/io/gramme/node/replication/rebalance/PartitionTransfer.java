@@ -8,6 +8,7 @@ import io.gramme.node.cluster.transport.TransferMessage.PageKind;
 import io.gramme.node.cluster.transport.TransferMessage.Proof;
 import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
 import io.gramme.node.replication.rebalance.PartitionRole.Cursor;
+import io.gramme.node.replication.restore.Refill;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Copies one partition from its current owners. It waits until every live member uses the ring that set the target
  * replica set, streams from one owner using a durable cursor, and then compares Merkle trees with every live owner
  * until each comparison is clean. An owner that comes up later is compared too, and one that accepted missed writes is
- * compared again. If all owners were declared lost, there is nothing to copy.
+ * compared again. If all owners were declared lost, there is nothing to copy. With several regions, a
+ * {@link RemoteRefill} then supplies the writes that these owners may lack.
  *
  * <p>It never ends by itself; a switch or a change of the target replica set ends it. Confined to the shard's event
  * loop.
@@ -43,6 +45,8 @@ final class PartitionTransfer {
     private final Set<Integer> voting = new HashSet<>();
 
     private final Set<Integer> ledgersCopied = new HashSet<>();
+    private final Refill refill;
+    private boolean refilled;
     private State state = State.WAITING;
     private @Nullable TransferVerification check;
     private long restUntilMillis;
@@ -90,6 +94,7 @@ final class PartitionTransfer {
         this.partition = partition;
         this.attempt = attempt;
         this.streams = streams;
+        this.refill = new RemoteRefill(ports, parts.store(), partition, proofs::containsKey, () -> state == State.OVER);
     }
 
     int partition() {
@@ -159,7 +164,7 @@ final class PartitionTransfer {
             proofs.keySet().retainAll(voting);
             rest(State.WAITING);
         } else if (next == null) {
-            rest(State.CHECKED);
+            conclude();
         } else if (!isRingKnownToWitnesses()) {
             rest(State.WAITING);
         } else if (copies && !ledgersCopied.contains(next.node())) {
@@ -167,6 +172,22 @@ final class PartitionTransfer {
         } else {
             compare(next);
         }
+    }
+
+    private void conclude() {
+        if (refilled || !RemoteRefill.appliesTo(parts.members().owners().ring())) {
+            rest(State.CHECKED);
+            return;
+        }
+        state = State.CHECKING;
+        refill.attempt(complete -> {
+            refilled = complete;
+            if (state == State.CHECKING && complete) {
+                onStreamed();
+            } else if (state == State.CHECKING) {
+                rest(State.WAITING);
+            }
+        });
     }
 
     /**

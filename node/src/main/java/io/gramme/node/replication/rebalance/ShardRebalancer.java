@@ -71,6 +71,9 @@ public final class ShardRebalancer {
     public void open(TransferStore newStore) {
         boolean first = store == null;
         store = newStore;
+        newStore.trust()
+                .refillWith(partition -> new RemoteRefill(
+                        ports, newStore, partition, owner -> members.owners().isUp(owner), () -> stopped));
         if (!first) {
             transfers.values().forEach(PartitionTransfer::abandon);
             transfers.clear();

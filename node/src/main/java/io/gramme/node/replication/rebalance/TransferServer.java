@@ -124,7 +124,11 @@ final class TransferServer {
                 ask.kind(),
                 ask.leaf(),
                 ask.after(),
-                Math.min(ask.maxBytes(), ports.pacing().stepBytes()));
+                Math.min(
+                        ask.maxBytes(),
+                        isRemote(responder)
+                                ? RemoteRefill.MAX_PAGE_BYTES
+                                : ports.pacing().stepBytes()));
         long estimate = bytesAhead(open, step);
         boolean waits = whenReady(estimate, step, () -> {
             // The ring may have changed meanwhile.
@@ -139,6 +143,11 @@ final class TransferServer {
         if (!waits) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         }
+    }
+
+    private boolean isRemote(Responder responder) {
+        Ring ring = Invariants.present(ports.views().current().ring(), "admitted");
+        return ring.members().byId(responder.from()).stream().anyMatch(member -> !ring.isLocal(member.index()));
     }
 
     /** Waits for the budget, and then for the records of the page to be in the page cache. */

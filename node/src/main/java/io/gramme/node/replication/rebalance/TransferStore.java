@@ -9,6 +9,7 @@ import java.util.function.IntPredicate;
  * The shard's storage that rebalancing uses once this node is a ring member.
  *
  * @param votes whether this node counts in the quorums of a partition's strong keys
+ * @param writeQuorum the configured W, or a larger number if it is a majority
  */
 public record TransferStore(
         RecordStore records,
@@ -16,4 +17,5 @@ public record TransferStore(
         LedgerImporter ledger,
         PurgeHorizons horizons,
         ShardTrust trust,
-        IntPredicate votes) {}
+        IntPredicate votes,
+        int writeQuorum) {}

@@ -148,9 +148,13 @@ public final class NodeRegions {
         NodeReport last = reports.get(node);
         NodeReport recent = last == null || last.isSaved() ? null : last;
         takenOver.add(node);
+        onShards(shard -> shard.takeOver(recent));
+    }
+
+    private void onShards(Consumer<ShardRegions> task) {
         for (int i = 0; i < shards.size(); i++) {
             ShardRegions shard = shards.get(i);
-            ports.loops().get(i).execute(() -> shard.takeOver(recent));
+            ports.loops().get(i).execute(() -> task.accept(shard));
         }
     }
 
@@ -201,6 +205,10 @@ public final class NodeRegions {
                 && last.report().process() != report.report().process();
         if (restarted && ring != null && ring.isLocal(node) && !takenOver.contains(node)) {
             takeOver(node);
+        }
+        if (restarted && ring != null && !ring.isLocal(node)) {
+            int region = ring.seenBy(node).region().id();
+            onShards(shard -> shard.onRestartIn(region));
         }
         takenOver.remove(node);
         failedAsks.remove(node);

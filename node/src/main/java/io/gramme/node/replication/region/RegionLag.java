@@ -8,7 +8,7 @@ package io.gramme.node.replication.region;
  * @param completeUntilMillis every write that was coordinated before this time, by this node's wall clock, is in the
  *     other region; 0 if no such time is known yet
  * @param reportedMillisAgo the age of the oldest report that these numbers come from
- * @param partial whether a member's report is missing, so that the true lag may be higher
+ * @param partial whether a member's report is missing or outdated, so that the true lag may be higher
  */
 public record RegionLag(
         long millis, int partitionsDue, long completeUntilMillis, long reportedMillisAgo, boolean partial) {}

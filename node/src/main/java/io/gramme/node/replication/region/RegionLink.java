@@ -5,6 +5,7 @@ import io.gramme.node.base.metrics.RegionMetrics.Traffic;
 import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.OwnerLoss;
 import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import io.gramme.node.cluster.transport.RoundMessage.MarkDue;
 import io.gramme.node.replication.coordinator.relay.RelayLog;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ final class RegionLink {
     private final Map<Integer, Long> avoidedUntil = new HashMap<>();
     private final Map<Integer, PushRound> rounds = new TreeMap<>();
     private @Nullable PartitionContents contents;
+    private List<Integer> abandoned = List.of();
     private int running;
 
     /** What all links of a shard share. */
@@ -118,6 +121,30 @@ final class RegionLink {
     void onMemberBack() {
         avoidedUntil.clear();
         backlog.retryAt(ports.nowMillis() + SETTLE_MILLIS);
+    }
+
+    /**
+     * Marks the partitions when the region has abandoned another member. Where it has lost a write quorum, a write of any
+     * age may be missing.
+     */
+    void onLosses(OwnerLiveness liveness, IntStream owned) {
+        OwnerLoss loss = new OwnerLoss(liveness, shared.settings.writeQuorum());
+        Region remote = liveness.ring().regions().byId(region);
+        List<Integer> before = abandoned;
+        abandoned = liveness.ring().members().in(region).stream()
+                .map(Member::index)
+                .filter(loss::isAbandoned)
+                .toList();
+        if (remote == null || before.containsAll(abandoned)) {
+            return;
+        }
+        use(contents);
+        owned.forEach(partition -> {
+            backlog.mark(partition, ports.nowMillis());
+            if (loss.needsRefill(remote, partition)) {
+                backlog.neverPushed(partition);
+            }
+        });
     }
 
     /** Starts rounds and handovers until the limit is reached or none is possible. */

@@ -1,6 +1,8 @@
 package io.gramme.node.replication.region;
 
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.OwnerLoss;
 import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
@@ -36,7 +38,7 @@ public final class RegionStatus {
 
     /** Returns this node's lag towards a region, or {@code null} for its own, a leaving or an unknown region. */
     public @Nullable RegionLag ownLag(int to) {
-        return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), to);
+        return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), to, new BitSet());
     }
 
     /**
@@ -63,7 +65,38 @@ public final class RegionStatus {
         return combine(
                 known,
                 members.stream().filter(node -> !takenOver.contains(node)).toList(),
-                to);
+                to,
+                toRefill(to));
+    }
+
+    /** Returns the partitions that have lost their owners in a region. They count as due until they have moved. */
+    public BitSet toRefill(int regionId) {
+        BitSet partitions = new BitSet();
+        Region region = reports == null ? null : reports.ring().regions().byId(regionId);
+        if (reports != null && region != null) {
+            OwnerLoss loss = loss(reports);
+            IntStream.range(0, reports.ring().shape().partitions().count())
+                    .filter(partition -> loss.needsRefill(region, partition))
+                    .forEach(partitions::set);
+        }
+        return partitions;
+    }
+
+    /** Returns the indices of the members of other regions that are down, and that a region's refill waits for. */
+    public List<Integer> awaitedByRefill(int regionId) {
+        Reports known = reports;
+        Region region = known == null ? null : known.ring().regions().byId(regionId);
+        return known == null || region == null
+                ? List.of()
+                : toRefill(regionId).stream()
+                        .flatMap(partition -> loss(known).awaited(region, partition))
+                        .distinct()
+                        .boxed()
+                        .toList();
+    }
+
+    private OwnerLoss loss(Reports known) {
+        return new OwnerLoss(new OwnerLiveness(known.view(), known.ring()), writeQuorum);
     }
 
     private static boolean isTakenOver(int node, List<NodeReport> ofOthers) {
@@ -178,21 +211,28 @@ public final class RegionStatus {
                 .toList();
     }
 
-    private static @Nullable RegionLag combine(Reports known, List<Integer> nodes, int to) {
+    /** Whether a member has yet to learn that a region was removed, which will make all its partitions due. */
+    private static boolean predatesARemoval(Reports known, NodeReport last) {
+        return known.ring().epoch().isAfter(last.report().epoch())
+                && last.report().lags().stream()
+                        .anyMatch(lag -> known.ring().regions().byId(lag.region()) == null);
+    }
+
+    /** @param due the partitions that are due whatever the reports state; is modified */
+    private static @Nullable RegionLag combine(Reports known, List<Integer> nodes, int to, BitSet due) {
         List<NodeReport> all = reporting(known, nodes, to);
         long millis = 0;
         long completeUntil = Long.MAX_VALUE;
         long oldest = 0;
-        BitSet due = new BitSet();
+        boolean partial = all.size() < nodes.size();
         for (NodeReport last : all) {
             Lag lag = Invariants.present(last.report().towards(to), "the report has no lag towards the region");
             millis = Math.max(millis, lag.millis() + (known.isOverdue(last) ? known.ageMillis(last) : 0));
             completeUntil = Math.min(completeUntil, last.completeUntilMillis(to));
             oldest = Math.max(oldest, known.ageMillis(last));
             due.or(lag.due());
+            partial |= predatesARemoval(known, last);
         }
-        return all.isEmpty()
-                ? null
-                : new RegionLag(millis, due.cardinality(), completeUntil, oldest, all.size() < nodes.size());
+        return all.isEmpty() ? null : new RegionLag(millis, due.cardinality(), completeUntil, oldest, partial);
     }
 }

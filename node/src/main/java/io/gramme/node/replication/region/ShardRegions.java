@@ -16,6 +16,7 @@ import io.gramme.node.replication.restore.RegionPushes;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage.Cursor;
+import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.node.store.storage.Trees;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Region;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A missed relay is the usual cause. But a coordinator can acknowledge a write and die before its relay leaves, and
  * then no node knows of the miss. An owner therefore also marks a partition when it starts or gains the partition, when
  * a member of its region dies or restarts, and when a hint or a former owner brings it a new version. When a region is
- * removed, the others push to each other, because each may have received different writes from it.
+ * removed, the others push to each other, because each may have received different writes from it. A region
+ * that restarts or abandons a member is pushed to as well, because it may have lost writes that it acknowledged.
  */
 public final class ShardRegions implements RelayLog, RegionPushes {
     private static final long TICK_MILLIS = 500;
@@ -67,11 +69,13 @@ public final class ShardRegions implements RelayLog, RegionPushes {
      * A shard's limits.
      *
      * @param intervalMillis the time within which each partition is pushed even if it is not due
+     * @param writeQuorum the configured W, or a larger number if it is a majority
      */
-    public record Settings(long bytesPerSecond, int rounds, long intervalMillis) {
+    public record Settings(long bytesPerSecond, int rounds, long intervalMillis, int writeQuorum) {
         /** Divides a node's rate and rounds among its shards. */
-        public static Settings of(long nodeBytesPerSecond, Duration interval, int shards) {
-            return new Settings(nodeBytesPerSecond / shards, Math.max(2, ROUNDS / shards), interval.toMillis());
+        public static Settings of(long nodeBytesPerSecond, Duration interval, int shards, int writeQuorum) {
+            return new Settings(
+                    nodeBytesPerSecond / shards, Math.max(2, ROUNDS / shards), interval.toMillis(), writeQuorum);
         }
     }
 
@@ -171,6 +175,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
                             && after.peer(member.index()).liveness().isPresent())) {
                 link.onMemberBack();
             }
+            link.onLosses(new OwnerLiveness(after, ring), owned());
         });
     }
 
@@ -273,6 +278,16 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     /** Marks all partitions after a member of this region has died or restarted, given its last report. */
     void takeOver(@Nullable NodeReport last) {
         markOwned(region -> since(last, region));
+        // A hint may be the only other copy of that member's write.
+        Arrays.stream(partitions)
+                .filter(partition -> contents != null && parts.owes(partition, node -> true))
+                .forEach(partition ->
+                        links.forEach((region, link) -> link.backlog.mark(partition, since(last, region))));
+    }
+
+    /** Marks all partitions after a member of another region has restarted, possibly without some of its data. */
+    void onRestartIn(int region) {
+        owned().forEach(partition -> markDue(partition, region));
     }
 
     private void markOwned(IntToLongFunction sinceByRegion) {

@@ -32,6 +32,7 @@ public final class NodeTrust {
     private final List<OfShard> shards;
     private final UntrustedPartitionStore doubts;
     private final byte[] left;
+    private Consumer<Boolean> onUntrusted = any -> {};
     private boolean damaged;
     private boolean fromSnapshot;
     private boolean hearing;
@@ -73,9 +74,19 @@ public final class NodeTrust {
         for (int i = 0; i < shards.size(); i++) {
             int number = i;
             OfShard shard = shards.get(i);
-            Consumer<byte[]> keep = encoded -> ports.control().execute(() -> doubts.keep(number, encoded));
+            Consumer<byte[]> keep = encoded -> ports.control().execute(() -> keep(number, encoded));
             shard.loop.execute(() -> shard.trust.restore(left, keep));
         }
+    }
+
+    private void keep(int shard, byte[] encoded) {
+        doubts.keep(shard, encoded);
+        onUntrusted.accept(doubts.hasUntrusted());
+    }
+
+    /** Sets the listener that receives whether any partition is untrusted. Call before {@link #begin}. */
+    public void onUntrusted(Consumer<Boolean> listener) {
+        onUntrusted = listener;
     }
 
     /** Stores the term before a ring of a later term can reach the disk, because one executor writes both. */

@@ -49,6 +49,7 @@ public final class ShardTrust implements ReplicaTrust {
     private final RestoredCheck restored;
     private final RegionRestore regions;
     private final PartitionSteps catchUp;
+    private final Refills refills = new Refills();
     /** The ledger copies in progress. A copy counts only if its token is still here when it ends. */
     private final Map<Source, Object> copying = new HashMap<>();
 
@@ -111,16 +112,50 @@ public final class ShardTrust implements ReplicaTrust {
         return ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
     }
 
-    /** Returns the checked partitions that wait for a push from another region. */
+    /** Returns the checked partitions that wait for data from another region. */
     private List<Integer> behind() {
         return trust.doubtful().stream()
-                .filter(partition -> regions.isBehind(partition) && !holdsBack(partition))
+                .filter(partition -> isBehind(partition) && !holdsBack(partition) && !stopped)
                 .toList();
+    }
+
+    /** A cluster that resumes from its backup has nothing newer anywhere. A new owner is refilled by its move. */
+    private boolean isBehind(int partition) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        return regions.isBehind(partition)
+                || (ring != null
+                        && ring.regions().isSeveral()
+                        && ring.isOwner(partition, view.selfIndex())
+                        && !(hasClusterResumed() && trust.level(partition) == Level.NOTHING)
+                        && !refills.isComplete(partition));
+    }
+
+    /** Sets the source of the refills that restored and damaged partitions need in a cluster of several regions. */
+    public void refillWith(IntFunction<Refill> factory) {
+        refills.with(factory);
+    }
+
+    private Check catchingUp(Check pushed) {
+        return (partition, onEnd) -> {
+            if (stopped || holdsBack(partition)) {
+                onEnd.accept(false);
+            } else if (regions.isBehind(partition)) {
+                pushed.start(partition, done -> {
+                    if (done) {
+                        refills.onPushed(partition);
+                    }
+                    onEnd.accept(done);
+                });
+            } else {
+                refills.attempt(partition, onEnd);
+            }
+        };
     }
 
     /** Whether exchanges within the region can make an untrusted partition complete. */
     private boolean mayRegainTrust(int partition) {
-        return !holdsBack(partition) && !regions.isBehind(partition);
+        return !holdsBack(partition) && !isBehind(partition);
     }
 
     /** Sets the listener for partitions that must be compared with their other owners soon. Call before use. */
@@ -132,7 +167,7 @@ public final class ShardTrust implements ReplicaTrust {
     public void open(RecordStore records, Hints hints, LedgerCopy copy) {
         ledgerCopy = copy;
         onView(ports.views().current());
-        catchUp.with(regions.catchingUp(copy));
+        catchUp.with(catchingUp(regions.catchingUp(copy)));
         restored.with(Check.inOrder(List.of(
                 new Rehash(records, ports.background(), () -> stopped),
                 regions.choosing(copy, partition -> KeySpaceRecords.holdsNone(records, partition)),
@@ -233,9 +268,10 @@ public final class ShardTrust implements ReplicaTrust {
     /** Marks all of the shard's partitions as untrusted until they are repaired. */
     void doubt(Level level) {
         copying.clear();
+        refills.reset();
         trust.doubt(partitions, level);
         if (level == Level.NO_ABSENCE && pushes != null) {
-            // With N = 1, or if all local owners lost a record, only the other regions still have it.
+            // This may have been the only owner in the region that had stored a record.
             Arrays.stream(partitions).forEach(pushes::requestPush);
         }
         begin();
@@ -293,9 +329,7 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     private void onChecked(int partition) {
-        if (regions.isBehind(partition)) {
-            catchUp.work();
-        }
+
         onDue.accept(partition);
         onView(ports.views().current());
     }
@@ -315,9 +349,7 @@ public final class ShardTrust implements ReplicaTrust {
     public void onRound(int partition, int peer) {
         Source source = new Source(partition, peer);
         Object token = new Object();
-        if (!trust.lacksRound(partition, peer)
-                || regions.isBehind(partition)
-                || copying.putIfAbsent(source, token) != null) {
+        if (!trust.lacksRound(partition, peer) || isBehind(partition) || copying.putIfAbsent(source, token) != null) {
             return;
         }
         copyLedger(partition, peer, copied -> {
@@ -355,6 +387,7 @@ public final class ShardTrust implements ReplicaTrust {
                 onDue.accept(partition);
             }
         }
+        catchUp.work();
         tellUntrusted();
     }
 

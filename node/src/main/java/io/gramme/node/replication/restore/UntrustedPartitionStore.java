@@ -27,9 +27,9 @@ final class UntrustedPartitionStore {
 
     /** Replaces a shard's encoded untrusted partitions. */
     void keep(int shard, byte[] encoded) {
-        boolean distrusted = isSuspectOrDead();
+        boolean distrusted = hasUntrusted();
         doubts.put(shard, encoded);
-        if (distrusted && !isSuspectOrDead() && isComplete()) {
+        if (distrusted && !hasUntrusted() && isComplete()) {
             term = 0;
         }
         write();
@@ -43,7 +43,7 @@ final class UntrustedPartitionStore {
         }
     }
 
-    private boolean isSuspectOrDead() {
+    boolean hasUntrusted() {
         return doubts.values().stream().anyMatch(each -> each.length > 0);
     }
 

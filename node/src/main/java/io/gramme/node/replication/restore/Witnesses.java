@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Neighbours that were restored from the same backup hold the same purged records, and would confirm them. Every
  * owner takes part in each purge, so the check needs one trusted owner, in any region. It goes without one only if all
- * regions were restored.
+ * regions were restored or damaged.
  *
  * @param nodes the owners to query
  * @param remote whether the trusted owners are in other regions, so that this region also lacks their newer writes
@@ -45,11 +45,10 @@ record Witnesses(List<Integer> nodes, boolean remote) {
 
         /** Silence proves nothing: a region that is cut off looks like one whose nodes did not return from a restore. */
         private boolean cannotVouch(Region region) {
-            boolean restored =
-                    owners(region).mapToObj(states::get).anyMatch(state -> state != null && state.isRestored());
+            boolean responded = owners(region).anyMatch(states::containsKey);
             return region.state() == RegionState.FILLING
                     || owners(region).allMatch(ring::isLost)
-                    || (restored && isComplete(region));
+                    || (responded && isComplete(region));
         }
 
         private List<Integer> respondents(IntPredicate selected) {
@@ -73,7 +72,10 @@ record Witnesses(List<Integer> nodes, boolean remote) {
             return new Witnesses(survey.checked(), true);
         }
         return others.stream().allMatch(survey::cannotVouch)
-                ? new Witnesses(survey.respondents(survey.ring::isLocal), false)
+                ? new Witnesses(
+                        survey.respondents(
+                                owner -> survey.ring.isLocal(owner) || survey.states.get(owner) == CopyState.DAMAGED),
+                        false)
                 : null;
     }
 }

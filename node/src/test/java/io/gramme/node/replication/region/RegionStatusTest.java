@@ -7,6 +7,7 @@ import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import io.gramme.node.cluster.transport.RoundMessage.LagReport;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
+import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -66,6 +67,15 @@ class RegionStatusTest {
         reportsNoLag(1, NOW, 3);
         reportsNoLag(2, NOW, 3);
         assertThat(status(2, 3).lag(US, EU).partial()).isFalse();
+    }
+
+    @Test
+    void theLagIsPartialUntilEveryMemberKnowsThatARegionWasRemoved() {
+        IntStream.of(1, 2).forEach(node -> reportsNoLag(node, NOW));
+        List<Lag> lags = List.of(new Lag(EU, 0, true, new BitSet()), new Lag(US + 1, 0, true, new BitSet()));
+        reports.put(3, new NodeReport(new LagReport(Epoch.NONE, 1, true, lags), NOW, NOW, 100));
+
+        assertThat(status(2).lag(US, EU).partial()).isTrue();
     }
 
     @Test

@@ -109,6 +109,8 @@ final class HealthReasons {
             case STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";
             case DISK_FULL ->
                 "rejects new values because its disk is full: free some space or inodes (see df -h and df -i), or use a larger disk";
+            case UNTRUSTED ->
+                "has restored or damaged partitions: they do not fully count in reads until it has completed them from the other owners";
             case SHARD_STUCK -> "is stalled: an event loop or its disk is not making progress";
             case RESTORED -> "is running on a restored disk and is waiting for its new generation";
             case CERTIFICATE_FILES ->
@@ -126,6 +128,8 @@ final class HealthReasons {
                 "gramme node compact " + name + " reclaims dead space; gramme node info " + name + " shows how much";
             case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
+            case UNTRUSTED ->
+                "gramme repair status shows them; start or replace any owners that are down, in all regions";
             case CERTIFICATE_FILES -> "gramme cluster events --node " + name + " --alarms";
             case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";

@@ -19,12 +19,14 @@ import java.util.stream.IntStream;
 final class RegionHealth {
     private static final String SHOW = "gramme cluster regions";
 
+    private final ClusterView view;
     private final Ring ring;
     private final ReplicationLag lag;
     private final List<Region> unreachable;
     private final boolean allServed;
 
     RegionHealth(ClusterView view, Ring ring, ReplicationLag lag) {
+        this.view = view;
         this.ring = ring;
         this.lag = lag;
         this.unreachable = unreachable(view, ring);
@@ -54,6 +56,12 @@ final class RegionHealth {
         List<HealthReason> reasons = new ArrayList<>();
         unreachable.forEach(region -> reasons.add(absence(region)));
         for (Region region : ring.regions().all()) {
+            int toRefill = isUnreachable(region.id())
+                    ? 0
+                    : lag.status().toRefill(region.id()).cardinality();
+            if (toRefill > 0) {
+                reasons.add(refilling(region, toRefill));
+            }
             // A filling region lags by design.
             String behind = region.isServing() ? behind(region) : "";
             if (!region.isServing()) {
@@ -91,11 +99,12 @@ final class RegionHealth {
                 : "gramme cluster recover --lost-region " + region.name();
     }
 
+    /** Voters of reachable regions may be down or restored as well. */
     private boolean canDecide() {
+        OwnerLiveness liveness = new OwnerLiveness(view, ring);
         return ring.group()
-                .outlives(ring.members().all().stream()
-                        .filter(this::covers)
-                        .map(Member::index)
+                .outlives(ring.group().nodes().stream()
+                        .filter(node -> !liveness.isUp(node) || view.voteless().contains(node))
                         .toList());
     }
 
@@ -123,6 +132,24 @@ final class RegionHealth {
                 isUnreachable(region.id())
                         ? "gramme cluster wait --for caught-up, once it is reachable again"
                         : SHOW + "; if the lag does not fall, check the link's bandwidth and regions.throttle");
+    }
+
+    private HealthReason refilling(Region region, int partitions) {
+        List<Integer> indices = lag.status().awaitedByRefill(region.id());
+        String awaited = ring.members().all().stream()
+                .filter(member -> indices.contains(member.index()))
+                .map(Member::name)
+                .collect(Collectors.joining(", "));
+        return new HealthReason(
+                region.name(),
+                "region-refilling",
+                region.name() + " has lost the owners of " + partitions
+                        + " partitions: their new owners serve them once they have fetched them from the other regions"
+                        + (awaited.isEmpty() ? "" : "; the refill waits for " + awaited),
+                awaited.isEmpty()
+                        ? "follow the advice for its lost nodes, then gramme cluster wait --for caught-up"
+                        : "start or reconnect " + awaited
+                                + "; if they are lost too, follow the advice for them or their region");
     }
 
     private HealthReason transition(Region region) {

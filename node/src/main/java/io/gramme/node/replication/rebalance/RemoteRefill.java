@@ -1,0 +1,230 @@
+package io.gramme.node.replication.rebalance;
+
+import io.gramme.node.base.background.Background;
+import io.gramme.node.base.runtime.Gather;
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.OwnerLoss;
+import io.gramme.node.cluster.transport.PurgeMessage.CopyState;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessReport;
+import io.gramme.node.cluster.transport.PurgeMessage.WitnessRequest;
+import io.gramme.node.cluster.transport.TransferMessage.Item;
+import io.gramme.node.cluster.transport.TransferMessage.Page;
+import io.gramme.node.cluster.transport.TransferMessage.PageKind;
+import io.gramme.node.cluster.transport.TransferMessage.TransferPageRequest;
+import io.gramme.node.replication.restore.Refill;
+import io.gramme.node.store.storage.ReplicaUse;
+import io.gramme.node.store.storage.Space;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import io.gramme.ring.Member;
+import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Ring;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+
+/**
+ * Fetches a partition from its owners in the other regions, if a write quorum of its local owners is down, restored or
+ * damaged. A move cannot switch before, and a restored or damaged copy does not become trusted. Both conditions are
+ * durable, so nothing is saved here. Confined to the shard's event loop.
+ *
+ * <p>It makes one pass over each source, because any of them may have missed a write. The pass reads pages of version
+ * hashes, and pages of records from the first key that differs. A later write has its own relay or due mark. A source
+ * need not be complete itself, so regions that have all lost a partition do not wait for each other.
+ */
+final class RemoteRefill implements Refill {
+    /** Each page costs a wide-area round trip, so pages grow to this size while they arrive promptly. */
+    static final int MAX_PAGE_BYTES = 8 * Background.SMALL_STEP_BYTES;
+
+    private static final long PROMPT_MILLIS = 1_000;
+
+    private final ShardRebalancePorts ports;
+    private final TransferStore store;
+    private final int partition;
+    private final IntPredicate compared;
+    private final BooleanSupplier abandoned;
+
+    /** The position in each source whose purge ledger has been copied. */
+    private final Map<Integer, PartitionRole.Cursor> cursors = new HashMap<>();
+
+    private int pageBytes = Background.SMALL_STEP_BYTES;
+    private Consumer<Boolean> onEnd = complete -> {};
+
+    /** @param compared whether the caller obtains the records of another local owner */
+    RemoteRefill(
+            ShardRebalancePorts ports,
+            TransferStore store,
+            int partition,
+            IntPredicate compared,
+            BooleanSupplier abandoned) {
+        this.ports = ports;
+        this.store = store;
+        this.partition = partition;
+        this.compared = compared;
+        this.abandoned = abandoned;
+    }
+
+    /** Whether there are regions to refill from. A leaving region needs no data. */
+    static boolean appliesTo(Ring ring) {
+        return ring.regions().isSeveral() && ring.region().state() != RegionState.LEAVING;
+    }
+
+    @Override
+    public void attempt(Consumer<Boolean> listener) {
+        onEnd = listener;
+        ReplicaSet owners = ring().current(partition);
+        Set<Integer> trusted = new HashSet<>();
+        Gather.<Integer, Boolean>each(
+                Arrays.stream(owners.toArray()).boxed().toList(),
+                (owner, done) -> isTrusted(owner, yes -> done.accept(yes && trusted.add(owner))),
+                all -> {
+                    if (appliesTo(ring()) && loss().includeWriteQuorum(owners, owner -> !trusted.contains(owner))) {
+                        next(PageKind.DIGESTS);
+                    } else {
+                        onEnd.accept(true);
+                    }
+                });
+    }
+
+    private void isTrusted(int owner, Consumer<Boolean> onResult) {
+        if (owner == ports.views().current().selfIndex()) {
+            onResult.accept(store.trust().allows(partition, ReplicaUse.REPORT_ABSENCE));
+        } else if (compared.test(owner)) {
+            peer(owner)
+                    .ask(
+                            new WitnessRequest(partition, ring().epoch(), false),
+                            WitnessReport.class,
+                            report -> onResult.accept(report != null && report.state() == CopyState.TRUSTED));
+        } else {
+            onResult.accept(false);
+        }
+    }
+
+    /** Takes the next step with the first unfinished source, as of the current ring. */
+    private void next(PageKind kind) {
+        if (abandoned.getAsBoolean()) {
+            return;
+        }
+        Region region = ring().region();
+        OptionalInt source = loss().sources(region, partition)
+                .filter(owner -> !cursorOf(owner).complete())
+                .findFirst();
+        if (source.isPresent()) {
+            fetch(peer(source.getAsInt()), kind);
+        } else if (loss().awaited(region, partition)
+                .allMatch(owner -> cursorOf(owner).complete())) {
+            store.records().storage().force(() -> onEnd.accept(true));
+        } else {
+            onEnd.accept(false);
+        }
+    }
+
+    /** The purge ledger comes first, so that neither these records nor delayed ones can revive purged keys. */
+    private void fetch(RemoteOwner source, PageKind kind) {
+        int node = source.node();
+        if (!cursors.containsKey(node)) {
+            store.trust().copyLedger(partition, node, copied -> {
+                if (copied) {
+                    advance(node, PartitionRole.Cursor.START, 0, PageKind.DIGESTS);
+                } else {
+                    onEnd.accept(false);
+                }
+            });
+            return;
+        }
+        long askedMillis = ports.clock().monotonicMillis();
+        TransferPageRequest request = new TransferPageRequest(
+                partition,
+                source.epoch(),
+                kind,
+                TransferPageRequest.ALL_LEAVES,
+                cursorOf(node).after(),
+                pageBytes);
+        source.askPatiently(request, Page.class, page -> {
+            boolean prompt = ports.clock().monotonicMillis() - askedMillis < PROMPT_MILLIS;
+            pageBytes = prompt ? Math.min(MAX_PAGE_BYTES, 2 * pageBytes) : Background.SMALL_STEP_BYTES;
+            if (page == null || abandoned.getAsBoolean()) {
+                onEnd.accept(false);
+            } else if (kind == PageKind.DIGESTS) {
+                onDigests(node, page);
+            } else {
+                onRecords(node, page);
+            }
+        });
+    }
+
+    private void onDigests(int source, Page page) {
+        int held = (int) page.items().stream().takeWhile(this::isHeld).count();
+        long bytes =
+                page.items().stream().mapToLong(item -> item.key().fieldBytes()).sum();
+        advance(
+                source,
+                after(source, page, held),
+                bytes,
+                held < page.items().size() ? PageKind.RECORDS : PageKind.DIGESTS);
+    }
+
+    private boolean isHeld(Item item) {
+        return store.records().storage().header(Space.LIVE, item.key()) instanceof Storage.HeaderFound found
+                && found.header().versionHash() == item.versionHash();
+    }
+
+    private void onRecords(int source, Page page) {
+        int count = page.items().size();
+        long bytes =
+                page.items().stream().mapToLong(item -> item.record().length).sum();
+        TransferBatch.take(store.records(), page.items(), result -> {
+            if (result.failed()) {
+                onEnd.accept(false);
+            } else {
+                advance(
+                        source,
+                        after(source, page, count),
+                        bytes,
+                        result.news() > 1 ? PageKind.RECORDS : PageKind.DIGESTS);
+            }
+        });
+    }
+
+    /** Returns the position after the first {@code count} items of a page. */
+    private PartitionRole.Cursor after(int source, Page page, int count) {
+        Key last = count == 0
+                ? cursorOf(source).after()
+                : page.items().get(count - 1).key();
+        return new PartitionRole.Cursor(
+                last, page.last() && count == page.items().size());
+    }
+
+    private void advance(int source, PartitionRole.Cursor cursor, long bytes, PageKind nextKind) {
+        cursors.put(source, cursor);
+        if (!ports.pacing().request(bytes, () -> next(nextKind))) {
+            onEnd.accept(false);
+        }
+    }
+
+    private PartitionRole.Cursor cursorOf(int source) {
+        return cursors.getOrDefault(source, PartitionRole.Cursor.START);
+    }
+
+    private RemoteOwner peer(int node) {
+        Member member = Invariants.present(ring().member(node), "an owner is not a member");
+        return new RemoteOwner(ports, partition, ring().epoch(), node, member.id());
+    }
+
+    private Ring ring() {
+        return Invariants.present(ports.views().current().ring(), "a refill needs a ring");
+    }
+
+    private OwnerLoss loss() {
+        return new OwnerLoss(new OwnerLiveness(ports.views().current(), ring()), store.writeQuorum());
+    }
+}
