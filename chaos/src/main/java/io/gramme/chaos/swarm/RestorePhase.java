@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
 final class RestorePhase {
     private static final Duration PURGES = Duration.ofSeconds(50);
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final int ROUNDS = 3;
+
+    /** The longest pause before each round of requests. The last one outlasts failure detection and a new term. */
+    private static final List<Integer> PAUSES_MILLIS = List.of(500, 2_000, 25_000);
+
     private static final int READ_ATTEMPTS = 20;
 
     private final RunContext run;
@@ -155,8 +158,8 @@ final class RestorePhase {
             run.faults.start(machine);
             cluster.run(Duration.ofMillis(random.nextInt(3) == 0 ? random.nextInt(3_000) : 1));
         }
-        for (int round = 0; round < ROUNDS; round++) {
-            cluster.run(Duration.ofMillis(random.nextInt(500 << (2 * round))));
+        for (int pauseMillis : PAUSES_MILLIS) {
+            cluster.run(Duration.ofMillis(random.nextInt(pauseMillis)));
             keys.useSome(random);
             if (!restored.isEmpty() && random.nextInt(8) == 0) {
                 int machine = any(restored);

@@ -152,7 +152,7 @@ public record SwarmPlan(
     /** Whether the run ends with a {@link RestorePhase}, which matters most once purges are forgotten. */
     boolean restoresSeveral() {
         int draw = new SeededRandomness(seed).fork("restore phase").nextInt(8);
-        return purges() && !losesNodes && draw < (forgetsPurges() ? 6 : 1);
+        return purges() && !losesNodes && draw < (forgetsPurges() ? 4 : 1);
     }
 
     /** Whether the plan includes bit rot. */
