@@ -49,7 +49,7 @@ final class InitialCopy {
                 position,
                 PAGE_KEYS,
                 ListRequest.Detail.SIZES,
-                feed.ring().current(partitions.of(position.hash())).size() / 2 + 1,
+                ListRequest.MAJORITY,
                 BUDGET_MILLIS,
                 "feed",
                 new Phases());
