@@ -52,6 +52,12 @@ public final class AsyncBucket<K, V> {
             return session == null ? Context.none() : session.seen(key);
         }
 
+        void onRead(Key key, Context required, Context returned) {
+            if (session != null) {
+                session.onRead(key, required, returned);
+            }
+        }
+
         void onSeen(Key key, Context context) {
             if (session != null) {
                 session.onSeen(key, context);
@@ -128,14 +134,15 @@ public final class AsyncBucket<K, V> {
 
     <T> CompletableFuture<T> read(K key, ReadOptions options, BiFunction<Siblings<V>, FinalResponse, T> then) {
         Key full = full(key);
+        Context required = policy.seen(full);
         Call call = call(full)
                 .header("Accept", "*/*")
-                .context("Gramme-Read-After", policy.seen(full))
+                .context("Gramme-Read-After", required)
                 .options(requireNonNull(options, NO_OPTIONS))
                 .get();
         return calls.ask("get", scope.bucket, call, answered -> {
             Siblings<V> siblings = Values.siblings(answered, values);
-            policy.onSeen(full, siblings.context());
+            policy.onRead(full, required, siblings.context());
             return then.apply(siblings, answered);
         });
     }

@@ -7,7 +7,8 @@ import java.util.Map;
 /**
  * Provides read-your-writes and monotonic reads for the 10,000 most recently used keys and items, whichever nodes serve the
  * requests. Each read requires at least the last context that the session saw for the key ({@code Gramme-Read-After}),
- * and fails with {@link StaleReadException} if no reachable replica has it.
+ * and fails with {@link StaleReadException} if no reachable replica has it. If the cluster has lost
+ * those versions, for example in a restore, reads fail until the key is written again or {@linkplain #forget() forgotten}.
  *
  * <p>After a write without a context, reads are guaranteed to see only that write, so pass the context of the preceding
  * read to each write. Thread-safe; the order of concurrent requests is undefined.
@@ -25,6 +26,39 @@ public final class Session {
     };
 
     Session() {}
+
+    /** Forgets what this session has seen of all keys, so that its next reads accept older values. */
+    public synchronized void forget() {
+        seen.clear();
+    }
+
+    /** Forgets what this session has seen of one key, so that its next read accepts an older value. */
+    public <K> void forget(Bucket<K, ?> bucket, K key) {
+        remove(bucket.async().full(key));
+    }
+
+    /** Like {@link #forget(Bucket, Object)}, for an item. */
+    public <S> void forget(Items<S, ?> items, S sort) {
+        remove(items.async().single().full(sort));
+    }
+
+    /** Like {@link #forget(Bucket, Object)}, for a document. */
+    public <K> void forget(Documents<K, ?> documents, K key) {
+        remove(documents.async().bucket().full(key));
+    }
+
+    private synchronized void remove(Key key) {
+        seen.remove(key);
+    }
+
+    /** A read without a context shows that the required versions were purged, so later reads need not search for them. */
+    synchronized void onRead(Key key, Context required, Context returned) {
+        if (returned.isNone()) {
+            seen.remove(key, required);
+        } else {
+            seen.put(key, returned);
+        }
+    }
 
     synchronized Context seen(Key key) {
         return seen.getOrDefault(key, Context.none());

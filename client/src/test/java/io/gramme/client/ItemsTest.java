@@ -70,6 +70,39 @@ class ItemsTest {
     }
 
     @Test
+    void aSessionForgetsOnlyTheNamedKey() {
+        ScriptedCluster cluster = blocking(written("plain"), written("one"), ok("v"), ok("v"), ok("v"));
+        Session session = cluster.client.session();
+        cluster.bucket.in(session).put("room", "v", Context.none());
+        cluster.room.in(session).put("1", "v", Context.none());
+        session.forget(cluster.room, "1");
+        cluster.room.in(session).get("1");
+        cluster.bucket.in(session).get("room");
+        session.forget();
+        cluster.bucket.in(session).get("room");
+        assertThat(List.of(2, 3, 4))
+                .map(i -> cluster.request(i).headers().get("Gramme-Read-After"))
+                .containsExactly(null, "plain", null);
+    }
+
+    @Test
+    void aSessionDropsTheContextOfAPurgedKey() {
+        Fate purged = Fate.answer(
+                1,
+                404,
+                Map.of("content-type", "application/problem+json"),
+                "{\"type\":\"https://gramme.io/problems/key-not-found\"}");
+        ScriptedCluster cluster = blocking(written("old"), purged, purged);
+        Items<String, String> room = cluster.room.in(cluster.client.session());
+        room.put("1", "v", Context.none());
+        room.get("1");
+        room.get("1");
+        assertThat(List.of(1, 2))
+                .map(i -> cluster.request(i).headers().get("Gramme-Read-After"))
+                .containsExactly("old", null);
+    }
+
+    @Test
     void routesToOwnersAndRetriesAWriteWithTheSameIdempotencyKey() {
         ScriptedCluster cluster = new ScriptedCluster(ok("v"));
         AsyncItems<String, String> room = cluster.room.async();

@@ -299,6 +299,7 @@ final class NodeShard {
     void assemble(ShardRebalancer moves) {
         trust.unsettledIf(moves::isUnsettled);
         coordinator.trust(trust);
+        coordinator.purgeRequests(purge.peers()::inspect);
         takesLive = key -> moves.takesRecords(partitions.of(key.hash()));
         strong = new ShardStrong(
                 coordinator,

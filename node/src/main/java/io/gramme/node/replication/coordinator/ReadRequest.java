@@ -66,6 +66,10 @@ public record ReadRequest(
         return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, phases, regions);
     }
 
+    public ReadRequest withReadAfter(CausalContext context) {
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, context, requestId, phases, regions);
+    }
+
     public ReadRequest withRegions(@Nullable RegionQuorum quorum) {
         return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, phases, quorum);
     }

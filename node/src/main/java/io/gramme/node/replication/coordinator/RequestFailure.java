@@ -44,6 +44,11 @@ public record RequestFailure(
         return new RequestFailure(reason, needed, got, failed, known, detail, context, etag, retryAfterMillis, epoch);
     }
 
+    /** Whether a read requires versions that no node has any more. Its {@link #context} for a retry is then empty. */
+    public boolean reportsLostVersions() {
+        return reason == Reason.STALE && context != null;
+    }
+
     /** Whether nodes in other regions are among those that failed. */
     public boolean concernsOtherRegions() {
         return failed.stream().anyMatch(node -> node.region() != null);

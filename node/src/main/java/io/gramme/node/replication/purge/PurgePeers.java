@@ -169,13 +169,24 @@ public final class PurgePeers {
         }
     }
 
+    /** Executes a {@link HoldingsRequest} or a {@link PurgeCheckRequest} locally, if the store is open. */
+    public @Nullable Reply inspect(Request request) {
+        PurgeReplica here = replica;
+        if (here != null && request instanceof HoldingsRequest question) {
+            return here.report(question.partition(), isOwner(question.partition()));
+        }
+        return here != null && request instanceof PurgeCheckRequest check
+                ? new PurgeCheckReply(here.recall(check.partition(), check.items()))
+                : null;
+    }
+
     private void askHere(PurgeReplica here, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
             onReply.accept(new PurgeHoldings(here.judge(prepare.items())));
         } else if (request instanceof PurgeApply apply) {
             here.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
-        } else if (request instanceof HoldingsRequest question) {
-            onReply.accept(here.report(question.partition(), isOwner(question.partition())));
+        } else {
+            onReply.accept(inspect(request));
         }
     }
 }

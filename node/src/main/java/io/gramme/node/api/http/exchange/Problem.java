@@ -28,6 +28,8 @@ public record Problem(
     /** The prefix of every problem type's URI. */
     public static final String TYPE_BASE = "https://gramme.io/problems/";
 
+    private static final String VERSIONS_LOST = "versions-lost";
+
     public static Problem of(int status, String type, String detail) {
         return new Problem(status, type, null, detail, null, null);
     }
@@ -48,7 +50,8 @@ public record Problem(
     /** Converts a coordinator's failure. */
     public static Problem of(RequestFailure failure) {
         String type = failure.reason().text();
-        return new Problem(status(failure.reason()), type, null, failure.detail(), failure, null);
+        String code = failure.reportsLostVersions() ? VERSIONS_LOST : null;
+        return new Problem(status(failure.reason()), type, code, failure.detail(), failure, null);
     }
 
     /** Returns this problem with a code, which the page of its type must document. */
@@ -105,7 +108,7 @@ public record Problem(
 
     /** Whether the request can be retried unchanged. */
     boolean retryable() {
-        return status == 429 || status == 503 || status == 504 || status == 507;
+        return status == 429 || (status == 503 && !VERSIONS_LOST.equals(code)) || status == 504 || status == 507;
     }
 
     /**

@@ -14,9 +14,12 @@ import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.read.SpareOwners;
+import io.gramme.node.replication.coordinator.read.VersionSearch;
 import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.relay.WideRead;
+import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
@@ -25,6 +28,10 @@ import java.util.function.Consumer;
 
 /** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
 final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
+    private static final String VERSIONS_LOST =
+            "no node has the versions that Gramme-Read-After requires; they were lost,"
+                    + " for example in a restore. Read without the header (Session.forget in the SDK), or write the key again";
+
     private final Shard shard;
     private final Relays relays;
     private final SpareOwners spareOwners;
@@ -52,6 +59,10 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 startAgain(request, newestRoute(route.partition()), deadlineNanos, onResult);
                 return;
             }
+            if (outcome instanceof QuorumRead.Missed missed && missed.uncovered() != null) {
+                searchVersions(request, missed.failure(), deadlineNanos, onResult);
+                return;
+            }
             ReadResult result = resultOf(outcome, bucket);
             long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
             shard.ports
@@ -68,6 +79,28 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.phases());
         new ReadOperation(shard, route, query, onRead).start(spare);
+    }
+
+    /** Repeats a stale read with the key's current context if the session's versions were purged or trimmed. */
+    private void searchVersions(
+            ReadRequest request, RequestFailure stale, long deadlineNanos, Consumer<ReadResult> onResult) {
+        Route route = Invariants.present(shard.route(request.key()), "a ring is never forgotten");
+        CausalContext wanted = Invariants.present(request.readAfter(), "only a session's read can be stale");
+        Consumer<VersionSearch.Result> onSearched = result -> {
+            if (result instanceof VersionSearch.Superseded superseded) {
+                startAgain(
+                        request.withReadAfter(superseded.current()),
+                        newestRoute(route.partition()),
+                        deadlineNanos,
+                        onResult);
+            } else if (result instanceof VersionSearch.Lost) {
+                onResult.accept(Failures.conflict(
+                        RequestFailure.Reason.STALE, VERSIONS_LOST, CausalContext.EMPTY, null, route));
+            } else {
+                onResult.accept(stale);
+            }
+        };
+        new VersionSearch(shard, route, request.key(), wanted, deadlineNanos, onSearched).start();
     }
 
     /** Whether the local quorum was read under a newer ring, in which a region was added or changed its state. */

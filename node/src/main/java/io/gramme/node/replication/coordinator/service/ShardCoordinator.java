@@ -35,6 +35,7 @@ import io.gramme.node.replication.coordinator.relay.Relays;
 import io.gramme.node.replication.coordinator.replica.Explainer;
 import io.gramme.node.replication.coordinator.replica.ReplicaService;
 import io.gramme.node.replication.coordinator.shard.CoordinatorPorts;
+import io.gramme.node.replication.coordinator.shard.PurgeRequests;
 import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
@@ -176,6 +177,11 @@ public final class ShardCoordinator {
     /** Sets the policy for which partitions count in reads. Call before serving. */
     public void trust(ReplicaTrust trust) {
         shard.trust(trust);
+    }
+
+    /** Connects this node's side of the purge protocol, which session reads consult. Call before serving. */
+    public void purgeRequests(PurgeRequests local) {
+        shard.purgeRequests(local);
     }
 
     /** The number of requests in flight, including those that continue after responding. */

@@ -59,6 +59,7 @@ public final class Shard {
     private int[] outstanding = {};
     private @Nullable ShardStore store;
     private Prefetcher prefetcher = Prefetcher.NONE;
+    private PurgeRequests purgeRequests = PurgeRequests.NONE;
     private ReplicaTrust trust = ReplicaTrust.FULL;
 
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
@@ -113,6 +114,14 @@ public final class Shard {
 
     public void trust(ReplicaTrust newTrust) {
         trust = newTrust;
+    }
+
+    public PurgeRequests purgeRequests() {
+        return purgeRequests;
+    }
+
+    public void purgeRequests(PurgeRequests local) {
+        purgeRequests = local;
     }
 
     public long nowNanos() {
