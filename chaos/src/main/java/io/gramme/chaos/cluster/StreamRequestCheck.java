@@ -63,6 +63,9 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         if (options.preconditions().rejectSiblings()) {
             target.append("&siblings=reject");
         }
+        if (isForced(request)) {
+            target.append("&force=true");
+        }
         if (options.returnBody()) {
             target.append("&returnbody");
         }
@@ -78,6 +81,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         if (name != null) {
             fields.add("idempotency-key", name);
         }
+        options.preconditions().ifMatch().forEach(etag -> fields.add("if-match", '"' + etag + '"'));
         if (options.preconditions().ifNoneMatchAny()) {
             fields.add("if-none-match", "*");
         }

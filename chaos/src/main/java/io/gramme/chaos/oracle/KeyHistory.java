@@ -121,6 +121,19 @@ final class KeyHistory {
         }
     }
 
+    /** Like {@link #see(Sibling, Object)}, for all versions of a record. */
+    void see(KeyRecord record, Object where) {
+        for (Sibling sibling : record.siblings()) {
+            LogicalWrite delete = sibling.content().tombstone() ? writeOf(sibling) : null;
+            if (delete != null
+                    && !(dots.containsKey(sibling.dot())
+                            && names.getOrDefault(delete, Set.of()).containsAll(sibling.aliases()))) {
+                delete.onSeenIn(record.context());
+            }
+            see(sibling, where);
+        }
+    }
+
     /** A value may be emptied only if, in true time, its expiry has passed or its TTL has elapsed. */
     private void onEmptied(Sibling emptied, Object where) {
         LogicalWrite write = knownWriteOf(emptied);
@@ -273,7 +286,7 @@ final class KeyHistory {
                 return true;
             }
             for (Dot name : known) {
-                if (write.contextCovers(name)) {
+                if (write.mayReplace(name)) {
                     if (write.isAcked()) {
                         replaced.add(dot.dot());
                     }
@@ -294,7 +307,7 @@ final class KeyHistory {
         return writes.stream()
                 .filter(write -> write != value && write.mayHaveApplied())
                 .anyMatch(write ->
-                        (write.isJudged() && isMortal(value)) || known.stream().anyMatch(write::contextCovers));
+                        (write.isJudged() && isMortal(value)) || known.stream().anyMatch(write::mayReplace));
     }
 
     /** Whether a record that reflects the given writes may still hold a version of some kind. */
@@ -326,7 +339,7 @@ final class KeyHistory {
         met.add(write);
         Set<Dot> known = names.getOrDefault(write, Set.of());
         for (LogicalWrite other : writes) {
-            boolean covers = known.stream().anyMatch(other::contextCovers) || (lww && isMortal(other));
+            boolean covers = known.stream().anyMatch(other::mayReplace) || (lww && isMortal(other));
             if (covers && other.mayHaveApplied() && !met.contains(other) && mayBePurged(other, met)) {
                 return true;
             }

@@ -4,7 +4,9 @@ import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RequestId;
+import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,12 @@ public final class LogicalWrite {
     private final List<Try> tries = new ArrayList<>();
     private BooleanSupplier mayGetTtl = () -> false;
     private boolean gotTtl;
+    private boolean forced;
+    private List<Sibling> matched = List.of();
+    /** Covers all that the observed attempts of a forced delete have replaced. */
+    private @Nullable CausalContext forcedBound;
+    /** The context of the quorum read, once a response has shown it. */
+    private CausalContext adopted = CausalContext.EMPTY;
 
     /**
      * The write as the client specifies it.
@@ -194,8 +202,48 @@ public final class LogicalWrite {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** Makes this a delete of whatever its coordinator reads. */
+    public void force() {
+        forced = true;
+    }
+
+    public boolean isForced() {
+        return forced;
+    }
+
+    /** Makes this a write that may replace only the live versions of a view. */
+    public void ifMatch(LiveView view) {
+        matched = view.siblings();
+    }
+
+    /** Takes the context of the first observed record with a new dot of this write. */
+    void onSeenIn(CausalContext record) {
+        if (forced) {
+            forcedBound = forcedBound == null ? record : forcedBound.union(record);
+        }
+    }
+
+    /** Takes the context of a response that has been checked. */
+    void onAcknowledged(CausalContext returned) {
+        if (forced || !matched.isEmpty()) {
+            adopted = returned;
+            onSeenIn(returned);
+        }
+    }
+
+    /** Whether the write replaces a version if it is applied. */
     boolean contextCovers(Dot dot) {
-        return context != null && context.covers(dot);
+        return context != null
+                ? context.covers(dot)
+                : adopted.covers(dot) && tries.stream().noneMatch(one -> dot.equals(one.dot));
+    }
+
+    /** Whether the write may replace a version. Until it is observed, a forced delete may replace any. */
+    boolean mayReplace(Dot dot) {
+        return contextCovers(dot)
+                || (forced && (forcedBound == null || forcedBound.covers(dot)))
+                || (!matched.isEmpty()
+                        && matched.stream().anyMatch(version -> version.dot().equals(dot)));
     }
 
     @Override

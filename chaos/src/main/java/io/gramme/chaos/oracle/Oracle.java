@@ -113,6 +113,7 @@ public final class Oracle {
             history(write.key()).name(write, written.dot());
             checkView(write, written.view());
             checkContext(write, written);
+            write.onAcknowledged(written.context());
         } else {
             Outcome outcome = ((RequestFailure) result).outcome();
             one.fail(outcome == Outcome.NONE ? LogicalWrite.State.NONE : LogicalWrite.State.MAYBE);
@@ -143,7 +144,7 @@ public final class Oracle {
         if (write.isJudged()) {
             checkJudged(write, written);
         }
-        if (written.view() != null || write.isJudged()) {
+        if (written.view() != null || write.isJudged() || write.isForced()) {
             return;
         }
         CausalContext given = write.context() == null ? CausalContext.EMPTY : write.context();
@@ -156,7 +157,7 @@ public final class Oracle {
         }
     }
 
-    /** A write conditional on not-found must not cover any live version that its response does not include. */
+    /** A conditional write must not cover any live version that it did not match and its response does not include. */
     private void checkJudged(LogicalWrite write, WriteResult.Written written) {
         KeyHistory history = history(write.key());
         LiveView view = written.view();
@@ -167,7 +168,7 @@ public final class Oracle {
                     && !history.isShown(dot, shown)
                     && written.context().covers(dot.dot())
                     && !history.mayBeOverwritten(dot)) {
-                problem(write + ": written on a key without a value, it covers " + KeyHistory.text(dot.sibling()));
+                problem(write + ": although its condition excludes it, it covers " + KeyHistory.text(dot.sibling()));
             }
         }
     }
@@ -178,9 +179,6 @@ public final class Oracle {
      * @param where the location, for messages
      */
     public void see(Key key, KeyRecord record, Object where) {
-        KeyHistory history = history(key);
-        for (Sibling sibling : record.siblings()) {
-            history.see(sibling, where);
-        }
+        history(key).see(record, where);
     }
 }

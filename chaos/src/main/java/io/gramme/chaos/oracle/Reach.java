@@ -1,8 +1,10 @@
 package io.gramme.chaos.oracle;
 
 import io.gramme.ring.Epoch;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The owners that are known to have taken part in a successful request, by region. A read must return an earlier write
@@ -12,11 +14,12 @@ import java.util.Map;
  * @param quorums the regions in which it reached its quorum, the coordinator's first
  * @param regions all regions of that ring; empty if the ring is unknown
  * @param nanos the time of the response
+ * @param movedAt the packed epoch that last changed a replica set of the key's partition in any region
  */
-public record Reach(Epoch epoch, Map<String, Quorum> quorums, List<String> regions, long nanos) {
+public record Reach(Epoch epoch, Map<String, Quorum> quorums, List<String> regions, long nanos, long movedAt) {
 
     /** The reach of a request from which nothing follows. */
-    public static final Reach NONE = new Reach(Epoch.NONE, Map.of(), List.of(), Long.MAX_VALUE);
+    public static final Reach NONE = new Reach(Epoch.NONE, Map.of(), List.of(), Long.MAX_VALUE, 0);
 
     /**
      * A request's share of one replica set.
@@ -46,6 +49,19 @@ public record Reach(Epoch epoch, Map<String, Quorum> quorums, List<String> regio
             }
         }
         return false;
+    }
+
+    /** Returns the reach that remains of a write after each region has lost a number of its copies. */
+    Reach without(Function<String, Integer> lostCopies) {
+        Map<String, Quorum> left = new LinkedHashMap<>();
+        quorums.forEach((region, quorum) ->
+                left.put(region, new Quorum(Math.max(0, quorum.owners - lostCopies.apply(region)), quorum.replicas)));
+        return new Reach(epoch, left, regions, nanos, movedAt);
+    }
+
+    /** Whether both requests used the same replica sets. */
+    boolean hasSameOwners(Reach other) {
+        return epoch.equals(other.epoch) || (movedAt == other.movedAt && regions.equals(other.regions));
     }
 
     /** A new region is opened, and a leaving one is dropped, only after the writes have reached a majority of owners. */

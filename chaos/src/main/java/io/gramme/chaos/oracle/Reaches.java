@@ -26,6 +26,8 @@ public final class Reaches {
 
     private final Cluster cluster;
     private final boolean fallbacks;
+    private final DiskLosses losses;
+    private boolean disturbed;
     private final BucketHistory buckets;
     private final Map<Epoch, Ring> rings = new HashMap<>();
     private String lostRegion = "";
@@ -65,7 +67,8 @@ public final class Reaches {
     }
 
     /** @param fallbacks whether an owner may be unreachable from its own region, so that a fallback counts for it */
-    public Reaches(Cluster cluster, boolean fallbacks) {
+    public Reaches(Cluster cluster, boolean fallbacks, DiskLosses losses) {
+        this.losses = losses;
         this.cluster = cluster;
         this.fallbacks = fallbacks;
         this.buckets = new BucketHistory(cluster);
@@ -97,7 +100,8 @@ public final class Reaches {
                     achieved.epoch(),
                     Map.of(region, new Reach.Quorum(achieved.owners(), REPLICAS)),
                     List.of(region),
-                    now);
+                    now,
+                    movedAt(named.key, achieved.epoch()));
         }
         Ring ring = ringAt(achieved.epoch());
         Map<String, Reach.Quorum> quorums = new LinkedHashMap<>();
@@ -122,7 +126,60 @@ public final class Reaches {
         List<String> regions = ring == null
                 ? List.of()
                 : ring.regions().all().stream().map(Region::name).toList();
-        return new Reach(achieved.epoch(), quorums, regions, now);
+        return new Reach(achieved.epoch(), quorums, regions, now, movedAt(named.key, achieved.epoch()));
+    }
+
+    long movedAt(Key key, Epoch epoch) {
+        Ring ring = ringAt(epoch);
+        return ring == null
+                ? epoch.packed()
+                : ring.regions().all().stream()
+                        .mapToLong(region ->
+                                Math.max(region.since(), region.ownership().changedAt(ring.partition(key))))
+                        .max()
+                        .orElseThrow();
+    }
+
+    /** Records that a node may be unavailable within its region, so that later moves may switch without it. */
+    public void onLocalFault() {
+        disturbed = true;
+    }
+
+    boolean isDisturbed() {
+        return disturbed;
+    }
+
+    /**
+     * Whether a read must return an acknowledged write. Copies that a disk may have lost since do not count. If the key's
+     * partition has moved between the two, the new owners have every write only if all previous owners were available.
+     */
+    public boolean mustSee(Reach read, long readBeganNanos, Reach write) {
+        if (write.nanos() >= readBeganNanos || !read.overlaps(write)) {
+            return false;
+        }
+        boolean intact = losses.of(write, region -> true) == 0;
+        return read.hasSameOwners(write)
+                ? intact || read.overlaps(write.without(region -> losses.of(write, region::equals)))
+                : intact && !disturbed && !write.epoch().isAfter(read.epoch());
+    }
+
+    /** Whether an attempt of a write has a durable copy that no fault can have destroyed. */
+    boolean survives(LogicalWrite.Try attempt) {
+        AchievedQuorum achieved = attempt.achieved();
+        return achieved != null
+                && achieved.durable() > losses.of(attempt.reach(), region -> true)
+                && !mayBeLost(attempt.reach());
+    }
+
+    /** Returns the least reach of the quorum read that preceded an acknowledged write. Hints may have counted for it. */
+    Reach ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long beganNanos) {
+        int replicas = smallestReplicaSet(region, key, achieved);
+        Named read = buckets.since(key, beganNanos).weakest(new Named(key, null, null), replicas);
+        int owners = disturbed ? read.primaries(replicas) : read.needed(replicas);
+        return of(
+                claimed(region, achieved).get(0),
+                read,
+                new AchievedQuorum(owners, owners, owners, 0, 0, achieved.epoch()));
     }
 
     /** Returns the size of a key's current or target replica set in the coordinator's region, whichever is smaller. */

@@ -9,40 +9,28 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that a read returns no invented version, hides none, and is as fresh as the quorums require. */
 public final class ReadCheck {
     private final Oracle oracle;
     private final Reaches reaches;
-    private final Overlap overlap;
+
     private final Consumer<Key> lookAround;
 
     /**
      * @param lookAround passes every node's copy of a key to the oracle; called if the observed messages do not explain
      *     a response, or if a client receives a new context
-     *
-     * @param overlap the conditions under which quorums of owners must intersect
      */
-    public ReadCheck(Oracle oracle, Reaches reaches, Overlap overlap, Consumer<Key> lookAround) {
+    public ReadCheck(Oracle oracle, Reaches reaches, Consumer<Key> lookAround) {
         this.oracle = oracle;
         this.reaches = reaches;
-        this.overlap = overlap;
-        this.lookAround = lookAround;
-    }
 
-    /** The conditions under which a write quorum and a later read quorum must intersect. */
-    public enum Overlap {
-        /** Never, because disks may lose data. */
-        NOWHERE,
-        /** Within one epoch. */
-        ONE_EPOCH,
-        /** Also across moves: no node was unavailable, so new owners synchronized with all previous owners first. */
-        MOVES,
-        /** Whatever the epochs, because the replica sets never change. */
-        ALWAYS
+        this.lookAround = lookAround;
     }
 
     /**
@@ -67,10 +55,6 @@ public final class ReadCheck {
 
     public Reaches reaches() {
         return reaches;
-    }
-
-    Overlap overlap() {
-        return overlap;
     }
 
     /** Checks a successful read. */
@@ -99,9 +83,39 @@ public final class ReadCheck {
         checkFresh(asked, history, achieved, context, where);
         checkCounts(asked, achieved, where);
         CausalContext after = asked.after();
-        if (after != null && !context.covers(after)) {
+        if (after != null && !context.covers(after) && !mayBeForgotten(history, after, context)) {
             oracle.problem(where + ": a read of " + asked.key() + " after " + after + " returned " + context);
         }
+    }
+
+    /** A session's read may lack purged versions, and lost ones if it returns a newer record or none after purges. */
+    private boolean mayBeForgotten(KeyHistory history, CausalContext after, CausalContext context) {
+        boolean superseded = context.isEmpty() ? oracle.promises().purges() : context.hlc() >= after.hlc();
+        return superseded
+                && history.writes().stream()
+                        .noneMatch(
+                                write -> survivingDots(write).anyMatch(dot -> after.covers(dot) && !context.covers(dot))
+                                        && !history.mayBePurged(write));
+    }
+
+    /**
+     * Checks a session's read that failed because versions were lost. The newest of them must have been exposed to a fault,
+     * unless a clock step let a write after a purge appear older than the purged versions.
+     */
+    public void checkLost(Key key, CausalContext after, Object where) {
+        SeenDot latest = oracle.history(key).latest(after);
+        LogicalWrite write = latest == null ? null : latest.write();
+        if (latest != null
+                && write != null
+                && latest.sibling().hlc() == after.hlc()
+                && survivingDots(write).anyMatch(latest.dot()::equals)
+                && (oracle.promises().oneTime() || !oracle.promises().purges())) {
+            oracle.problem(where + ": " + write + " of " + key + " was reported as lost to a read after " + after);
+        }
+    }
+
+    private Stream<Dot> survivingDots(LogicalWrite write) {
+        return write.tries().stream().filter(reaches::survives).map(one -> Objects.requireNonNull(one.dot()));
     }
 
     /**
@@ -226,12 +240,11 @@ public final class ReadCheck {
     }
 
     /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
-    private void checkFresh(
-            Asked asked, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
+    void checkFresh(Asked asked, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
-                if (dot != null && mustSee(asked, one) && !context.covers(dot) && !history.mayBePurged(write)) {
+                if (dot != null && !context.covers(dot) && mustSee(asked, one) && !history.mayBePurged(write)) {
                     oracle.problem(where + ": " + asked.key() + " was read by " + achieved + " as " + context + ", yet "
                             + write + " was acknowledged " + (asked.beganNanos() - one.ackedNanos()) / 1_000
                             + " us before by " + one.achieved() + " as " + dot);
@@ -241,18 +254,7 @@ public final class ReadCheck {
     }
 
     private boolean mustSee(Asked asked, LogicalWrite.Try one) {
-        return one.ackedNanos() < asked.beganNanos()
-                && asked.reach().overlaps(one.reach())
-                && follows(asked.reach(), one.reach());
-    }
-
-    private boolean follows(Reach read, Reach written) {
-        return switch (overlap) {
-            case NOWHERE -> false;
-            case ONE_EPOCH -> written.epoch().equals(read.epoch());
-            case MOVES -> !written.epoch().isAfter(read.epoch());
-            case ALWAYS -> true;
-        };
+        return reaches.mustSee(asked.reach(), asked.beganNanos(), one.reach());
     }
 
     private void checkCounts(Asked asked, AchievedQuorum achieved, Object where) {

@@ -32,8 +32,7 @@ public final class WalkCheck {
     private final long beganNanos;
     private final Set<Key> returned = new LinkedHashSet<>();
     private @Nullable Key previous;
-    private @Nullable Epoch epoch;
-    private boolean ringChanged;
+    private final Set<Epoch> epochs = new LinkedHashSet<>();
     private final Set<String> regions = new TreeSet<>();
     private boolean hasGaps;
     private long earliestMillis = Long.MAX_VALUE;
@@ -62,8 +61,7 @@ public final class WalkCheck {
     }
 
     private void onRing(@Nullable Ring ring) {
-        ringChanged |= ring == null || (epoch != null && !epoch.equals(ring.epoch()));
-        epoch = ring == null ? epoch : ring.epoch();
+        epochs.add(ring == null ? Epoch.NONE : ring.epoch());
     }
 
     private void onClock(long wallMillis) {
@@ -103,7 +101,11 @@ public final class WalkCheck {
 
     /** A walk that spans a move or several regions counts no owners, because its quorums need not overlap a write's. */
     private AchievedQuorum quorum(Key key, ListResult.Page page) {
-        boolean mayHaveMoved = ringChanged && reads.overlap() != ReadCheck.Overlap.ALWAYS;
+        boolean mayHaveMoved = epochs.stream()
+                        .map(used -> reads.reaches().movedAt(key, used))
+                        .distinct()
+                        .count()
+                > 1;
         Ring ring = cluster.shape().hasRegions() ? reads.reaches().ringAt(page.epoch()) : null;
         int owners = ring == null
                 ? r

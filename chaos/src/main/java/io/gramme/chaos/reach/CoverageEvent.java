@@ -60,6 +60,8 @@ public enum CoverageEvent {
     OWNERS_DIFFERED("a walk returned a key whose owners had different versions"),
     LIST_FELL_BACK("a list changed from names to hashes in the middle of a partition"),
     KEY_CLEARED("a clear deleted a key"),
+    ETAG_MATCHED("a write with If-Match succeeded"),
+    ETAG_OUTDATED("a write with If-Match was refused because the key had changed"),
     SETTING_CHANGED("a change of bucket settings reached all nodes"),
     SETTING_PENDING("a change of bucket settings was accepted while a node was unreachable"),
     STRETCH_JUMPED("a scan of names jumped over a dead stretch"),

@@ -8,6 +8,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage;
+import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.Request;
@@ -40,6 +41,8 @@ final class Independence {
     private final Cluster cluster;
     private final Findings findings;
     private final Set<String> disturbed = new HashSet<>();
+    /** The partitions whose members were polled, which precedes the search for an old session's versions. */
+    private final Set<Integer> polled = new HashSet<>();
 
     Independence(Cluster cluster, Findings findings) {
         this.cluster = cluster;
@@ -112,13 +115,17 @@ final class Independence {
         }
     }
 
-    /** Checks a request that a node sends to another region. Old receipts of documents need a read of all owners. */
+    /** Checks a request that a node sends to another region. Old receipts and old sessions need a read of all owners. */
     void onCrossing(String from, String to, Request request) {
+        if (request instanceof PurgeMessage.HoldingsRequest poll) {
+            polled.add(poll.partition());
+        }
         boolean local = request instanceof ForwardMessage.Forward
                 || (request instanceof ReplicaMessage.ReplicaWrite write
                         && !write.key().isStrong())
                 || (request instanceof ReplicaMessage.ReplicaRead read
                         && !read.key().isStrong()
+                        && !(read.mode() == ReplicaMessage.ReadMode.FULL && polled.contains(read.partition()))
                         && !DocumentClients.isDocument(read.key()));
         if (local) {
             findings.problem("a " + request.getClass().getSimpleName() + " went from region " + from + " to " + to);

@@ -21,6 +21,10 @@ public enum Action {
     WRITE_EXPIRING(false),
     /** A write whose response is ignored and which is retried on another node. */
     WRITE_TWICE(false),
+    /** A read, followed by a write with its ETag and without its context. */
+    WRITE_IF_MATCH(false),
+    /** A delete without a context. */
+    DELETE_FORCED(false),
     /** A walk through a range of a collection. */
     RANGE(false),
     /** A walk through a bucket. */

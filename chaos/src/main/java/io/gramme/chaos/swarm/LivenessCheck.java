@@ -2,7 +2,9 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -30,8 +32,7 @@ final class LivenessCheck {
     private final Workload workload;
     private int keys;
 
-    /** @param mayBeLost whether the request needs versions that a fault may have destroyed */
-    private record Probe(String description, Supplier<Call<?>> send, boolean mayBeLost) {}
+    private record Probe(String description, Supplier<Call<?>> send) {}
 
     LivenessCheck(RunContext run) {
         this.run = run;
@@ -59,6 +60,27 @@ final class LivenessCheck {
                         .isPresent();
     }
 
+    /** Reads with every client's session, after a short purge ledger has forgotten its entries. */
+    void checkSessions() {
+        run.enter("reading with every session after healing");
+        RetentionPeriods ages = cluster.shape().ages();
+        if (ages != null && ages.ledgerKeep().equals(SwarmPlan.SHORT_MEMORY)) {
+            cluster.run(SwarmPlan.SHORT_MEMORY.multipliedBy(2));
+        }
+        List<Integer> machines = servingMembers(cluster);
+        List<Probe> probes = new ArrayList<>();
+        for (Key key : run.oracle.keys()) {
+            for (CausalContext session : workload.sessions(key)) {
+                int machine = machines.get(probes.size() % machines.size());
+                probes.add(new Probe(
+                        "a read of " + key + " after " + session + " on "
+                                + cluster.machine(machine).name(),
+                        () -> workload.read(machine, key, session)));
+            }
+        }
+        require(probes);
+    }
+
     void checkBuckets() {
         run.enter("using every bucket after healing");
         Map<String, List<Integer>> regions = new LinkedHashMap<>();
@@ -81,10 +103,8 @@ final class LivenessCheck {
             int partition = i % partitions;
             String where = " of bucket " + bucket + " in partition " + partition + " on "
                     + cluster.machine(machine).name();
-            probes.add(
-                    new Probe("a write" + where, () -> workload.put(machine, newKey(ring, bucket, partition)), false));
-            probes.add(
-                    new Probe("a read" + where, () -> cluster.read(machine, newKey(ring, bucket, partition)), false));
+            probes.add(new Probe("a write" + where, () -> workload.put(machine, newKey(ring, bucket, partition))));
+            probes.add(new Probe("a read" + where, () -> cluster.read(machine, newKey(ring, bucket, partition))));
         }
     }
 
@@ -115,12 +135,12 @@ final class LivenessCheck {
                 cluster.runUntil(PAUSE, () -> calls.values().stream().allMatch(Call::isOver));
             }
         }
-        calls.entrySet()
-                .removeIf(entry -> isServed(entry.getKey(), entry.getValue().result()));
+        calls.values().removeIf(call -> isServed(call.result()));
         return calls;
     }
 
-    private static boolean isServed(Probe probe, @Nullable Object result) {
-        return result instanceof RequestFailure ? probe.mayBeLost : result != null;
+    /** The oracle for reads checks whether a report of lost versions is true. */
+    private static boolean isServed(@Nullable Object result) {
+        return result instanceof RequestFailure failure ? failure.reportsLostVersions() : result != null;
     }
 }

@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.feed.FeedConsumers;
+import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.RecordTap;
@@ -55,7 +56,11 @@ final class RunContext {
         this.faults = new Faults(cluster, plan, watch);
         this.rings = new RingWatch(cluster, watch);
         this.operators = new Operators(cluster, faults, watch, plan);
-        Reaches reaches = new Reaches(cluster, !plan.isUndisturbed());
+        DiskLosses losses = new DiskLosses(
+                cluster,
+                plan.isLazy(),
+                machine -> faults.disks().isDamaged(machine) || faults.disks().isCopy(machine));
+        Reaches reaches = new Reaches(cluster, !plan.isUndisturbed(), losses);
         this.workload = new Workload(cluster, plan, oracle, reaches, watch);
         this.settings = new SettingChanges(plan, oracle, workload);
         this.calls = new OpenCalls(cluster, workload.open(), faults, oracle);

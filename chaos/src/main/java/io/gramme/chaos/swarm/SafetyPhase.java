@@ -103,6 +103,9 @@ final class SafetyPhase {
 
     /** Reports the regions that a step may disturb. */
     private void onFault(Step step) {
+        if (step.action().isLocalFault()) {
+            run.workload.reads().reaches().onLocalFault();
+        }
         Geography geography = plan.shape().geography();
         if (step.action().isEverywhere()) {
             geography.regions().forEach(run.regionOracles::onFaultIn);

@@ -43,6 +43,7 @@ final class SwarmRun {
         if (!plan.isUndisturbed() || run.dead() >= 0 || plan.losesNodes()) {
             // Healing restarts machines, and the later phases add faults.
             plan.shape().geography().regions().forEach(run.regionOracles::onFaultIn);
+            run.workload.reads().reaches().onLocalFault();
         }
         boolean oneStaysDead = run.dead() >= 0;
         when(oneStaysDead && plan.purges(), late::leaveHints);
@@ -56,6 +57,7 @@ final class SwarmRun {
         then(convergence::restDocuments);
         run.feeds.stop();
         then(run.settings::check);
+        then(liveness::checkSessions);
         then(liveness::checkBuckets);
         when(plan.restoresSeveral(), () -> new RestorePhase(run).run());
         when(!plan.hasOneTime() && !plan.losesNodes(), late::expire);

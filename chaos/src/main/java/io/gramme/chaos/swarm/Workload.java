@@ -5,30 +5,28 @@ import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.StreamClientTransport;
-import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
-import io.gramme.chaos.oracle.Reach;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Replicas;
-import io.gramme.chaos.oracle.SettingsCheck;
 import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.WireLimits;
-import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
@@ -38,11 +36,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates the clients: executes their steps, remembers their contexts, and passes every response to the oracle. */
 final class Workload {
     private static final int CLIENTS = 4;
+    /** The longest time between reading an ETag and using it. */
+    private static final int THINK_NANOS = 100_000_000;
     /** One in this many values may need several frames. */
     private static final int LARGE_EVERY = 100;
 
@@ -53,8 +55,7 @@ final class Workload {
     private final SwarmPlan plan;
     private final Oracle oracle;
     private final ReadCheck reads;
-    private final AckCheck acks;
-    private final SettingsCheck settings;
+    private final ResponseChecks responses;
     private final List<ClientMemory> clients = new ArrayList<>();
     private final Map<Call<?>, Integer> open = new LinkedHashMap<>();
     private final Counts counts = new Counts();
@@ -89,22 +90,11 @@ final class Workload {
                         () -> watch.count(CoverageEvent.STREAM_CALL_LOST))
                 : direct;
         Replicas copies = new Replicas(cluster);
-        this.reads = new ReadCheck(oracle, reaches, overlap(plan), key -> copies.show(key, oracle));
-        this.acks = new AckCheck(oracle, cluster, !plan.isLazy());
-        this.settings = new SettingsCheck(oracle, reaches);
+        this.reads = new ReadCheck(oracle, reaches, key -> copies.show(key, oracle));
+        this.responses = new ResponseChecks(cluster, plan, oracle, reads, counts);
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(new ClientMemory());
         }
-    }
-
-    private static ReadCheck.Overlap overlap(SwarmPlan plan) {
-        if (plan.losesData() || plan.isLazy()) {
-            return ReadCheck.Overlap.NOWHERE;
-        }
-        if (!plan.changesRing()) {
-            return ReadCheck.Overlap.ALWAYS;
-        }
-        return plan.isUndisturbed() ? ReadCheck.Overlap.MOVES : ReadCheck.Overlap.ONE_EPOCH;
     }
 
     Counts counts() {
@@ -156,6 +146,8 @@ final class Workload {
             case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wall(turn)));
             case WRITE_EXPIRING -> write(turn, client.ofRead(turn.key), expiringValue(turn));
             case WRITE_TWICE -> writeTwice(turn);
+            case WRITE_IF_MATCH -> writeIfMatch(turn);
+            case DELETE_FORCED -> deleteForced(turn);
             case RANGE -> walk(turn, keys.range(random), quorum(random), random.nextInt(4) == 0 ? 200 : 2);
             case LIST -> walk(turn, keys.list(random), quorum(random), 20);
             case LIST_CROWD -> walk(turn, KeySpace.crowd(), 1 + random.nextInt(2), 100);
@@ -237,37 +229,10 @@ final class Workload {
      */
     Consumer<WriteResult> observe(WriteRequest request, @Nullable CausalContext context, String region) {
         Content content = request.mutation().content();
-        return observe(
+        return responses.onWrite(
                 oracle.begin(new LogicalWrite.WriteSpec(request.key(), content, context, null, false)),
                 request,
                 region);
-    }
-
-    private Consumer<WriteResult> observe(LogicalWrite write, WriteRequest request, String region) {
-        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
-        AckCheck.Before before = acks.before();
-        long began = now();
-        settings.onSent(write);
-        return result -> {
-            oracle.answered(
-                    write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
-            settings.onResult(write, result);
-            if (result instanceof WriteResult.Written written) {
-                counts.acked++;
-                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), began);
-                if (written.view() != null) {
-                    reads.told(write.key(), written.context());
-                }
-                acks.check(
-                        write,
-                        written,
-                        Reaches.Named.of(request),
-                        reads.reaches().smallestReplicaSet(region, write.key(), written.achieved()),
-                        before);
-            } else {
-                counts.failed++;
-            }
-        };
     }
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
@@ -324,30 +289,38 @@ final class Workload {
                         after,
                         "read")
                 .withRegions(RegionQuorums.draw(cluster, turn.random));
-        long began = now();
-        Call<ReadResult> call = turn.way.read(turn.machine(), request, (result, wallMillis) -> {
-            Reach reach = reads.reaches().of(region(turn.machine()), request, result);
-            AchievedQuorum achieved = Reaches.achieved(result);
-            if (achieved != null) {
-                settings.checkQuorum(region(turn.machine()), Reaches.Named.of(request), achieved, began);
-            }
-            onRead(new ReadCheck.Asked(turn.key, began, after, r, wallMillis, wallMillis, reach), turn, result);
-            then.accept(result);
-        });
-        open.put(call, turn.machine());
-    }
-
-    private void onRead(ReadCheck.Asked asked, Turn turn, ReadResult result) {
-        if (result instanceof ReadResult.Found || result instanceof ReadResult.NotFound) {
-            counts.read++;
-            reads.check(asked, result, turn.step);
+        send(turn.way, turn.machine(), request, turn.step, result -> {
             CausalContext context = contextOf(result);
             if (context != null) {
                 turn.client.onRead(turn.key, context);
             }
-        } else {
-            counts.readFailed++;
-        }
+            then.accept(result);
+        });
+    }
+
+    /** The distinct sessions that the clients have of a key. */
+    List<CausalContext> sessions(Key key) {
+        return clients.stream()
+                .flatMap(client -> Stream.ofNullable(client.session(key)))
+                .distinct()
+                .toList();
+    }
+
+    /** Reads in a session with the bucket's settings. The machine must be running. */
+    Call<ReadResult> read(int machine, Key key, CausalContext session) {
+        ReadRequest request = new ReadRequest(key, null, null, Cluster.BUDGET_MILLIS, false, session, "read");
+        return send(direct, machine, request, "after healing", result -> {});
+    }
+
+    private Call<ReadResult> send(
+            ClientTransport way, int machine, ReadRequest request, Object where, Consumer<ReadResult> then) {
+        ObjLongConsumer<ReadResult> observer = responses.onRead(request, region(machine), where);
+        Call<ReadResult> call = way.read(machine, request, (result, wallMillis) -> {
+            observer.accept(result, wallMillis);
+            then.accept(result);
+        });
+        open.put(call, machine);
+        return call;
     }
 
     private static @Nullable CausalContext contextOf(ReadResult result) {
@@ -376,6 +349,43 @@ final class Workload {
         WriteRequest.Options options = options(turn, content.tombstone());
         LogicalWrite write = oracle.begin(wish(turn, content, context, id, options));
         send(turn, write, turn.machine(), options, result -> {});
+    }
+
+    /** Reads a key, and after a while overwrites it with the ETag instead of the context. */
+    private void writeIfMatch(Turn turn) {
+        read(turn, null, false, result -> {
+            if (result instanceof ReadResult.Found found) {
+                cluster.simulation()
+                        .loop()
+                        .schedule(turn.random.nextInt(THINK_NANOS), "client", () -> writeIfMatch(turn, found.view()));
+            }
+        });
+    }
+
+    private void writeIfMatch(Turn turn, LiveView seen) {
+        if (walksStopped || !cluster.machine(turn.machine()).isRunning()) {
+            return;
+        }
+        LogicalWrite write = oracle.begin(new LogicalWrite.WriteSpec(turn.key, value(turn), null, id(turn), true));
+        write.ifMatch(seen);
+        send(turn, write, turn.machine(), only(turn, new Preconditions(List.of(seen.etag()), false, false)), result -> {
+            if (result instanceof WriteResult.Written) {
+                count(CoverageEvent.ETAG_MATCHED);
+            } else if (((RequestFailure) result).reason() == RequestFailure.Reason.PRECONDITION_FAILED) {
+                count(CoverageEvent.ETAG_OUTDATED);
+            }
+        });
+    }
+
+    private void deleteForced(Turn turn) {
+        LogicalWrite delete =
+                oracle.begin(new LogicalWrite.WriteSpec(turn.key, Content.deletion(wall(turn)), null, id(turn), false));
+        delete.force();
+        send(turn, delete, turn.machine(), only(turn, Preconditions.NONE), result -> {});
+    }
+
+    private WriteRequest.Options only(Turn turn, Preconditions conditions) {
+        return new WriteRequest.Options(null, null, conditions, false, RegionQuorums.draw(cluster, turn.random));
     }
 
     private static LogicalWrite.WriteSpec wish(
@@ -416,13 +426,13 @@ final class Workload {
             Turn turn, LogicalWrite write, int machine, WriteRequest.Options options, Consumer<WriteResult> then) {
         WriteRequest request = new WriteRequest(
                 write.key(),
-                Mutation.of(write.content(), false),
+                Mutation.of(write.content(), write.isForced()),
                 write.context(),
                 write.id(),
                 options,
                 budget(turn.random),
                 "write");
-        Consumer<WriteResult> observer = observe(write, request, region(machine));
+        Consumer<WriteResult> observer = responses.onWrite(write, request, region(machine));
         Call<WriteResult> call = turn.way.write(machine, request, result -> {
             observer.accept(result);
             if (result instanceof WriteResult.Written written) {
@@ -462,9 +472,5 @@ final class Workload {
 
     private String region(int machine) {
         return cluster.shape().geography().regionOf(machine);
-    }
-
-    private long now() {
-        return cluster.simulation().loop().nowNanos();
     }
 }

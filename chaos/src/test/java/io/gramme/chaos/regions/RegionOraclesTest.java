@@ -7,6 +7,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.cluster.RequestTap;
+import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.Reach;
@@ -52,7 +53,7 @@ class RegionOraclesTest {
     void startCluster() throws IOException {
         cluster = Cluster.ready(new Simulation(1, Trace.hashOnly()), SHAPE, DISKS);
         cluster.run(Duration.ofSeconds(3));
-        reaches = new Reaches(cluster, false);
+        reaches = new Reaches(cluster, false, new DiskLosses(cluster, false, machine -> false));
     }
 
     private WriteRequest request(RegionQuorum regions) {
@@ -151,7 +152,7 @@ class RegionOraclesTest {
     @Test
     void overlapRejectsAStaleReadOnlyIfItsRegionsMeetThoseOfTheWrite() {
         Oracle oracle = new Oracle(Set.of(), new Oracle.Promises(false, true), this::now);
-        ReadCheck check = new ReadCheck(oracle, reaches, ReadCheck.Overlap.ALWAYS, key -> {});
+        ReadCheck check = new ReadCheck(oracle, reaches, key -> {});
         cut();
         WriteRequest request = request(RegionQuorum.LOCAL);
         LogicalWrite write =

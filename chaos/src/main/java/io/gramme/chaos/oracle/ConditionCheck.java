@@ -1,0 +1,48 @@
+package io.gramme.chaos.oracle;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import java.util.List;
+
+/** Checks the writes that depend on a quorum read: those with {@code If-Match}, and forced deletes. */
+public final class ConditionCheck {
+    private final ReadCheck reads;
+
+    public ConditionCheck(ReadCheck reads) {
+        this.reads = reads;
+    }
+
+    /** Call after the oracle has recorded the result. It checks that a write replaced only the matched versions. */
+    public void check(LogicalWrite write, WriteRequest request, WriteResult result, String region) {
+        List<String> etags = request.options().preconditions().ifMatch();
+        if (result instanceof RequestFailure failure) {
+            if (failure.reason() == RequestFailure.Reason.PRECONDITION_FAILED
+                    && failure.etag() != null
+                    && etags.contains(failure.etag())) {
+                reads.oracle().problem(write + " of " + write.key() + " was refused although its ETag is current");
+            }
+        } else if (write.isForced() || !etags.isEmpty()) {
+            checkFresh(write, request, (WriteResult.Written) result, region);
+        }
+    }
+
+    /** The response's context is that of the quorum read, unless a second owner recognized a forwarded attempt. */
+    private void checkFresh(LogicalWrite write, WriteRequest request, WriteResult.Written written, String region) {
+        boolean mayBeRepeated = reads.reaches().isDisturbed()
+                || request.budgetMillis() < Cluster.BUDGET_MILLIS
+                || written.achieved().regions() != null;
+        if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
+            Reach reach = reads.reaches().ofPrecedingRead(region, write.key(), written.achieved(), write.beganNanos());
+            ReadCheck.Asked asked = new ReadCheck.Asked(write.key(), write.beganNanos(), null, 0, 0, 0, reach);
+            reads.checkFresh(
+                    asked,
+                    reads.oracle().history(write.key()),
+                    written.achieved(),
+                    written.context(),
+                    "the read of " + write);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.gramme.chaos.swarm;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.oracle.AckCheck;
+import io.gramme.chaos.oracle.ConditionCheck;
+import io.gramme.chaos.oracle.LogicalWrite;
+import io.gramme.chaos.oracle.Oracle;
+import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.ReadCheck;
+import io.gramme.chaos.oracle.SettingsCheck;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/** Counts the responses for plain keys and items, and passes them to the oracles. */
+final class ResponseChecks {
+    private final Cluster cluster;
+    private final Oracle oracle;
+    private final ReadCheck reads;
+    private final AckCheck acks;
+    private final SettingsCheck settings;
+    private final ConditionCheck conditions;
+    private final Workload.Counts counts;
+
+    ResponseChecks(Cluster cluster, SwarmPlan plan, Oracle oracle, ReadCheck reads, Workload.Counts counts) {
+        this.cluster = cluster;
+        this.oracle = oracle;
+        this.reads = reads;
+        this.counts = counts;
+        this.acks = new AckCheck(oracle, cluster, !plan.isLazy());
+        this.settings = new SettingsCheck(oracle, reads.reaches());
+        this.conditions = new ConditionCheck(reads);
+    }
+
+    /** Registers an attempt that is about to be sent, and returns the observer of its result. */
+    Consumer<WriteResult> onWrite(LogicalWrite write, WriteRequest request, String region) {
+        LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
+        AckCheck.Before before = acks.before();
+        long began = now();
+        settings.onSent(write);
+        return result -> {
+            oracle.answered(
+                    write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
+            settings.onResult(write, result);
+            conditions.check(write, request, result, region);
+            if (result instanceof WriteResult.Written written) {
+                counts.acked++;
+                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), began);
+                if (written.view() != null) {
+                    reads.told(write.key(), written.context());
+                }
+                acks.check(
+                        write,
+                        written,
+                        Reaches.Named.of(request),
+                        reads.reaches().smallestReplicaSet(region, write.key(), written.achieved()),
+                        before);
+            } else {
+                counts.failed++;
+            }
+        };
+    }
+
+    /** Returns the observer of a read that is about to be sent. It also receives the node's wall clock. */
+    ObjLongConsumer<ReadResult> onRead(ReadRequest request, String region, Object where) {
+        long began = now();
+        CausalContext after = request.readAfter();
+        int r = Objects.requireNonNullElse(request.r(), 0);
+        return (result, wallMillis) -> {
+            AchievedQuorum achieved = Reaches.achieved(result);
+            if (achieved == null) {
+                counts.readFailed++;
+                if (after != null && ((RequestFailure) result).reportsLostVersions()) {
+                    reads.checkLost(request.key(), after, where);
+                }
+                return;
+            }
+            counts.read++;
+            Reach reach = reads.reaches().of(region, request, result);
+            settings.checkQuorum(region, Reaches.Named.of(request), achieved, began);
+            reads.check(
+                    new ReadCheck.Asked(request.key(), began, after, r, wallMillis, wallMillis, reach), result, where);
+        };
+    }
+
+    private long now() {
+        return cluster.simulation().loop().nowNanos();
+    }
+}
