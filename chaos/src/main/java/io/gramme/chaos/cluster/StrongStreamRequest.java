@@ -94,7 +94,7 @@ record StrongStreamRequest(
                 ? RequestFailure.of(RequestFailure.Reason.STARTING, Outcome.NONE, "no coordinator received the request")
                 : (StrongResult) observed.result();
         boolean matches = observed == null
-                ? response.status() == 503 && member(response, "outcome").equals("none")
+                ? (response.status() == 503 || isTooLarge(response)) && hasOutcome(response, Outcome.NONE)
                 : isSame((StrongRequest) observed.request()) && shows(response, result);
         Invariants.check(
                 matches,
@@ -105,6 +105,11 @@ record StrongStreamRequest(
                 text(response),
                 String.valueOf(observed));
         return result;
+    }
+
+    /** The route, and not the coordinator, enforces a bucket's {@code maxValueBytes}. */
+    private static boolean isTooLarge(Frame.Response response) {
+        return response.status() == 413 && member(response, "detail").contains("its maxValueBytes");
     }
 
     private boolean isSame(StrongRequest received) {
@@ -157,14 +162,18 @@ record StrongStreamRequest(
                 && Arrays.equals(response.body(), value.content().value().toByteArray());
     }
 
-    /** The response to a repeat may leave the outcome open, because an earlier attempt may have been applied. */
     private boolean isProblem(Frame.Response response, String type, Outcome outcome) {
-        String reported = member(response, "outcome");
         return response.status() >= 400
                 && member(response, "type").endsWith("/" + type)
-                && (!request.command().isChange()
-                        || reported.equalsIgnoreCase(outcome.name())
-                        || (request.attempt().repeat() && reported.equals("unknown")));
+                && hasOutcome(response, outcome);
+    }
+
+    /** The response to a repeat may leave the outcome open, because an earlier attempt may have been applied. */
+    private boolean hasOutcome(Frame.Response response, Outcome outcome) {
+        String reported = member(response, "outcome");
+        return !request.command().isChange()
+                || reported.equalsIgnoreCase(outcome.name())
+                || (request.attempt().repeat() && reported.equals("unknown"));
     }
 
     private static boolean hasVersion(Frame.Response response, long version) {

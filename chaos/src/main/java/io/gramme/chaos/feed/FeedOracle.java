@@ -119,7 +119,7 @@ final class FeedOracle {
                 && view.siblings().stream()
                         .map(Sibling::dot)
                         .anyMatch(dot -> record.context().covers(dot) && record.sibling(dot) == null);
-        if (showsReplaced || store.hasLasted(state)) {
+        if ((showsReplaced || store.hasLasted(state)) && !store.mayBeLost(state)) {
             problem(where + " claims to be complete beyond " + state.nanos() / MILLI + " ms, but "
                     + difference(consumer, key, record));
         }
@@ -181,16 +181,22 @@ final class FeedOracle {
                 .toList();
     }
 
-    /** A cursor may be refused only beyond the ledger's retention, after a clock step, or after a recovery. */
+    /** A cursor may be refused only beyond the ledger's retention, after a clock step, a recovery, or the
+     * restore of most owners of a partition. */
     void checkTooOld(FeedConsumer consumer, RequestFailure failure) {
         count(CoverageEvent.CURSOR_TOO_OLD);
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / MILLI;
         boolean old = ageMillis + ageMillis / 500 + clocks.spreadMillis() + 2 >= conditions.ledgerKeepMillis();
-        if (conditions.oneTime() && !old && !meetsAnotherTerm(saved)) {
+        if (conditions.oneTime() && !old && !meetsAnotherTerm(saved) && !predatesMostDisks(saved)) {
             problem(consumer + " was refused at " + nowNanos() / MILLI + " ms with a cursor that is " + ageMillis
                     + " ms old: " + failure.detail());
         }
+    }
+
+    private boolean predatesMostDisks(ConsumerState.@Nullable SavedCursor saved) {
+        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+        return cursor != null && store.predatesMostDisks(cursor);
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */

@@ -4,6 +4,8 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.Replicas;
+import io.gramme.node.cluster.transport.FeedMessage.Place;
+import io.gramme.node.replication.feed.FeedCursor;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.RecordStore;
@@ -12,14 +14,19 @@ import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
+import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +42,13 @@ final class StoreWatch {
     private final List<Stored> states = new ArrayList<>();
     private final Map<Key, Stored> newest = new HashMap<>();
     private final Map<Key, Stored> onMinority = new LinkedHashMap<>();
+    private final Map<NodeId, Generation> generations = new HashMap<>();
     private int next;
 
     /** A record that the key's owners had fsynced at that time. */
     record Stored(Key key, KeyRecord record, long nanos) {}
+
+    private record Generation(long number, long sinceNanos) {}
 
     /** @param region the region whose owners the feeds read */
     StoreWatch(Cluster cluster, String region, Supplier<List<Key>> keys) {
@@ -64,6 +74,7 @@ final class StoreWatch {
 
     /** Samples the next few keys. */
     void look() {
+        sampleGenerations();
         List<Key> all = keys();
         for (int i = 0; i < Math.min(KEYS_PER_LOOK, all.size()); i++) {
             Key key = all.get(next++ % all.size());
@@ -78,6 +89,54 @@ final class StoreWatch {
                 newest.put(key, state);
             }
         }
+    }
+
+    private void sampleGenerations() {
+        for (RunningNode node : cluster.running()) {
+            Generation known = generations.get(node.id());
+            if (known == null || known.number < node.generation()) {
+                generations.put(
+                        node.id(),
+                        new Generation(
+                                node.generation(),
+                                known == null
+                                        ? Long.MIN_VALUE
+                                        : cluster.simulation().loop().nowNanos()));
+            }
+        }
+    }
+
+    /** Whether the disks of most owners of the key were restored or damaged after the state was found. */
+    boolean mayBeLost(Stored state) {
+        Ring ring = Objects.requireNonNull(ring());
+        return holdsForMostOwners(ring, ring.partition(state.key), (owner, disk) -> disk.sinceNanos > state.nanos);
+    }
+
+    /** Whether the disks of most owners of some partition were restored or damaged after the cursor's places. */
+    boolean predatesMostDisks(FeedCursor cursor) {
+        Ring ring = Objects.requireNonNull(ring());
+        return IntStream.range(0, ring.shape().partitions().count())
+                .anyMatch(partition -> holdsForMostOwners(
+                        ring,
+                        partition,
+                        (owner, disk) -> disk.number
+                                > cursor.places()
+                                        .getOrDefault(owner, Place.BEGINNING)
+                                        .generation()));
+    }
+
+    private boolean holdsForMostOwners(Ring ring, int partition, BiPredicate<Integer, Generation> test) {
+        sampleGenerations();
+        int[] owners =
+                ring.regions().byName(region).orElseThrow().current(partition).toArray();
+        return Arrays.stream(owners)
+                        .filter(owner -> {
+                            Generation disk = generations.get(
+                                    Objects.requireNonNull(ring.member(owner)).id());
+                            return disk != null && test.test(owner, disk);
+                        })
+                        .count()
+                > owners.length / 2;
     }
 
     private void sampleMinority(Key key, Copies copies, @Nullable KeyRecord majority) {

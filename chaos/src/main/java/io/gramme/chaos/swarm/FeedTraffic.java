@@ -33,8 +33,13 @@ final class FeedTraffic {
                         workload::count));
     }
 
-    /** A plan without a lasting region has no consumers. */
+    /** Prefers a region that is restored. A plan without a lasting region has no consumers. */
     private static String region(SwarmPlan plan) {
+        for (Step step : plan.steps()) {
+            if (step.action() == Action.REGION_RESTORE && plan.seed() % 4 != 0) {
+                return plan.shape().geography().regionOf(step.machine());
+            }
+        }
         List<String> lasting = plan.lastingRegions();
         return lasting.isEmpty() ? "" : lasting.get(Math.floorMod(plan.seed(), lasting.size()));
     }

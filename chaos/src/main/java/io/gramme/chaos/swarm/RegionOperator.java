@@ -108,6 +108,11 @@ final class RegionOperator {
         }
         List<Integer> members =
                 machinesIn(region).stream().filter(parties.operators::isInRing).toList();
+        parties.strong.onRegionRestored(
+                ring,
+                ring.members().in(ring.regions().byName(region).orElseThrow().id()).stream()
+                        .map(Member::id)
+                        .toList());
         members.forEach(parties.faults::switchOff);
         parties.oracles.onLoss(region, backupNanos, cluster.simulation().loop().nowNanos());
         for (int machine : members) {

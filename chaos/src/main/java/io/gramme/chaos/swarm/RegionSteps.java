@@ -6,7 +6,6 @@ import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.node.store.document.PatchReceipts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /** Adds the faults and changes of regions to a plan. */
@@ -124,11 +123,9 @@ final class RegionSteps {
         return at + pause + random.nextInt(8_000) * MILLI;
     }
 
-    /** The home region is never restored, because it holds most voters and the acceptors of strong keys. */
     private void end(Action ending, long at) {
         if (ending == Action.REGION_RESTORE) {
-            int away = Collections.frequency(layout.founded(), geography.regionOf(0));
-            int machine = away + random.nextInt(layout.founded().size() - away);
+            int machine = random.nextInt(layout.founded().size());
             add((long) (random.nextDouble() * at), Action.REGION_BACKUP, machine);
             add(at + random.nextInt(15_000) * MILLI, ending, machine);
         } else {

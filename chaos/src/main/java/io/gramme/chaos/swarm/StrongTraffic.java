@@ -5,6 +5,8 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.strong.StrongAudit;
 import io.gramme.chaos.strong.StrongClients;
 import io.gramme.chaos.strong.StrongWorkload;
+import io.gramme.node.api.http.admin.SimHealth;
+import io.gramme.node.app.Node;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
@@ -21,6 +23,8 @@ final class StrongTraffic {
     private static final int BACKGROUND_TURNS = 250;
 
     private static final int BACKGROUND_PAUSE_NANOS = 400_000_000;
+
+    private static final long ADVICE_NANOS = 5_000_000_000L;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
@@ -112,6 +116,29 @@ final class StrongTraffic {
                 .map(Member::index)
                 .collect(Collectors.toSet());
         majorityLost |= enabled && audit.cutWithoutMajority(ring, indices);
+    }
+
+    /**
+     * Handles the restore of a region. If it is the home region but lacks most voters, no new term begins, and an
+     * operator accepts the loss whenever the cluster's status advises it.
+     */
+    void onRegionRestored(Ring ring, List<NodeId> nodes) {
+        onDisksLost(ring.atHome(), nodes);
+        if (majorityLost) {
+            followAdvice();
+        }
+    }
+
+    private void followAdvice() {
+        cluster.simulation().loop().schedule(ADVICE_NANOS, "operator", this::followAdvice);
+        List<RunningNode> members =
+                cluster.running().stream().filter(RunningNode::serves).toList();
+        Node desk = members.isEmpty()
+                ? null
+                : members.get(random.nextInt(members.size())).node();
+        if (desk != null && SimHealth.advisesAcceptingALoss(desk)) {
+            desk.control().execute(() -> desk.moves().plans().recover(List.of(), result -> {}));
+        }
     }
 
     /** A restart can reveal earlier bit rot in the log, which costs the node its votes as a restore does. */

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All volumes of a cluster are rolled back together, and marked as restored. */
+/** The volumes of a cluster are rolled back, and marked as restored. */
 class VolumeRollbackSimTest {
     private static final Key EARLY = Key.of("b", "early");
     private static final Key LATE = Key.of("b", "late");
@@ -51,5 +51,37 @@ class VolumeRollbackSimTest {
         assertThat(consumer.pages.stream().skip(pagesBefore)).noneMatch(page -> page.caughtUp());
         assertThat(scene.get(0, EARLY)).containsExactly("1");
         assertThat(scene.get(0, LATE)).isEmpty();
+    }
+
+    /** The cluster keeps its term, as after the restore of a region without most voters. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void refusesACursorOnlyIfMostOwnersOfAPartitionWereRestored(int replicas) throws Exception {
+        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN, "replication.n", Integer.toString(replicas));
+        int owner = scene.nodes.stream()
+                .map(RingMoves::index)
+                .toList()
+                .indexOf(scene.ring().lookup(LATE).owner(0));
+        int serving = (owner + 1) % 3;
+        Spec spec = scene.nodes.get(owner).spec;
+        SimFiles volume = spec.files.image(Crash.syncedOnly());
+        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
+                .open(scene.nodes.get(serving), FeedStart.Fresh.NOW);
+        scene.put(serving, LATE, "2");
+        scene.run(Duration.ofSeconds(5));
+
+        scene.kill(owner);
+        spec.files = volume;
+        Restore.mark(volume);
+        scene.restart(owner);
+        scene.run(Duration.ofSeconds(40));
+
+        if (replicas == 1) {
+            assertThat(scene.get(serving, LATE)).isEmpty();
+            assertThat(consumer.failure).asString().contains("most owners");
+        } else {
+            assertThat(consumer.failure).isNull();
+            assertThat(consumer.last().slowestBehindMillis()).isBetween(0L, 3_000L);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
@@ -177,8 +178,10 @@ public final class Feed {
     /** Reads a member's log again from its beginning, at most once. */
     void rewind(int index) {
         Member member = ring().member(index);
-        if (!closed && member != null && rewound.add(index)) {
-            follow(member, Place.BEGINNING);
+        if (!closed && member != null && logs.containsKey(index) && rewound.add(index)) {
+            follow(
+                    member,
+                    Invariants.present(logs.get(index), "a followed member").beginning());
         }
     }
 
@@ -247,6 +250,28 @@ public final class Feed {
     boolean accepts(Notices reply) {
         running().progress.onLedger(reply.horizonMillis(), reply.keepMillis(), ports.nowNanos(), ports.wallMillis());
         return !failsIfLost();
+    }
+
+    /** Finds out which other disks were replaced along with a member's, and continues unless delivered data may be lost. */
+    void checkRestores(Member restored, Place itsPlace, Runnable then) {
+        List<Member> members = ring().localMembers();
+        Gather.<Member, Place>each(
+                members,
+                (member, onPlace) -> ports.logs().end(member.id(), noticeRequest(Place.END, false), onPlace),
+                ends -> {
+                    Set<Integer> replaced = new HashSet<>();
+                    for (int i = 0; i < members.size(); i++) {
+                        int index = members.get(i).index();
+                        LogFollower log = logs.get(index);
+                        if (log != null && log.isReplacedBy(index == restored.index() ? itsPlace : ends.get(i))) {
+                            replaced.add(index);
+                        }
+                    }
+                    running().progress.onDisksReplaced(replicaSets, replaced);
+                    if (!failsIfLost()) {
+                        then.run();
+                    }
+                });
     }
 
     void onChange(Change change) {

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,14 @@ final class FeedProgress {
     void onRing(Ring ring) {
         if (ring.epoch().term() != term) {
             loss = "the cluster has been restored or recovered since the cursor was made";
+        }
+    }
+
+    /** An event is on the disks of a majority, so it may be lost with them, and no frame would report that. */
+    void onDisksReplaced(Collection<ReplicaSet> replicaSets, Set<Integer> members) {
+        if (replicaSets.stream()
+                .anyMatch(owners -> members.stream().filter(owners::contains).count() > owners.size() / 2)) {
+            loss = "the disks of most owners of a partition have been restored or damaged since the cursor was made";
         }
     }
 

@@ -48,6 +48,11 @@ final class LogFollower {
         return place;
     }
 
+    /** A place before the log's first frame that still names its generation, if that is known. */
+    Place beginning() {
+        return place.equals(Place.BEGINNING) ? place : Place.at(place.generation(), 1);
+    }
+
     /** A time at which the log had nothing that the feed has not passed. */
     long passedNanos() {
         return passedNanos;
@@ -79,9 +84,23 @@ final class LogFollower {
     }
 
     private void onReply(@Nullable Notices reply, long sentNanos) {
-        if (reply == null) {
+        if (reply == null || (isReplacedBy(reply.next()) && reply.end() == Notices.NO_END)) {
+            // The place keeps its generation until the member is repaired, when the extent of a restore is known.
             ports.retry(failures++, this::poll);
-        } else if (!stopped && feed.accepts(reply)) {
+        } else if (isReplacedBy(reply.next())) {
+            feed.checkRestores(member, reply.next(), () -> pass(reply, sentNanos));
+        } else {
+            pass(reply, sentNanos);
+        }
+    }
+
+    /** Whether the member's disk has been restored or damaged since the feed last read its log. */
+    boolean isReplacedBy(Place now) {
+        return !place.equals(Place.BEGINNING) && now.generation() > place.generation();
+    }
+
+    private void pass(Notices reply, long sentNanos) {
+        if (!stopped && feed.accepts(reply)) {
             failures = 0;
             answered = true;
             ports.metrics().noticed(reply.notices().size());

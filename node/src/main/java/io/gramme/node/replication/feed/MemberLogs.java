@@ -138,6 +138,17 @@ final class MemberLogs {
         });
     }
 
+    /** Returns the end of a member's log, or its {@linkplain #lastAnnounced last announced} one if it does not respond. */
+    void end(NodeId member, NoticeRequest request, Consumer<Place> onPlace) {
+        poll(member, request, reply -> {
+            if (reply == null) {
+                lastAnnounced(member, onPlace);
+            } else {
+                onPlace.accept(reply.next());
+            }
+        });
+    }
+
     /** Returns the end of a member's log as it last announced it by gossip, or else the beginning. */
     void lastAnnounced(NodeId member, Consumer<Place> onPlace) {
         node.loops().get(0).execute(() -> {
