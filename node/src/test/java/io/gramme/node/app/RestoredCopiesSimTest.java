@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -11,6 +12,8 @@ import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +132,70 @@ class RestoredCopiesSimTest {
 
         completeChecks();
         assertThat(scene.get(1, kept)).containsExactly("kept");
+    }
+
+    @Test
+    void anUnmarkedOldDiskServesNothingBeforeItIsRecognised() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        scene.put(0, purged, "deleted");
+        scene.run(Duration.ofSeconds(1));
+        scene.nodes.forEach(node -> backups.add(node.spec.files.image(Crash.syncedOnly())));
+        purge(PurgeScene.LONG);
+
+        scene.cluster.net.lag(scene.nodes.get(2).spec.at.host(), Duration.ofMillis(20));
+        restore(2);
+        for (int i = 0; i < 20; i++) {
+            assertThat(scene.read(2, purged, null)).isNotInstanceOf(ReadResult.Found.class);
+            scene.run(Duration.ofMillis(i));
+        }
+
+        completeChecks();
+        assertThat(scene.isGone(purged)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTermDoesNotEndTheWaitForAnOwnerThatIsOnlyDown(boolean restarts) throws Exception {
+        start(FeatureLevel.SPOKEN);
+        scene.put(0, purged, "deleted");
+        backUp();
+        purge(PurgeScene.LONG);
+        scene.kill(2);
+
+        restore(0, 1);
+        scene.cluster.runUntil("a new term", () -> scene.ring().epoch().term() == 2);
+        scene.run(Duration.ofSeconds(30));
+        if (restarts) {
+            scene.kill(0);
+            scene.restart(0);
+            scene.run(Duration.ofSeconds(30));
+        }
+        scene.restart(2);
+
+        completeChecks();
+        assertThat(scene.isGone(purged)).isTrue();
+    }
+
+    @Test
+    void theSoleOwnerInASnapshotIsCheckedAgainstTheOwnersThatWereAddedSince() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        setReplicas(1);
+        int sole = owner(0);
+        scene.put(0, purged, "deleted");
+        backUp();
+        setReplicas(3);
+        purge(PurgeScene.LONG);
+
+        scene.cluster.net.lag(scene.nodes.get(sole).spec.at.host(), Duration.ofMillis(50));
+        restore(sole);
+
+        completeChecks();
+        assertThat(scene.get(sole, purged)).isEmpty();
+    }
+
+    private void setReplicas(int n) {
+        RingMoves.commit(scene.cluster, scene.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
+        RingMoves.untilBalanced(scene.cluster, scene.nodes);
     }
 
     private void start(FeatureLevel level) throws Exception {

@@ -31,13 +31,18 @@ public final class ClusterView {
      *     and its store accepts writes
      */
     public ClusterView(@Nullable Ring ring, NodeId self, Map<Integer, PeerView> peers, boolean mayCoordinate) {
-        this(ring, self, peers, new Self(mayCoordinate, true, "", Map.of(), List.of(), OtherClusters.NONE, Set.of()));
+        this(
+                ring,
+                self,
+                peers,
+                new Self(mayCoordinate, true, false, "", Map.of(), List.of(), OtherClusters.NONE, Set.of()));
     }
 
     /** This node's own state and findings; see the methods of the same names. */
     record Self(
             boolean mayCoordinate,
             boolean isDiskConfirmed,
+            boolean isDiskSuspect,
             String lostMajority,
             Map<String, String> unreachableRegions,
             List<String> unheard,
@@ -106,6 +111,14 @@ public final class ClusterView {
      */
     public boolean isDiskConfirmed() {
         return itself.isDiskConfirmed;
+    }
+
+    /**
+     * Whether the disk is unconfirmed and nothing suggests that it is current: this node is waiting for the first peer
+     * response since startup, or for its new generation after a restore.
+     */
+    public boolean isDiskSuspect() {
+        return itself.isDiskSuspect;
     }
 
     /** A message that names the missing members if this node cannot reach a majority of its region; otherwise empty. */

@@ -75,7 +75,7 @@ public final class ClusterViewPublisher {
                 null,
                 self,
                 Map.of(),
-                new ClusterView.Self(false, newDisk, "", Map.of(), List.of(), otherClusters, Set.of()));
+                new ClusterView.Self(false, newDisk, !newDisk, "", Map.of(), List.of(), otherClusters, Set.of()));
         ports.loops().forEach(loop -> shards.add(new ShardViews(this, first)));
     }
 
@@ -176,8 +176,9 @@ public final class ClusterViewPublisher {
         Map<String, String> regions = troubles == null ? Map.of() : troubles.unreachableRegions();
         List<String> unheard = troubles == null ? List.of() : troubles.unheard();
         boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
+        boolean suspect = !confirmed && (bars.contains(WriteBlock.UNANSWERED) || bars.contains(WriteBlock.RESTORED));
         ClusterView.Self itself = new ClusterView.Self(
-                mayCoordinate(), confirmed, lostMajority, regions, unheard, otherClusters, voteless());
+                mayCoordinate(), confirmed, suspect, lostMajority, regions, unheard, otherClusters, voteless());
         ClusterView view = new ClusterView(ring, self, peers(), itself);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);

@@ -121,7 +121,8 @@ final class RemoteRefill implements Refill {
         if (source.isPresent()) {
             fetch(peer(source.getAsInt()), kind);
         } else if (loss().awaited(region, partition)
-                .allMatch(owner -> cursorOf(owner).complete())) {
+                .allMatch(
+                        owner -> cursorOf(owner).complete() || store.trust().isMissingSinceRestore(partition, owner))) {
             store.records().storage().force(() -> onEnd.accept(true));
         } else {
             onEnd.accept(false);

@@ -152,7 +152,7 @@ public final class NodeTrust {
         }
     }
 
-    /** Handles a new ring. A term later than the one of the restore means that the whole cluster was restored. */
+    /** Handles a new ring. In a term later than the one of the restore, the whole cluster may have been restored. */
     public void onRing(Ring ring, DiskIdentity identity) {
         int term = ring.epoch().term();
         if (firstTerm == 0) {
@@ -173,7 +173,7 @@ public final class NodeTrust {
     }
 
     /**
-     * Handles a term that the other members began without this node. This node knows which members they have seen only
+     * Handles a term that began after the snapshot. This node knows which members the others have seen only
      * after it has been in contact with a majority of that term's voters for a while.
      *
      * @param before whether it was in contact with them at the previous check

@@ -252,6 +252,7 @@ public final class PurgedRecordCheck {
             }
         }
         ports.metrics().behindHorizon(records.size());
-        next();
+        // Otherwise a crash could keep the regained trust and lose the removals.
+        subject.storage().force(() -> unlessStopped(this::next));
     }
 }

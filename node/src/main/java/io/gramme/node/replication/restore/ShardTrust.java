@@ -119,7 +119,7 @@ public final class ShardTrust implements ReplicaTrust {
                 .toList();
     }
 
-    /** A cluster that resumes from its backup has nothing newer anywhere. A new owner is refilled by its move. */
+    /** A new owner is refilled by its move. */
     private boolean isBehind(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
@@ -127,7 +127,6 @@ public final class ShardTrust implements ReplicaTrust {
                 || (ring != null
                         && ring.regions().isSeveral()
                         && ring.isOwner(partition, view.selfIndex())
-                        && !(hasClusterResumed() && trust.level(partition) == Level.NOTHING)
                         && !refills.isComplete(partition));
     }
 
@@ -169,6 +168,8 @@ public final class ShardTrust implements ReplicaTrust {
         onView(ports.views().current());
         catchUp.with(catchingUp(regions.catchingUp(copy)));
         restored.with(Check.inOrder(List.of(
+                // Until then the ring may still be the backup's, which lacks the owners that were added since.
+                (partition, onEnd) -> onEnd.accept(ports.views().current().isDiskConfirmed()),
                 new Rehash(records, ports.background(), () -> stopped),
                 regions.choosing(copy, partition -> KeySpaceRecords.holdsNone(records, partition)),
                 recall(new KeySpaceRecords(records, Space.LIVE), regions::witnesses),
@@ -235,9 +236,16 @@ public final class ShardTrust implements ReplicaTrust {
     @Override
     public boolean allows(int partition, ReplicaUse use) {
         return diskState(partition).allows(use)
-                && (ReplicaState.UNCONFIRMED.allows(use)
-                        || ports.views().current().isDiskConfirmed())
+                && nodeState().allows(use)
                 && (ReplicaState.UNSETTLED.allows(use) || !unsettled.test(partition));
+    }
+
+    private ReplicaState nodeState() {
+        ClusterView view = ports.views().current();
+        if (view.isDiskConfirmed()) {
+            return ReplicaState.TRUSTED;
+        }
+        return view.isDiskSuspect() ? ReplicaState.STARTING : ReplicaState.UNCONFIRMED;
     }
 
     private ReplicaState diskState(int partition) {
@@ -283,10 +291,7 @@ public final class ShardTrust implements ReplicaTrust {
         onView(ports.views().current());
     }
 
-    /**
-     * Sets whether the whole cluster has resumed from its backup since this disk was restored. Owners that have not
-     * returned are then not awaited: their data is lost or arrives later.
-     */
+    /** Sets whether the cluster has begun a new term since this disk was restored. */
     void onReturn(boolean all) {
         if (returned != all) {
             returned = all;
@@ -295,8 +300,8 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /**
-     * Like {@link #onReturn}, for a node that missed the cluster's restart. Only owners that no member has seen since
-     * then are not awaited.
+     * Stops waiting for the owners that no member of the new term has seen, because they did not return from a restore of
+     * the cluster. The term alone does not prove that: it also rises when a running cluster's voters are restored or down.
      */
     void onLateReturn() {
         returnedLate = true;
@@ -324,8 +329,14 @@ public final class ShardTrust implements ReplicaTrust {
         if (ring != null && !new OwnerLiveness(view, ring).mustConsult(partition, owner)) {
             return false;
         }
-        Liveness believed = view.peer(owner).liveness();
-        return returned ? believed.isPresent() : !returnedLate || believed != Liveness.UNKNOWN;
+        return !isMissingSinceRestore(partition, owner);
+    }
+
+    /** Whether a restored partition goes on without an owner, because the cluster has resumed without it. */
+    public boolean isMissingSinceRestore(int partition, int owner) {
+        return returnedLate
+                && trust.level(partition) == Level.NOTHING
+                && ports.views().current().peer(owner).liveness() == Liveness.UNKNOWN;
     }
 
     private void onChecked(int partition) {

@@ -15,7 +15,9 @@ import java.util.Arrays;
 public enum ReplicaState {
     /** The copy holds every write that this node has acknowledged, and no purged version. */
     TRUSTED(ReplicaUse.values()),
-    /** The node has just started, and its peers may still report that its disk is an old copy. */
+    /** The node is waiting for its first peer response, or for a new generation because its disk is an old copy. */
+    STARTING(),
+    /** The node has just started, and further peers may still report that its disk is an old copy. */
     UNCONFIRMED(SERVE_RECORD, BASE_WRITE),
     /** Records from an earlier ownership have not been handed off or reinstated yet. */
     UNSETTLED(SERVE_RECORD, BASE_WRITE, SEND_RECORDS, CONFIRM_PURGE, WITNESS),

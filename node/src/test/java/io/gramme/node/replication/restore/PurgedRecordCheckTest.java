@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,7 @@ class PurgedRecordCheckTest {
     private final int partition = cluster.ring().partition(KEY);
     private final List<Runnable> granted = new ArrayList<>();
     private final List<Boolean> ended = new ArrayList<>();
+    private Consumer<Boolean> onEnd = ended::add;
     private boolean stopped;
 
     @Test
@@ -97,6 +99,18 @@ class PurgedRecordCheckTest {
         assertThat(ended).containsExactly(false);
     }
 
+    @Test
+    void endsOnlyOnceItsRemovalsAreDurable() {
+        node.put(KEY, "restored", null);
+        List<Boolean> durable = new ArrayList<>();
+        onEnd = onEnd.andThen(done -> durable.add(node.storage.settled(Space.LIVE, KEY, durability -> {}) != null));
+        startAgainstOwnersThatKnowNothing();
+
+        finish();
+
+        assertThat(durable).containsExactly(true);
+    }
+
     private void startAgainstOwnersThatKnowNothing() {
         for (int other = 1; other < 3; other++) {
             cluster.node(other)
@@ -121,8 +135,7 @@ class PurgedRecordCheckTest {
                 new ShardPurge.Store(node.records, node.treed, () -> {}, (key, stored) -> false),
                 unsettled -> false,
                 new int[0]);
-        PurgedRecordCheck.start(
-                ports(purge.peers()), new KeySpaceRecords(node.records, Space.LIVE), partition, ended::add);
+        PurgedRecordCheck.start(ports(purge.peers()), new KeySpaceRecords(node.records, Space.LIVE), partition, onEnd);
     }
 
     private void finish() {
