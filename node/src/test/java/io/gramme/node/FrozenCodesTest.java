@@ -49,6 +49,8 @@ class FrozenCodesTest {
             keep, lww, merge
             live 0, hint 1, retired 2, ledger 3
             local, majority, each
+            r, w, pr, pw, sloppy, ttl, requireContext, maxValueBytes, availability, latency, expiryEvents, \
+            readRegions, writeRegions
             filling, serving, leaving
             stored, missed
             relay, compare, push

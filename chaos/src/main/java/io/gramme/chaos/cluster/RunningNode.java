@@ -171,13 +171,24 @@ public final class RunningNode {
      * @param coordinator must delegate to the coordinator of the node's first shard
      */
     public Call<SweepResult> clear(ListRequest request, Coordinator coordinator, Consumer<SweepResult> then) {
-        NodePorts ports = launched.ports();
-        Sweep.Ports sweep = new Sweep.Ports(
-                coordinator, ports.clock(), ports.shards().get(0).timers());
+        return clear(request, WriteRequest.Options.DEFAULT, coordinator, then);
+    }
+
+    public Call<SweepResult> clear(
+            ListRequest request, WriteRequest.Options options, Coordinator coordinator, Consumer<SweepResult> then) {
         return call(
                 request.budgetMillis(),
-                onResult -> Sweep.clear(sweep, request, WriteRequest.Options.DEFAULT, onResult),
+                onResult -> Sweep.clear(sweepPorts(coordinator), request, options, onResult),
                 then);
+    }
+
+    public Call<SweepResult> count(ListRequest request, Coordinator coordinator, Consumer<SweepResult> then) {
+        return call(request.budgetMillis(), onResult -> Sweep.count(sweepPorts(coordinator), request, onResult), then);
+    }
+
+    private Sweep.Ports sweepPorts(Coordinator coordinator) {
+        NodePorts ports = launched.ports();
+        return new Sweep.Ports(coordinator, ports.clock(), ports.shards().get(0).timers());
     }
 
     private <R> Call<R> call(int budgetMillis, Consumer<Consumer<R>> request, Consumer<R> then) {

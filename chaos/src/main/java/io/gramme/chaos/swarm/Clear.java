@@ -1,16 +1,20 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.ClearCheck;
 import io.gramme.chaos.oracle.WalkCheck;
 import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.SweepResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -30,13 +34,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's clear, in steps at random nodes. It observes the requests that each step makes to its coordinator. The
  * oracle learns each delete with the context that was <em>listed</em>, not the one that was sent, so a delete that
- * removes anything else counts as a lost write.
+ * removes anything else counts as a lost write. After a failure, the client sometimes starts again without its cursor.
  */
 final class Clear {
     private final Workload workload;
     private final WalkQuery query;
     private final Walk walk;
     private final int r;
+    private final Randomness random;
+    private final WriteRequest.Options options;
+    private ClearCheck outcome;
 
     /** @param r the requested R, 1 to 3 */
     Clear(Workload workload, WalkQuery query, int r, int maxLimit, Randomness random) {
@@ -45,6 +52,17 @@ final class Clear {
         this.r = r;
         Walk.Style style = new Walk.Style(ListRequest.Detail.VALUES, r, maxLimit, 0, new ClientMemory());
         this.walk = new Walk(workload, query, style, random);
+        this.random = random;
+        int w = random.nextInt(4);
+        RegionQuorum regions = workload.cluster().shape().hasRegions() && random.nextInt(3) == 0
+                ? RegionQuorum.EACH
+                : RegionQuorums.draw(workload.cluster(), random);
+        this.options = new WriteRequest.Options(w == 0 ? null : w, null, Preconditions.NONE, false, regions);
+        this.outcome = newCheck();
+    }
+
+    private ClearCheck newCheck() {
+        return new ClearCheck(workload.cluster(), workload.reads(), query, options);
     }
 
     /** Requests the first step, and returns the walk that consists of all steps. */
@@ -56,7 +74,7 @@ final class Clear {
     private void requestStep(int machine, ListRequest request) {
         RunningNode node = workload.cluster().node(machine);
         ObservedStep step = new ObservedStep(node);
-        workload.open().put(node.clear(request, step, step::onResult), machine);
+        workload.open().put(node.clear(request, options, step, step::onResult), machine);
     }
 
     /** The coordinator as one step sees it. */
@@ -88,6 +106,7 @@ final class Clear {
                             .toList();
                     check.onPart(node, request, new ListResult.Page(live, page.next(), page.unread(), page.epoch()));
                     page.keys().forEach(this::onListed);
+                    outcome.onPage(node, page);
                 }
                 onResult.accept(result);
             });
@@ -99,6 +118,7 @@ final class Clear {
             undeleted.add(entry.key());
             if (entry.isDeleted()) {
                 repeated.add(entry.key());
+                workload.count(CoverageEvent.DELETE_REPEATED);
             }
         }
 
@@ -111,7 +131,8 @@ final class Clear {
             Consumer<WriteResult> observer = workload.observe(delete, listed.get(delete.key()), node.region());
             real.execute(request, result -> {
                 observer.accept((WriteResult) result);
-                if (result instanceof WriteResult.Written) {
+                if (result instanceof WriteResult.Written written) {
+                    outcome.onDeleted(node, delete.key(), written.achieved());
                     undeleted.remove(delete.key());
                     deleted += repeated.contains(delete.key()) ? 0 : 1;
                     workload.count(CoverageEvent.KEY_CLEARED);
@@ -127,6 +148,10 @@ final class Clear {
 
         void onResult(SweepResult result) {
             if (!(result instanceof SweepResult.Step step)) {
+                if (random.nextInt(3) == 0) {
+                    walk.rewind();
+                    outcome = newCheck();
+                }
                 walk.onFailure(Clear.this::requestStep, (RequestFailure) result);
                 return;
             }
@@ -135,6 +160,9 @@ final class Clear {
             }
             if (step.keys() + step.items() != deleted) {
                 check.problem("cleared " + deleted + " keys, but reported " + step);
+            }
+            if (step.next() == null && outcome.onComplete()) {
+                workload.count(CoverageEvent.CLEAR_JUDGED);
             }
             walk.onProgress(Clear.this::requestStep, step.next());
         }

@@ -137,6 +137,9 @@ final class RegionSteps {
         for (int i = random.nextInt(4); i > 0; i--) {
             long at = anyTime();
             add(at, CUTS.get(random.nextInt(CUTS.size())), anyMachine());
+            for (int clears = plan.data() == SwarmPlan.Data.PLAIN ? 0 : 2; clears > 0; clears--) {
+                add(at + random.nextInt(200) * MILLI, Action.CLEAR, anyMachine());
+            }
             add(at + (1 + random.nextInt(random.nextInt(3) == 0 ? 1_000 : 20_000)) * MILLI, Action.HEAL_REGION_CUTS, 0);
         }
         // The backlog of a thin link could outlive a short purge ledger.

@@ -191,6 +191,11 @@ final class Walk {
         continueWith(request, RETRY_NANOS);
     }
 
+    /** Drops the cursor, so that the next request starts at the beginning. */
+    void rewind() {
+        position = ListPosition.START;
+    }
+
     /** Sends no further requests. */
     void stop() {
         stopped = true;

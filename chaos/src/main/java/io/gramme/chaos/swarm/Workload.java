@@ -158,6 +158,9 @@ final class Workload {
     }
 
     private void walk(Turn turn, WalkQuery query, int r, int pauseMillis) {
+        if (r > 0 && turn.random.nextInt(5) == 0) {
+            walks.add(new Count(this, query, r, turn.random).start());
+        }
         ListRequest.Detail detail = turn.random.nextInt(2) == 0 ? ListRequest.Detail.VALUES : ListRequest.Detail.NAMES;
         Walk.Style style = new Walk.Style(detail, r, 1 + turn.random.nextInt(6), pauseMillis, turn.client);
         Walk walk = new Walk(this, query, style, turn.random);

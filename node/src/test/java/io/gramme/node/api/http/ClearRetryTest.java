@@ -3,6 +3,7 @@ package io.gramme.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.RegionScene;
+import io.gramme.ring.plan.Edit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,20 @@ class ClearRetryTest {
     }
 
     @Test
+    void clearsEachRegionWhileOneIsFilling() {
+        scene = RegionScene.found("eu:3", Duration.ofMillis(10));
+        new StrongClient(scene.http.data(0)).expect(204, "PUT " + ITEM + " v");
+        int added = scene.start("us");
+        scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
+        scene.runUntil(
+                "the new node is a member", () -> scene.ring(added).regions().isSeveral());
+        scene.run(Duration.ofMillis(500));
+
+        assertThat(clear(scene.http, BUCKET + "&regions=each")).isOne();
+        assertThat(scene.ring(added).region().isServing()).isFalse();
+    }
+
+    @Test
     void aMajorityClearNeedsTwoOfThreeRegions() {
         found("eu:3,us:1,ap:1", "majority");
         scene.cut("ap");
@@ -119,6 +134,8 @@ class ClearRetryTest {
         IntStream.range(0, 3).forEach(node -> room.cluster.nodes().slowDownFsyncs(node, Duration.ofSeconds(3)));
 
         assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
+        // The owners count as unreachable for a second after their timeouts.
+        room.cluster.run(Duration.ofMillis(1_500));
         assertThat(clear(room.cluster, "/v1/clear/chat/room7?timeout=300ms")).isNegative();
     }
 
