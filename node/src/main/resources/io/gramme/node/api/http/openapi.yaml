@@ -751,6 +751,7 @@ paths:
         - $ref: "#/components/parameters/clearLimit"
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {$ref: "#/components/responses/ClearStep"}
@@ -780,7 +781,10 @@ paths:
 
         A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives,
         unless the bucket is last-writer-wins and the delete is later. A document whose counter changes meanwhile is
-        skipped, and is not counted in `deleted`.
+        deleted as a second read shows it.
+
+        A step needs R or W owners, whichever is more, in each region that `regions` or the bucket's `writeRegions` requires.
+        It repeats earlier deletes that missed this quorum, without counting them.
         The access token needs both the read and the write permission.
       parameters:
         - $ref: "#/components/parameters/keyPrefix"
@@ -788,6 +792,7 @@ paths:
         - $ref: "#/components/parameters/clearLimit"
         - $ref: "#/components/parameters/r"
         - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
       responses:
         "200": {$ref: "#/components/responses/ClearStep"}
@@ -2441,6 +2446,7 @@ components:
       required: [deleted, complete]
       properties:
         deleted: {type: integer, description: The number of plain keys and items that this step deleted.}
+        unconfirmed: {type: integer, description: The number of further deletes that failed but may have taken effect. Absent if there are none.}
         complete: {type: boolean}
         next: {type: string, description: The cursor of the next step. Absent if the clear is complete.}
     Place:
