@@ -1,5 +1,6 @@
 package io.gramme.chaos.cluster;
 
+import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -31,6 +32,11 @@ public interface ClientTransport {
     /** Returns the request id that nodes see when the client generates the given one. */
     default RequestId named(RequestId drawn) {
         return drawn;
+    }
+
+    /** Returns the request id that nodes see for a sender's patch. */
+    default RequestId numbered(String sender, long number) {
+        return Mutation.Patch.sequenceId(sender, number);
     }
 
     /** Returns a transport that calls the coordinator directly. */

@@ -93,6 +93,13 @@ public final class StreamClientTransport implements ClientTransport {
     }
 
     @Override
+    public RequestId numbered(String sender, long number) {
+        RequestId id = direct.numbered(sender, number);
+        names.put(id, sender + ":" + number);
+        return id;
+    }
+
+    @Override
     public Call<ReadResult> read(int machine, ReadRequest request, ObjLongConsumer<ReadResult> then) {
         RunningNode node = cluster.node(machine);
         Ring ring = node.ring();

@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -51,7 +52,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         return new StreamRequestCheck(request, key, "GET", target.toString(), fields, NOTHING);
     }
 
-    /** @param name the idempotency key from which the request id was derived, or {@code null} */
+    /** @param name the idempotency key or sequence from which the request id was derived, or {@code null} */
     static StreamRequestCheck of(WriteRequest request, @Nullable String name, EncodedContexts tokens) {
         Key key = request.key();
         Content content = request.mutation().content();
@@ -79,7 +80,11 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
             fields.add("content-type", content.contentType());
         }
         if (name != null) {
-            fields.add("idempotency-key", name);
+            boolean sequenced = request.mutation() instanceof Mutation.Patch patch && patch.sequenced();
+            fields.add(sequenced ? "gramme-sequence" : "idempotency-key", name);
+        }
+        if (options.attempt() != Attempt.FIRST) {
+            fields.add("gramme-repeat", options.attempt() == Attempt.LATE ? "late" : "true");
         }
         options.preconditions().ifMatch().forEach(etag -> fields.add("if-match", '"' + etag + '"'));
         if (options.preconditions().ifNoneMatchAny()) {
@@ -89,7 +94,7 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
         if (context != null) {
             fields.add("gramme-context", tokens.encode(key, context));
         }
-        String method = content.tombstone() ? "DELETE" : "PUT";
+        String method = content.tombstone() ? "DELETE" : request.mutation() instanceof Mutation.Patch ? "PATCH" : "PUT";
         return new StreamRequestCheck(
                 request, key, method, target.toString(), fields, content.value().toByteArray());
     }
@@ -172,7 +177,10 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                     problem.path("detail").asText());
         }
         check(
-                answer.status() == 503 && problem.path("outcome").asText().equals("none"),
+                answer.status() == 503
+                        && problem.path("outcome")
+                                .asText()
+                                .equals(fields.get("gramme-repeat") == null ? "none" : "unknown"),
                 answer,
                 "no coordinator received the request");
         return RequestFailure.of(

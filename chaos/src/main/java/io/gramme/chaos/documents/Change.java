@@ -26,8 +26,9 @@ final class Change {
 
     final long beganNanos;
 
-    /** The time of the first acknowledgement by a majority of the owners. */
-    long onMajorityNanos = Long.MAX_VALUE;
+    /** The read whose ETag is its condition, or that found no document. */
+    @Nullable
+    View required;
 
     /** The latest expiry that it can have inherited. */
     long latestExpiryMillis = Long.MAX_VALUE;
@@ -43,6 +44,11 @@ final class Change {
 
     /** Whether the document may have been folded after its context was read. */
     boolean followsAFold;
+
+    /** Whether its receipts may be evicted, and a retry may have reached a coordinator that could not know. */
+    boolean mayLoseItsReceipt;
+    /** Whether it wrote a plain value, before the bucket became a merge bucket. */
+    boolean plain;
 
     int attempts;
     int refusals;
@@ -91,7 +97,15 @@ final class Change {
 
     /** Whether it is outside the promise that a retried change is applied once. */
     boolean mayApplyTwice() {
-        return wasRepeated() && (strayed || clocksWereOff);
+        return wasRepeated() && (strayed || clocksWereOff || mayLoseItsReceipt);
+    }
+
+    /** Whether its only coordinator held an acknowledged copy of another change. */
+    boolean follows(Change other) {
+        return number != other.number
+                && !wasRepeated()
+                && !acks.isEmpty()
+                && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
     }
 
     boolean sets(String path) {

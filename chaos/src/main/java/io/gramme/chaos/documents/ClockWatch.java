@@ -20,6 +20,9 @@ final class ClockWatch {
     /** The differences between the nodes' clocks and the true time, at the last look. */
     private LongSummaryStatistics offsets = new LongSummaryStatistics();
 
+    /** The differences of all clocks so far, before and after the nodes' corrections. */
+    private final LongSummaryStatistics allOffsets = new LongSummaryStatistics();
+
     ClockWatch(Cluster cluster) {
         this.cluster = cluster;
     }
@@ -37,10 +40,22 @@ final class ClockWatch {
                 .mapToLong(node -> node.wallMillis() - nowMillis)
                 .summaryStatistics();
         both.combine(offsets);
+        allOffsets.combine(offsets);
+        cluster.machines().forEach(machine -> allOffsets.accept(machine.clock().wallMillis() - nowMillis));
         if (both.getCount() > 0 && both.getMax() - both.getMin() > MARGIN_MILLIS) {
             unmarked.forEach(
                     change -> change.clocksWereOff = nowMillis - change.beganNanos / 1_000_000 <= WINDOW_MILLIS);
             unmarked.clear();
         }
+    }
+
+    /** Returns a time that no clock has exceeded. */
+    long latestMillis() {
+        return cluster.simulation().loop().nowNanos() / 1_000_000 + allOffsets.getMax();
+    }
+
+    /** Returns a time that no clock has been below since a moment. */
+    long earliestMillis(long sinceNanos) {
+        return sinceNanos / 1_000_000 + allOffsets.getMin();
     }
 }

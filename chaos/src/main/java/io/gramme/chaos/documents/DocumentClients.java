@@ -1,9 +1,11 @@
 package io.gramme.chaos.documents;
 
 import io.gramme.chaos.cluster.Call;
+import io.gramme.chaos.cluster.ClientTransport;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RegionQuorums;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.cluster.StreamClientTransport;
 import io.gramme.chaos.documents.DocumentHistory.Occasion;
 import io.gramme.chaos.oracle.Reach;
 import io.gramme.chaos.oracle.Reaches;
@@ -11,9 +13,7 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
-import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -48,15 +48,19 @@ public final class DocumentClients {
     public static final String BUCKET = "documents";
 
     private static final byte[] BUCKET_BYTES = BUCKET.getBytes(StandardCharsets.UTF_8);
-    private static final int MAJORITY = 2;
+    private static final int RETRIES_LEVEL = 5;
 
     private final Cluster cluster;
     private final Reaches reaches;
-    private final Conditions conditions;
+
     private final Observers observers;
     private final ClockWatch clocks;
+    private final WriteChecks writes;
+    private final ClientTransport direct;
+    private final ClientTransport streams;
     private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
     private final Map<String, Change> changes = new HashMap<>();
+    private final Map<@Nullable RequestId, Change> changesById = new HashMap<>();
 
     /** A stack, which all keys share. */
     private final Deque<Sender> idleSenders = new ArrayDeque<>();
@@ -67,11 +71,10 @@ public final class DocumentClients {
     /**
      * The conditions of a run that determine which guarantees apply.
      *
-     * @param oneTime whether no clock is stepped
-     * @param stableOwners whether the owners never change, and never lose an acknowledged write
-     * @param strictQuorums whether, in addition, there are no fallbacks
+     * @param fixedOwners whether there is one region, whose owners never change and never lose an acknowledged write
+     * @param streams whether half of the clients use client streams
      */
-    public record Conditions(boolean oneTime, boolean stableOwners, boolean strictQuorums) {}
+    public record Conditions(boolean fixedOwners, boolean streams) {}
 
     /** @param calls receives each call and its machine, to check that it gets one response in time */
     public record Observers(Consumer<String> problems, CoverageCollector watch, BiConsumer<Call<?>, Integer> calls) {}
@@ -82,9 +85,15 @@ public final class DocumentClients {
     public DocumentClients(Cluster cluster, Reaches reaches, Conditions conditions, Observers observers) {
         this.reaches = reaches;
         this.cluster = cluster;
-        this.conditions = conditions;
+
         this.observers = observers;
         this.clocks = new ClockWatch(cluster);
+        this.writes = new WriteChecks(cluster, this, reaches, conditions.fixedOwners);
+        this.direct = ClientTransport.direct(cluster);
+        this.streams = conditions.streams
+                ? new StreamClientTransport(
+                        cluster, () -> observers.watch.count(CoverageEvent.DOCUMENT_STREAMED), () -> {})
+                : direct;
     }
 
     /** Whether a key is in the merge bucket. */
@@ -122,17 +131,35 @@ public final class DocumentClients {
         return stopped;
     }
 
+    WriteChecks writes() {
+        return writes;
+    }
+
+    Cluster cluster() {
+        return cluster;
+    }
+
+    Reaches reaches() {
+        return reaches;
+    }
+
+    /** Whether every node forwards the marks of retries, and records what patches have seen. */
+    boolean isAtLevel5() {
+        return cluster.shape().speaks() >= RETRIES_LEVEL;
+    }
+
     ClockWatch clocks() {
         return clocks;
     }
 
     DocumentHistory history(Key key) {
-        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, conditions, observers.problems));
+        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, clocks, observers.problems));
     }
 
+    /** Returns the change of a request. Over a client stream, the node chooses the id for its logs. */
     @Nullable
-    Change change(String requestId) {
-        return changes.get(requestId);
+    Change change(WriteRequest request) {
+        return changesById.getOrDefault(request.id(), changes.get(request.requestId()));
     }
 
     /** Starts to build a change. Some machine must be running. */
@@ -146,25 +173,35 @@ public final class DocumentClients {
     void write(PatchBuilder patch, long expiryMillis, ChangeCall.Style style, Randomness random) {
         Change change = patch.change;
         Sender sender = style.retry() == ChangeCall.Retry.SEQUENCE && !patch.replaces() ? takeSender() : null;
+        // A stream carries a TTL instead of the expiry time, and only a request id links its forwards to the change.
+        boolean mayStream = expiryMillis == 0 && (style.retry() != ChangeCall.Retry.NEVER || !patch.replaces());
+        ClientTransport transport = mayStream && random.nextInt(2) == 0 ? streams : direct;
         RequestId id = null;
         if (sender != null) {
-            id = Mutation.Patch.sequenceId(sender.name, sender.number);
+            id = transport.numbered(sender.name, sender.number);
         } else if (style.retry() != ChangeCall.Retry.NEVER) {
-            id = new RequestId(random.nextLong(), random.nextLong());
+            id = transport.named(new RequestId(random.nextLong(), random.nextLong()));
+        }
+        if (id != null) {
+            changesById.put(id, change);
         }
         Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
         View base = change.base;
         WriteRequest request = new WriteRequest(
                 change.key,
                 patch.mutation(expiryMillis, sender != null),
-                base == null ? null : base.context(),
+                base == null ? null : transport.carried(change.key, base.context()),
                 id,
                 new WriteRequest.Options(
-                        w, null, Preconditions.NONE, random.nextInt(12) == 0, RegionQuorums.draw(cluster, random)),
+                        w,
+                        null,
+                        patch.preconditions(),
+                        random.nextInt(12) == 0 && !patch.deletes(),
+                        RegionQuorums.draw(cluster, random)),
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
         history(change.key).begin(change, expiryMillis);
-        new ChangeCall(this, change, request, style, random).start(certain -> {
+        new ChangeCall(this, change, request, style, transport, random).start(certain -> {
             if (!certain) {
                 count(CoverageEvent.PATCH_UNKNOWN);
             } else if (sender != null) {
@@ -178,49 +215,30 @@ public final class DocumentClients {
     }
 
     /** Sends one attempt. A machine that is down refuses the connection. */
-    void send(int machine, WriteRequest request, Consumer<WriteResult> onResult) {
+    void send(ClientTransport transport, int machine, WriteRequest request, Consumer<WriteResult> onResult) {
         if (isUsable(machine)) {
-            observers.calls.accept(cluster.node(machine).write(request, onResult), machine);
+            watch(transport.write(machine, request, onResult), machine);
         } else {
             onResult.accept(RequestFailure.of(Reason.STARTING, Outcome.NONE, "connection refused"));
         }
     }
 
-    private boolean isUsable(int machine) {
+    void watch(Call<?> call, int machine) {
+        observers.calls.accept(call, machine);
+    }
+
+    boolean isUsable(int machine) {
         return cluster.machine(machine).isRunning() && knowsBucket(cluster.node(machine));
     }
 
-    void onResult(Change change, WriteRequest request, int machine, WriteResult result) {
-        if (result instanceof WriteResult.Written written) {
-            change.acks.add(written);
-            change.reaches.add(reaches.of(
-                    cluster.shape().geography().regionOf(machine), Reaches.Named.of(request), written.achieved()));
-            if (written.achieved().owners() >= MAJORITY) {
-                change.onMajorityNanos = Math.min(change.onMajorityNanos, nowNanos());
-            }
-            LiveView body = written.view();
-            if (body != null) {
-                check(change.key, body, new Occasion("the response to " + change, other -> false, 0));
-            }
-        } else if (result instanceof RequestFailure failure) {
-            change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
-            checkRefusal(change, failure);
-        }
-        history(change.key).onProgress(change);
-    }
-
-    private void checkRefusal(Change change, RequestFailure failure) {
-        boolean justified = switch (failure.reason()) {
-            case WRONG_TYPE -> change.unfit;
-            case CONFLICT -> change.base != null;
-            case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
-            default -> true;
+    /** Registers a single attempt that the caller sends, and returns the observer of its result. */
+    Consumer<WriteResult> observe(Change change, WriteRequest request, int machine) {
+        change.attempts++;
+        history(change.key).begin(change, 0);
+        return result -> {
+            change.endedNanos = nowNanos();
+            writes.onResult(change, request, machine, result);
         };
-        if (!justified) {
-            problem(change.key + ": " + change + " is valid, but was refused: " + failure.detail());
-        } else if (failure.reason() == Reason.CONFLICT) {
-            count(CoverageEvent.COUNTER_CONFLICT);
-        }
     }
 
     /** @param then is not called if the read fails */
@@ -235,9 +253,10 @@ public final class DocumentClients {
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
         ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
                 .withRegions(RegionQuorums.draw(cluster, random));
-        Call<ReadResult> call = node.read(request, result -> {
+        ClientTransport transport = random.nextInt(2) == 0 ? streams : direct;
+        Call<ReadResult> call = transport.read(machine, request, (result, wallAtEnd) -> {
             Occasion occasion =
-                    occasion(node, began, reaches.of(node.region(), request, result), conditions.oneTime ? wall : 0);
+                    occasion(node, began, reaches.of(node.region(), request, result), Math.min(wall, wallAtEnd));
             if (result instanceof ReadResult.Found found) {
                 then.accept(check(key, found.view(), occasion));
             } else if (result instanceof ReadResult.NotFound none) {
@@ -249,11 +268,15 @@ public final class DocumentClients {
         observers.calls.accept(call, machine);
     }
 
-    private Occasion occasion(RunningNode node, long beganNanos, Reach read, long expiredMillis) {
+    /** Whether a read must include a change. */
+    boolean mustSee(Reach read, long beganNanos, Change change) {
+        return change.reaches.stream().anyMatch(ack -> reaches.mustSee(read, beganNanos, ack));
+    }
+
+    Occasion occasion(RunningNode node, long beganNanos, Reach read, long expiredMillis) {
         return new Occasion(
                 "a read on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
-                change -> conditions.stableOwners
-                        && change.reaches.stream().anyMatch(ack -> ack.nanos() < beganNanos && read.overlaps(ack)),
+                change -> mustSee(read, beganNanos, change),
                 expiredMillis);
     }
 
@@ -288,11 +311,12 @@ public final class DocumentClients {
                 .sum();
     }
 
-    private View check(Key key, LiveView live, Occasion occasion) {
+    View check(Key key, LiveView live, Occasion occasion) {
         if (live.siblings().size() > 1) {
             problem(occasion.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
         }
-        View view = View.of(live, wallMillis(), nowNanos());
+        clocks.look();
+        View view = View.of(live, nowNanos());
         history(key).check(view, occasion);
         return view;
     }

@@ -27,7 +27,7 @@ final class DocumentHistory {
     private static final long READ_NANOS = Cluster.BUDGET_MILLIS * 1_000_000L;
 
     private final Key key;
-    private final DocumentClients.Conditions conditions;
+    private final ClockWatch clocks;
     private final Consumer<String> problems;
     private final List<Change> changes = new ArrayList<>();
     private final List<Change> removers = new ArrayList<>();
@@ -43,9 +43,9 @@ final class DocumentHistory {
      */
     record Occasion(Object name, Predicate<Change> included, long expiredMillis) {}
 
-    DocumentHistory(Key key, DocumentClients.Conditions conditions, Consumer<String> problems) {
+    DocumentHistory(Key key, ClockWatch clocks, Consumer<String> problems) {
         this.key = key;
-        this.conditions = conditions;
+        this.clocks = clocks;
         this.problems = problems;
     }
 
@@ -56,21 +56,21 @@ final class DocumentHistory {
             View base = change.base;
             change.followsAFold = base != null && base.endedNanos() - READ_NANOS <= lastFoldNanos;
             removers.add(change);
-            for (Fact fact : facts.values()) {
-                if (change.removes(fact) && hasSeen(change, fact)) {
-                    fact.removers.add(change);
-                }
+            if (base != null) {
+                onSeen(change, base::shows);
             }
         }
         changes.add(change);
         change.facts.forEach(fact -> facts.put(fact.name(), fact));
     }
 
-    private boolean hasSeen(Change change, Fact fact) {
-        View base = change.base;
-        return base != null
-                ? base.shows(fact)
-                : conditions.strictQuorums() && fact.change.onMajorityNanos < change.beganNanos;
+    /** Notes the facts that a change has certainly seen, and therefore removes if it names them. */
+    void onSeen(Change change, Predicate<Fact> seen) {
+        for (Fact fact : facts.values()) {
+            if (change.removes(fact) && seen.test(fact)) {
+                fact.removers.add(change);
+            }
+        }
     }
 
     /** Notes that a change has received a response, or that its client has given up. */
@@ -136,7 +136,7 @@ final class DocumentHistory {
                 && occasion.expiredMillis >= Math.min(latestExpiryMillis, change.latestExpiryMillis)) {
             report(occasion, fact + ", which has expired");
         }
-        if (change.mayApplyTwice()) {
+        if (change.mayApplyTwice() || (change.plain && mayBeConvertedConcurrently())) {
             return;
         }
         for (Change remover : fact.removers) {
@@ -152,8 +152,25 @@ final class DocumentHistory {
         }
     }
 
+    /** Conversion gives the fields of a plain value new dots, which a concurrent removal or an older context misses. */
+    private boolean mayBeConvertedConcurrently() {
+        List<Change> converters = removers.stream()
+                .filter(change -> !change.plain && !change.isRefused())
+                .toList();
+        for (int i = 0; i < converters.size(); i++) {
+            Change later = converters.get(i);
+            View base = later.base;
+            if (later.wasRepeated()
+                    || !converters.subList(0, i).stream()
+                            .allMatch(earlier -> base == null ? later.follows(earlier) : base.covers(earlier))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void checkMissing(Fact fact, View view, Occasion occasion, boolean covered) {
-        if (mayHaveExpired(fact, view)) {
+        if (mayHaveExpired(fact)) {
             return;
         }
         // Overwriting a field leaves a value in it, so it cannot explain a missing field.
@@ -170,11 +187,10 @@ final class DocumentHistory {
         }
     }
 
-    private boolean mayHaveExpired(Fact fact, View view) {
+    private boolean mayHaveExpired(Fact fact) {
         return latestExpiryMillis != 0
-                && (!conditions.oneTime()
-                        || view.wallMillis() + CLOCK_DRIFT_MILLIS
-                                >= nextExpiry(fact.change.wallMillis - CLOCK_DRIFT_MILLIS));
+                && clocks.latestMillis() + CLOCK_DRIFT_MILLIS
+                        >= nextExpiry(clocks.earliestMillis(fact.change.beganNanos) - CLOCK_DRIFT_MILLIS);
     }
 
     static long nextExpiry(long wallMillis) {

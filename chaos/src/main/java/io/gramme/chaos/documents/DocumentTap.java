@@ -69,8 +69,7 @@ public final class DocumentTap implements MessageTap {
                 onWrite(machine, write);
                 return;
             } else if (message instanceof Forward forward) {
-                Change change = clients.change(
-                        ForwardCodec.decode(forward.body(), 1, new Phases()).requestId());
+                Change change = clients.change(ForwardCodec.decode(forward.body(), 1, new Phases()));
                 if (change != null) {
                     change.forwards++;
                 }

@@ -1,9 +1,16 @@
 package io.gramme.chaos.documents;
 
+import io.gramme.chaos.cluster.Call;
+import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.ChangeCall.Retry;
 import io.gramme.chaos.documents.ChangeCall.Style;
+import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.ring.Key;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,13 +20,14 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the reads and changes of documents: a hot key, a plain key, an item, an expiring key, a set and counters. */
+/** Chooses the reads and changes of documents: a hot key, a plain key, items, an expiring key, a set and counters. */
 public final class DocumentWorkload {
     private static final Key HOT = Key.of(DocumentClients.BUCKET, "hot");
     private static final Key EXPIRING = Key.of(DocumentClients.BUCKET, "expiring");
     private static final Key ROOT_SET = Key.of(DocumentClients.BUCKET, "set");
     private static final Key PLAIN = Key.of(DocumentClients.BUCKET, "d");
-    private static final List<Key> OBJECTS = List.of(HOT, PLAIN, PLAIN.item("a/%"), EXPIRING);
+    private static final List<Key> ITEMS = List.of(PLAIN.item("a/%"), PLAIN.item("b"));
+    private static final List<Key> OBJECTS = List.of(HOT, PLAIN, ITEMS.get(0), ITEMS.get(1), EXPIRING);
     private static final List<String> PARENTS = List.of("", "/a", "/a/b");
     private static final String COMMON = "common";
 
@@ -27,6 +35,8 @@ public final class DocumentWorkload {
     private static final int BURST = 40;
 
     private final DocumentClients clients;
+    private final RetryPatterns patterns;
+    private final boolean clears;
     private final int counters;
     private final int removalPercent;
     private final boolean replacesHotKey;
@@ -39,6 +49,8 @@ public final class DocumentWorkload {
     private final Map<String, List<Integer>> elements = new HashMap<>();
 
     private int rootIncrements;
+    /** The number of steps until the flood of receipts; negative if there is none. */
+    private int stepsToFlood;
 
     /** @param random chooses the mix of operations */
     public DocumentWorkload(DocumentClients clients, Randomness random) {
@@ -46,11 +58,85 @@ public final class DocumentWorkload {
         this.counters = 1 + random.nextInt(12);
         this.removalPercent = 4 + random.nextInt(30);
         this.replacesHotKey = random.nextInt(3) == 0;
+        this.patterns = new RetryPatterns(clients);
+        this.clears = random.nextInt(2) == 0;
+        this.stepsToFlood = random.nextInt(8) == 0 ? random.nextInt(60) : -1;
         retries.addAll(Collections.nCopies(2, random.nextInt(2) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY));
     }
 
-    /** Begins one client's turn, or occasionally those of several clients on one key. */
+    /** Returns a document whose record usually has fields or elements. */
+    public static Key anyObject(Randomness random) {
+        return pick(OBJECTS, random);
+    }
+
+    /** Puts a plain JSON value, which patches will convert. Call it before the merge bucket is created. */
+    public void putPlainValue(int machine, Randomness random) {
+        PatchBuilder patch = clients.newChange(random.nextInt(2) == 0 ? PLAIN : pick(ITEMS, random), null);
+        PARENTS.forEach(parent -> patch.set(parent + "/field"));
+        patch.replace();
+        Change change = patch.change;
+        change.plain = true;
+        WriteRequest request = new WriteRequest(
+                change.key,
+                patch.mutation(0, false),
+                null,
+                null,
+                WriteRequest.Options.DEFAULT,
+                Cluster.BUDGET_MILLIS,
+                change.requestId());
+        Call<WriteResult> call =
+                clients.cluster().node(machine).write(request, clients.observe(change, request, machine));
+        clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isOver);
+        clients.count(CoverageEvent.DOCUMENT_BEGAN_PLAIN);
+    }
+
+    /** Begins one client's action. */
     public void step(Randomness random) {
+        int draw = random.nextInt(40);
+        if (stepsToFlood-- == 0 && clients.isAtLevel5()) {
+            patterns.flood(random);
+        } else if (draw < 2 && clients.isAtLevel5()) {
+            patterns.crossOver(random);
+        } else if (draw < 5) {
+            walk(clears && draw == 4, random);
+        } else {
+            turns(random);
+        }
+    }
+
+    /** Lists or clears some documents. Other clients increment one of them during a clear. */
+    private void walk(boolean clear, Randomness random) {
+        int machine = clients.anyMachine(random);
+        if (!clients.isUsable(machine)
+                || !clients.cluster().node(machine).node().isReady()) {
+            return;
+        }
+        WalkQuery query = random.nextInt(2) == 0
+                ? new WalkQuery.OfCollection(
+                        PLAIN, "", pick(List.of("", "b"), random), "", !clear && random.nextInt(2) == 0)
+                : new WalkQuery.OfBucket(
+                        DocumentClients.BUCKET,
+                        pick(List.of("d", "e", !clear || replacesHotKey ? "" : "d"), random),
+                        true);
+        DocumentWalk walk = new DocumentWalk(clients, query, machine);
+        if (!clear) {
+            walk.read();
+            return;
+        }
+        Key busy = pick(OBJECTS.stream().filter(query::selects).toList(), random);
+        for (int i = 0; i < 6; i++) {
+            Randomness own = random.fork("increment " + i);
+            clients.after(random.nextInt(2 << i), () -> {
+                PatchBuilder patch = clients.newChange(busy, null);
+                increment(patch, 0);
+                clients.write(patch, expiry(patch), Style.eager(Retry.SEQUENCE), own);
+            });
+        }
+        walk.clear();
+    }
+
+    /** Begins one client's turn, or occasionally those of several clients on one key. */
+    private void turns(Randomness random) {
         int draw = random.nextInt(10);
         Key key = draw == 0 ? ROOT_SET : draw == 1 ? rootCounter() : draw < 5 ? HOT : pick(OBJECTS, random);
         for (int turns = random.nextInt(20) == 0 ? 2 + random.nextInt(6) : 1; turns > 0; turns--) {
@@ -93,7 +179,7 @@ public final class DocumentWorkload {
             PatchBuilder patch = clients.newChange(key, null);
             increment(patch, 0);
             probes.add(patch.change);
-            clients.write(patch, expiry(patch), new Style(Retry.SEQUENCE, 0, 1, false, true), random);
+            clients.write(patch, expiry(patch), Style.eager(Retry.SEQUENCE), random);
         }
         return () -> probes.stream()
                 .filter(probe -> probe.acks.isEmpty())
@@ -103,7 +189,12 @@ public final class DocumentWorkload {
 
     private void turn(Key key, Randomness random) {
         if (random.nextInt(5) == 0) {
-            clients.read(key, random, view -> {});
+            boolean conditional = random.nextInt(3) == 0;
+            clients.read(key, random, view -> {
+                if (conditional) {
+                    clients.after(random.nextInt(200), () -> changeIfUnchanged(key, view, random));
+                }
+            });
         } else if (random.nextInt(100) >= removalPercent) {
             PatchBuilder patch = clients.newChange(key, null);
             grow(patch, random);
@@ -114,6 +205,17 @@ public final class DocumentWorkload {
             int pause = random.nextInt(4) == 0 ? random.nextInt(2_000) : 0;
             clients.read(key, random, view -> clients.after(pause, () -> shrink(key, view, random)));
         }
+    }
+
+    private void changeIfUnchanged(Key key, View read, Randomness random) {
+        PatchBuilder patch = clients.newChange(key, null);
+        patch.change.required = read;
+        if (read.etag() != null && !key.equals(HOT) && random.nextInt(6) == 0) {
+            patch.replace();
+        } else {
+            grow(patch, random);
+        }
+        send(patch, pick(retries, random), random);
     }
 
     private void grow(PatchBuilder patch, Randomness random) {

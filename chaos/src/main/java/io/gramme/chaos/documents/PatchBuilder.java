@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
+import java.util.List;
 
 /** Builds the body of a change, and records its facts and removals. Paths need no escaping. */
 final class PatchBuilder {
@@ -71,6 +73,19 @@ final class PatchBuilder {
     /** Whether the change is a put or a delete, which no sender can number. */
     boolean replaces() {
         return replaces;
+    }
+
+    boolean deletes() {
+        return replaces && !body.has("merge");
+    }
+
+    Preconditions preconditions() {
+        View required = change.required;
+        if (required == null) {
+            return Preconditions.NONE;
+        }
+        String etag = required.etag();
+        return new Preconditions(etag == null ? List.of() : List.of(etag), etag == null, false);
     }
 
     Mutation mutation(long expiryMillis, boolean sequenced) {

@@ -11,20 +11,31 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document as a reader received it, taken apart into the names of its facts.
  *
  * @param counts how often each fact counts
  * @param paths the JSON pointers of the fields that are no objects
- * @param wallMillis the reader's wall clock
+ * @param etag {@code null} if there is no document
  */
-record View(Map<String, Integer> counts, Set<String> paths, CausalContext context, long wallMillis, long endedNanos) {
+record View(
+        Map<String, Integer> counts,
+        Set<String> paths,
+        CausalContext context,
+        @Nullable String etag,
+        long endedNanos) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** @throws UncheckedIOException if the value is not JSON */
-    static View of(LiveView live, long wallMillis, long endedNanos) {
-        View view = new View(new LinkedHashMap<>(), new HashSet<>(), live.context(), wallMillis, endedNanos);
+    static View of(LiveView live, long endedNanos) {
+        View view = new View(
+                new LinkedHashMap<>(),
+                new HashSet<>(),
+                live.context(),
+                live.isNotFound() ? null : live.etag(),
+                endedNanos);
         try {
             for (Sibling sibling : live.siblings()) {
                 view.add("", JSON.readTree(sibling.content().value().toByteArray()));
@@ -58,6 +69,11 @@ record View(Map<String, Integer> counts, Set<String> paths, CausalContext contex
         if (times > 0) {
             counts.merge(Fact.name(path, json), times, Integer::sum);
         }
+    }
+
+    /** Returns the same JSON, as a record with any other history may render it. */
+    View withoutContext() {
+        return new View(counts, paths, CausalContext.EMPTY, etag, endedNanos);
     }
 
     boolean shows(Fact fact) {

@@ -172,10 +172,16 @@ public final class Reaches {
     }
 
     /** Returns the least reach of the quorum read that preceded an acknowledged write. Hints may have counted for it. */
-    Reach ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long beganNanos) {
+    public Reach ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long beganNanos) {
         int replicas = smallestReplicaSet(region, key, achieved);
         Named read = buckets.since(key, beganNanos).weakest(new Named(key, null, null), replicas);
-        int owners = disturbed ? read.primaries(replicas) : read.needed(replicas);
+        Ring ring = ringAt(achieved.epoch());
+        boolean hasFallbacks = ring == null
+                || ring.regions()
+                        .byName(claimed(region, achieved).get(0))
+                        .map(own -> ring.members().in(own.id()).size() > replicas)
+                        .orElse(true);
+        int owners = disturbed && hasFallbacks ? read.primaries(replicas) : read.needed(replicas);
         return of(
                 claimed(region, achieved).get(0),
                 read,

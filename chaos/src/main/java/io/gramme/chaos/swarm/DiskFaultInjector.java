@@ -2,6 +2,8 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.documents.DocumentWorkload;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.Aspect;
 import io.gramme.chaos.reach.CoverageCollector;
@@ -14,6 +16,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.membership.DiskIdentity;
+import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Key;
@@ -21,6 +24,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -226,12 +230,24 @@ final class DiskFaultInjector {
         Key key = Key.of(random.nextInt(2) == 0 ? "kv" : Cluster.LWW_BUCKET, "k" + random.nextInt(4));
         if (strongKeys && random.nextInt(2) == 0) {
             key = StrongWorkload.key(random.nextInt(4));
+        } else if (cluster.running().stream().anyMatch(DocumentClients::knowsBucket) && random.nextInt(2) == 0) {
+            key = DocumentWorkload.anyObject(random);
         }
         KeyRecord record = cluster.machine(machine).isRunning() ? Replicas.held(cluster.node(machine), key) : null;
         if (record == null || record.siblings().isEmpty()) {
             return null;
         }
         List<Sibling> siblings = record.siblings();
+        if (record.isDocument()) {
+            // An element's text is unique to its document.
+            List<String> elements = siblings.stream()
+                    .map(sibling -> sibling.entry() instanceof DocumentEntry.Element element ? element.json() : "")
+                    .filter(json -> json.startsWith("\"e"))
+                    .toList();
+            return elements.isEmpty()
+                    ? null
+                    : elements.get(random.nextInt(elements.size())).getBytes(StandardCharsets.UTF_8);
+        }
         byte[] value =
                 siblings.get(random.nextInt(siblings.size())).content().value().toByteArray();
         // The bytes of a counter occur all over the log.

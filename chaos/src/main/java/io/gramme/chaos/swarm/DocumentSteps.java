@@ -18,8 +18,13 @@ final class DocumentSteps {
     /** The longest that a fault lasts. */
     private static final long FAULT_NANOS = 20_000 * MILLI;
 
-    private static final Set<Action> ENDS_OF_FAULTS =
-            EnumSet.of(Action.START, Action.HEAL_PARTITIONS, Action.HEALTHY_LINKS, Action.FAST_DISK, Action.ROOMY_DISK);
+    private static final Set<Action> ENDS_OF_FAULTS = EnumSet.of(
+            Action.START,
+            Action.RESUME,
+            Action.HEAL_PARTITIONS,
+            Action.HEALTHY_LINKS,
+            Action.FAST_DISK,
+            Action.ROOMY_DISK);
 
     private final SwarmPlan plan;
     private final Randomness random;
@@ -69,9 +74,9 @@ final class DocumentSteps {
     }
 
     /**
-     * Delays all later steps, between two bursts. Current faults last throughout, and a partition may begin, unless the
-     * plan relies on short faults: a leaving member that is dead for a minute is removed, and no message may outlive the
-     * purge ledger. A pause always ends, because it would delay a client's attempt beyond the promise.
+     * Delays all later steps, between two bursts. Current faults last throughout, and a partition or a pause may begin,
+     * unless the plan relies on short faults: a leaving member that is dead for a minute is removed, and no message may
+     * outlive the purge ledger.
      */
     private void insertGap(long at) {
         boolean longFaults = !plan.changesRing() && plan.longestDelay().toNanos() > GAP_NANOS;
@@ -81,9 +86,8 @@ final class DocumentSteps {
                         steps.indexOf(step),
                         new Step(
                                 step.number(), step.atNanos() + GAP_NANOS, step.action(), step.machine(), step.draw()));
-                boolean ends = step.action() == Action.RESUME
-                        || step.action() == Action.CLONE_ENDS
-                        || (!longFaults && ENDS_OF_FAULTS.contains(step.action()));
+                boolean ends =
+                        step.action() == Action.CLONE_ENDS || (!longFaults && ENDS_OF_FAULTS.contains(step.action()));
                 if (ends && step.atNanos() <= at + FAULT_NANOS) {
                     steps.add(new Step(number++, step.atNanos(), step.action(), step.machine(), step.draw()));
                 }
@@ -92,6 +96,11 @@ final class DocumentSteps {
         if (longFaults && random.nextInt(2) == 0) {
             add(at, Action.PARTITION);
             add(at + GAP_NANOS + random.nextInt(2_000) * MILLI, Action.HEAL_PARTITIONS);
+        }
+        if (longFaults && random.nextInt(2) == 0) {
+            int machine = random.nextInt(plan.shape().nodes());
+            steps.add(new Step(number++, at, Action.PAUSE, machine, random.nextLong()));
+            steps.add(new Step(number++, at + GAP_NANOS, Action.RESUME, machine, random.nextLong()));
         }
         add(at, Action.DOCUMENT_BURST);
         add(at + GAP_NANOS - 1_000 * MILLI, Action.DOCUMENT_BURST);

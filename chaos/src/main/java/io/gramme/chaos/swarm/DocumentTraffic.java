@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 
 /** The documents of a run, through all its phases. Does nothing if the plan has none. */
 final class DocumentTraffic {
-    private static final int REPLICAS = 3;
+
     private static final int DOCUMENTS_LEVEL = 4;
     private static final int PROBES = 10;
 
@@ -50,12 +50,7 @@ final class DocumentTraffic {
         this.clients = new DocumentClients(
                 cluster,
                 reaches,
-                new DocumentClients.Conditions(
-                        plan.hasOneTime(),
-                        stableOwners,
-                        stableOwners
-                                && plan.shape().nodes() == REPLICAS
-                                && !plan.shape().hasRegions()),
+                new DocumentClients.Conditions(stableOwners && !plan.shape().hasRegions(), plan.streams()),
                 observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
     }
@@ -68,8 +63,14 @@ final class DocumentTraffic {
         return enabled ? new DocumentTap(cluster, clients, workload, next) : next;
     }
 
-    /** Creates the merge bucket, unless the cluster has yet to be upgraded. */
+    /** Creates the merge bucket, unless the cluster has yet to be upgraded. It may hold a plain value by then. */
     void begin() {
+        if (enabled
+                && plan.shape().speaks() >= DOCUMENTS_LEVEL
+                && cluster.machine(0).isRunning()
+                && random.nextInt(2) == 0) {
+            workload.putPlainValue(0, random);
+        }
         if (enabled && createBucket()) {
             cluster.run(Duration.ofMillis(100));
         }

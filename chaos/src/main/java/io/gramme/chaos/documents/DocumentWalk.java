@@ -1,0 +1,181 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentHistory.Occasion;
+import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.oracle.WalkQuery;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.replication.coordinator.AchievedQuorum;
+import io.gramme.node.replication.coordinator.Coordinator;
+import io.gramme.node.replication.coordinator.Explanation;
+import io.gramme.node.replication.coordinator.KeyRequest;
+import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListRequest;
+import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.SweepResult;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.LiveView;
+import io.gramme.ring.Key;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of a range or a list of documents, or one step of a clear of them, on one node. It stands between the step
+ * and the node's coordinator, so the oracle receives each listed value as a read and each delete as a change.
+ */
+final class DocumentWalk implements Coordinator {
+    private static final int LIMIT = 100;
+    private static final int R = 2;
+
+    private final DocumentClients clients;
+    private final WalkQuery query;
+    private final int machine;
+    private final RunningNode node;
+    private final Map<Key, View> listed = new HashMap<>();
+    private final Set<Key> undeleted = new LinkedHashSet<>();
+    private final ListRequest first;
+    private ListPosition lastPage = ListPosition.START;
+    private int deleted;
+
+    /** @param machine a machine that is running and has the merge bucket */
+    DocumentWalk(DocumentClients clients, WalkQuery query, int machine) {
+        this.clients = clients;
+        this.query = query;
+        this.machine = machine;
+        this.node = clients.cluster().node(machine);
+        this.first = new ListRequest(
+                query.selection(),
+                ListPosition.START,
+                LIMIT,
+                ListRequest.Detail.VALUES,
+                R,
+                Cluster.BUDGET_MILLIS,
+                "documents",
+                new Phases());
+    }
+
+    void read() {
+        clients.watch(node.list(first, pageCheck(first)), machine);
+    }
+
+    void clear() {
+        clients.watch(node.clear(first, this, this::onStep), machine);
+    }
+
+    @Override
+    public void list(ListRequest request, Consumer<ListResult> onResult) {
+        checkLeftNothing();
+        lastPage = request.from();
+        node.node().coordinator(0).list(request, pageCheck(request).andThen(onResult));
+    }
+
+    private Consumer<ListResult> pageCheck(ListRequest request) {
+        long beganNanos = clients.nowNanos();
+        return result -> {
+            if (!(result instanceof ListResult.Page page)) {
+                return;
+            }
+            page.keys().forEach(entry -> onListed(entry, occasion(entry.key(), page, beganNanos)));
+            if (request.from().equals(ListPosition.START) && page.next() == null && page.unread() == 0) {
+                LiveView absent = new LiveView(List.of(), CausalContext.EMPTY);
+                clients.keys().stream()
+                        .filter(key -> query.selects(key) && !listed.containsKey(key))
+                        .forEach(key -> clients.check(key, absent, occasion(key, page, beganNanos)));
+            }
+        };
+    }
+
+    private void onListed(ListResult.Listed entry, Occasion occasion) {
+        Key key = entry.key();
+        LiveView view = entry.view();
+        if (view == null || !query.selects(key)) {
+            clients.problem(query + " returned " + entry);
+            return;
+        }
+        clients.count(CoverageEvent.DOCUMENT_LISTED);
+        listed.put(key, clients.check(key, view, occasion));
+        if (!view.isNotFound()) {
+            undeleted.add(key);
+        }
+    }
+
+    private Occasion occasion(Key key, ListResult.Page page, long beganNanos) {
+        Reaches reaches = clients.reaches();
+        int owners = Math.min(
+                R, reaches.smallestReplicaSet(node.region(), key, new AchievedQuorum(R, R, R, 0, 0, page.epoch())));
+        Reach reach = reaches.of(
+                node.region(),
+                new Reaches.Named(key, R, null),
+                new AchievedQuorum(owners, owners, owners, 0, 0, page.epoch()));
+        return new Occasion(
+                query + " on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
+                change -> clients.mustSee(reach, beganNanos, change),
+                0);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the result of a write request is a write result
+    public <T> void execute(KeyRequest<T> request, Consumer<T> onResult) {
+        if (request instanceof WriteRequest delete) {
+            delete(delete, (Consumer<WriteResult>) onResult);
+        } else {
+            node.node().coordinator(0).execute(request, onResult);
+        }
+    }
+
+    private void delete(WriteRequest sent, Consumer<WriteResult> onResult) {
+        Key key = sent.key();
+        PatchBuilder patch = clients.newChange(key, sent.context() == null ? null : listed.get(key));
+        patch.replace();
+        WriteRequest named = new WriteRequest(
+                key,
+                sent.mutation(),
+                sent.context(),
+                sent.id(),
+                sent.options(),
+                sent.budgetMillis(),
+                patch.change.requestId());
+        Consumer<WriteResult> observer = clients.observe(patch.change, named, machine);
+        node.node().coordinator(0).execute(named, observer.andThen(result -> {
+            if (result instanceof WriteResult.Written && undeleted.remove(key)) {
+                deleted++;
+                clients.count(
+                        sent.context() == null ? CoverageEvent.BUSY_DOCUMENT_CLEARED : CoverageEvent.DOCUMENT_CLEARED);
+            }
+            onResult.accept(result);
+        }));
+    }
+
+    @Override
+    public void explain(Key key, int budgetMillis, Consumer<@Nullable Explanation> onExplained) {
+        node.node().coordinator(0).explain(key, budgetMillis, onExplained);
+    }
+
+    private void onStep(SweepResult result) {
+        if (result instanceof SweepResult.Step step) {
+            if (!lastPage.equals(step.next())) {
+                checkLeftNothing();
+            }
+            if (step.keys() + step.items() != deleted) {
+                clients.problem("a clear of " + query + " deleted " + deleted + " documents, but reported " + step);
+            }
+        }
+    }
+
+    private void checkLeftNothing() {
+        if (!undeleted.isEmpty()) {
+            clients.problem("a clear of " + query + " on " + node.machine() + " moved past " + undeleted
+                    + " without an acknowledged delete");
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.gramme.chaos.documents;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.documents.DocumentHistory.Occasion;
+import io.gramme.chaos.oracle.Reach;
+import io.gramme.chaos.oracle.Reaches;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
+import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.LiveView;
+import java.util.function.Predicate;
+
+/** Checks the response to each attempt of a change, and derives what its coordinator had seen. */
+final class WriteChecks {
+    private final Cluster cluster;
+    private final DocumentClients clients;
+    private final Reaches reaches;
+    private final boolean fixedOwners;
+
+    /** @param fixedOwners whether all attempts of a change reach the same owners, which lose nothing */
+    WriteChecks(Cluster cluster, DocumentClients clients, Reaches reaches, boolean fixedOwners) {
+        this.cluster = cluster;
+        this.clients = clients;
+        this.reaches = reaches;
+        this.fixedOwners = fixedOwners;
+    }
+
+    void onResult(Change change, WriteRequest request, int machine, WriteResult result) {
+        if (result instanceof WriteResult.Written written) {
+            String region = cluster.shape().geography().regionOf(machine);
+            change.acks.add(written);
+            change.reaches.add(reaches.of(region, Reaches.Named.of(request), written.achieved()));
+            // A marked retry at a coordinator that had the first attempt finds its receipt or the eviction mark.
+            change.mayLoseItsReceipt &= !(request.options().attempt() == Attempt.REPEAT
+                    && change.forwards < 2
+                    && change.acks.size() == 2
+                    && written.context().covers(change.acks.get(0).dot()));
+            if (!change.plain && (change.required != null || !change.removals.isEmpty())) {
+                checkRead(change, reaches.ofPrecedingRead(region, change.key, written.achieved(), change.beganNanos));
+            }
+            LiveView body = written.view();
+            if (body != null) {
+                clients.check(change.key, body, new Occasion("the response to " + change, other -> false, 0));
+            }
+        } else if (result instanceof RequestFailure failure) {
+            change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
+            checkRefusal(change, request, failure);
+        }
+        clients.history(change.key).onProgress(change);
+    }
+
+    /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
+    private void checkRead(Change change, Reach read) {
+        boolean isOfAppliedAttempt = !change.wasRepeated() || fixedOwners;
+        Predicate<Change> seen = other -> (change.follows(other) && other.endedNanos < change.beganNanos)
+                || (isOfAppliedAttempt && clients.mustSee(read, change.beganNanos, other));
+        DocumentHistory history = clients.history(change.key);
+        View required = change.required;
+        if (required != null) {
+            clients.count(CoverageEvent.DOCUMENT_CONDITION_MET);
+            history.check(required.withoutContext(), new Occasion("the condition of " + change, seen, 0));
+        }
+        if (change.base == null) {
+            history.onSeen(change, fact -> seen.test(fact.change));
+        }
+    }
+
+    private void checkRefusal(Change change, WriteRequest request, RequestFailure failure) {
+        boolean justified = switch (failure.reason()) {
+            case WRONG_TYPE -> change.unfit;
+            case CONFLICT -> change.base != null;
+            case PRECONDITION_FAILED -> change.required != null;
+            case TOO_LATE ->
+                failure.outcome() == Outcome.UNKNOWN
+                        && (request.options().attempt() == Attempt.LATE || change.key.equals(RetryPatterns.FLOODED));
+            case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
+            default -> true;
+        };
+        if (!justified) {
+            clients.problem(change.key + ": " + change + " is valid, but was refused: " + failure.detail());
+        } else if (failure.reason() == RequestFailure.Reason.CONFLICT) {
+            clients.count(CoverageEvent.COUNTER_CONFLICT);
+        } else if (failure.reason() == RequestFailure.Reason.TOO_LATE) {
+            clients.count(CoverageEvent.PATCH_TOO_LATE);
+        }
+    }
+}
