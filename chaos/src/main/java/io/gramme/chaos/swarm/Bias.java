@@ -69,6 +69,7 @@ public enum Bias {
                         CoverageEvent.REGION_RESTORED);
         };
         optional.add(CoverageEvent.PATCH_COPY_STRAYED);
+        optional.add(CoverageEvent.DELETE_REPEATED);
         return optional;
     }
 }
