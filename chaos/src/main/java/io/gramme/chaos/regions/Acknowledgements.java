@@ -15,13 +15,16 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Dot;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
 import io.gramme.ring.Key;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,11 @@ final class Acknowledgements {
 
     /** Returns the observer of a write's result. */
     Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-        List<RunningNode> before = cluster.running();
+        Map<RunningNode, CausalContext> before = new LinkedHashMap<>();
+        for (RunningNode each : cluster.running()) {
+            KeyRecord held = each.region().equals(node.region()) ? null : Replicas.held(each, request.key());
+            before.put(each, held == null ? CausalContext.EMPTY : held.context());
+        }
         long began = cluster.simulation().loop().nowNanos();
         return result -> {
             if (result instanceof WriteResult.Written written) {
@@ -101,7 +108,7 @@ final class Acknowledgements {
             String name,
             WriteRequest request,
             WriteResult.Written written,
-            List<RunningNode> before,
+            Map<RunningNode, CausalContext> before,
             BucketHistory.Possible settings) {
         Ring ring = reaches.ringAt(written.achieved().epoch());
         Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
@@ -112,10 +119,12 @@ final class Acknowledgements {
         int replicas = Math.min(region.replicas(), region.current(partition).size());
         int needed = settings.weakest(Reaches.Named.of(request), replicas).needed(replicas);
         List<RunningNode> now = cluster.runningIn(name);
-        long copies = Stream.concat(before.stream(), now.stream())
+        long copies = Stream.concat(before.keySet().stream(), now.stream())
                 .filter(node -> node.region().equals(name))
                 .distinct()
-                .filter(node -> !before.contains(node) || !now.contains(node) || mayHold(node, request.key(), written))
+                .filter(node -> !before.containsKey(node)
+                        || !now.contains(node)
+                        || mayHold(node, request.key(), written, before.get(node)))
                 .count();
         if (copies < needed) {
             findings.problem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
@@ -123,7 +132,7 @@ final class Acknowledgements {
         }
     }
 
-    private boolean mayHold(RunningNode node, Key key, WriteResult.Written written) {
+    private boolean mayHold(RunningNode node, Key key, WriteResult.Written written, CausalContext before) {
         Ring ring = node.ring();
         RecordStore records = AckCheck.recordsOf(node, key);
         if (ring == null
@@ -132,14 +141,15 @@ final class Acknowledgements {
                 || records.lookup(Space.LIVE, key) instanceof RecordStore.Broken) {
             return true;
         }
-        return Replicas.hasSeen(node, key, written.dot()) && !(durable && awaitsFsync(records, key, written.dot()));
+        return Replicas.hasSeen(node, key, written.dot())
+                && !(durable && awaitsFsync(records, key, written.dot(), before));
     }
 
-    /** Only a key's first version is conclusive, because the store knows only whether the newest one is durable. */
-    private static boolean awaitsFsync(RecordStore records, Key key, Dot dot) {
+    /** The store knows only whether its newest record is durable, so no other version may have arrived meanwhile. */
+    private static boolean awaitsFsync(RecordStore records, Key key, Dot dot, CausalContext before) {
         return records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
-                && CausalContext.EMPTY
-                        .with(dot, held.stored().record().hlc())
+                && !before.covers(dot)
+                && before.with(dot, held.stored().record().hlc())
                         .covers(held.stored().record().context())
                 && records.storage().settled(Space.LIVE, key, durability -> {}) == null;
     }

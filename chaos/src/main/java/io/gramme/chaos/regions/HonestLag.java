@@ -22,11 +22,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Checks the reported lag against the stores. A node reports the time before which all of its writes are in another
  * region, and the time from which writes would be missing if another region were lost now. An acknowledged write that is
- * older must be there.
+ * older must be there, unless a machine that could have stored it has lost data since.
  */
 final class HonestLag {
     /** Allows for rounding, and for the corrections of a node's clock by its peers. */
@@ -35,7 +36,16 @@ final class HonestLag {
     /** Two clocks drift apart by at most one part in this many. */
     private static final long DRIFT = 500;
 
+    /** Exceeds the time from the storing of a write to its acknowledgement, and from a report to the next look. */
+    private static final long IN_FLIGHT_NANOS = 3_000_000_000L;
+
     private final Cluster cluster;
+    private final RegionOracles.Conditions conditions;
+    private final ClockJumps clocks;
+
+    /** By machine, the last status that was checked. */
+    private final Map<String, RegionStatus> checked = new HashMap<>();
+
     private final Findings findings;
 
     /** By the coordinator's node index and the other region, the writes that no report has covered yet. */
@@ -49,7 +59,9 @@ final class HonestLag {
     /** @param nanos the time of the acknowledgement */
     private record Write(Key key, Dot dot, long nanos) {}
 
-    HonestLag(Cluster cluster, Findings findings) {
+    HonestLag(Cluster cluster, RegionOracles.Conditions conditions, Findings findings) {
+        this.conditions = conditions;
+        this.clocks = new ClockJumps(cluster);
         this.cluster = cluster;
         this.findings = findings;
     }
@@ -82,15 +94,20 @@ final class HonestLag {
 
     /** Checks the current reports of all nodes. */
     void look() {
+        clocks.look();
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
             RegionStatus status = node.node().regions();
+            if (status.equals(checked.put(node.machine(), status))) {
+                continue;
+            }
             for (Region other :
                     ring == null ? List.<Region>of() : ring.regions().others()) {
                 RegionLag lag = status.ownLag(other.id());
                 // A filling region also awaits the writes of partitions that this node no longer owns.
                 if (lag != null && lag.completeUntilMillis() > 0 && other.isServing()) {
-                    onComplete(node, other.name(), trueNanos(node, lag.completeUntilMillis()));
+                    long asked = cluster.simulation().loop().nowNanos() - lag.reportedMillisAgo() * 1_000_000;
+                    onComplete(node, other.name(), trueNanos(node, lag.completeUntilMillis(), asked - IN_FLIGHT_NANOS));
                 }
                 status.missingSinceMillis(other.id())
                         .ifPresent(millis -> onSafe(node, other.name(), trueNanos(node, millis)));
@@ -98,9 +115,14 @@ final class HonestLag {
         }
     }
 
-    /** Returns the earliest true time at which a node's clock may have shown a past time. No clock may have stepped. */
+    /** Returns the earliest true time at which a node's clock may have shown a past time. */
     long trueNanos(RunningNode node, long wallMillis) {
-        long ageNanos = (node.wallMillis() - wallMillis) * 1_000_000;
+        return trueNanos(node, wallMillis, 0);
+    }
+
+    private long trueNanos(RunningNode node, long wallMillis, long readAfterNanos) {
+        long ageNanos =
+                (node.wallMillis() - wallMillis) * 1_000_000 + clocks.errorNanos(node.machine(), readAfterNanos);
         return cluster.simulation().loop().nowNanos() - ageNanos - ageNanos / DRIFT - SLACK_NANOS;
     }
 
@@ -116,7 +138,10 @@ final class HonestLag {
             if (own != null
                     && own.context().covers(write.dot)
                     && Replicas.owns(node, write.key)
-                    && isMissingIn(to, write)) {
+                    && isMissingIn(to, write)
+                    && machinesIn(node.region())
+                            .noneMatch(machine -> machine.name().equals(node.machine()) && mayHaveLost(machine, write))
+                    && !mayMisjudgeItsDowntime(node.region(), write.nanos)) {
                 findings.problem(node.machine() + " reports that region " + to + " has its writes until "
                         + untilNanos / 1_000_000 + " ms, but it lacks " + text(write));
             }
@@ -132,11 +157,35 @@ final class HonestLag {
             boolean missing = cluster.shape().geography().regions().stream()
                     .filter(other -> !other.equals(region))
                     .allMatch(other -> isMissingIn(other, write));
-            if (missing && cluster.runningIn(region).stream().anyMatch(holder -> isLive(holder, write))) {
+            if (missing
+                    && !mayMisjudgeItsDowntime(region, write.nanos)
+                    && cluster.runningIn(region).stream().anyMatch(holder -> isLive(holder, write))) {
                 findings.problem(node.machine() + " reports that the writes of region " + region + " until "
                         + untilNanos / 1_000_000 + " ms would survive its loss, but only it has " + text(write));
             }
         }
+    }
+
+    /** Whether a node of the region has restarted since a time and may have aged its saved lag by a clock that jumped. */
+    boolean mayMisjudgeItsDowntime(String region, long sinceNanos) {
+        clocks.look();
+        return machinesIn(region)
+                .anyMatch(
+                        machine -> hasRestartedSince(machine, sinceNanos) && clocks.hasJumpedSince(machine.name(), 0));
+    }
+
+    private boolean mayHaveLost(SimNode<RunningNode> machine, Write write) {
+        return (machine.starts() > 1 && machine.diskSinceNanos() > write.nanos - IN_FLIGHT_NANOS)
+                || (!conditions.durable() && hasRestartedSince(machine, write.nanos))
+                || conditions.damaged().test(cluster.machines().indexOf(machine));
+    }
+
+    private static boolean hasRestartedSince(SimNode<RunningNode> machine, long nanos) {
+        return machine.starts() > 1 && machine.upSinceNanos() > nanos - IN_FLIGHT_NANOS;
+    }
+
+    private Stream<SimNode<RunningNode>> machinesIn(String region) {
+        return cluster.shape().geography().machinesIn(region).stream().map(cluster::machine);
     }
 
     /** A version that its own region no longer has was purged, and so it is gone everywhere. */
@@ -147,14 +196,10 @@ final class HonestLag {
 
     /** A machine whose store is closed, or whose node is still starting, may have the write. */
     private boolean isMissingIn(String region, Write write) {
-        for (int number : cluster.shape().geography().machinesIn(region)) {
-            SimNode<RunningNode> machine = cluster.machine(number);
-            boolean mayHave = machine.isRunning() ? mayHave(machine.process(), write) : machine.starts() > 0;
-            if (mayHave) {
-                return false;
-            }
-        }
-        return true;
+        return machinesIn(region)
+                .noneMatch(machine -> machine.isRunning()
+                        ? mayHave(machine.process(), write) || mayHaveLost(machine, write)
+                        : machine.starts() > 0);
     }
 
     private static boolean mayHave(RunningNode node, Write write) {

@@ -23,6 +23,7 @@ import io.gramme.ring.Ring;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Passes a run's requests to the oracles for regions, and lets them inspect the nodes twice a second. */
@@ -31,7 +32,7 @@ public final class RegionOracles implements RequestTap {
 
     private final Cluster cluster;
     private final Reaches reaches;
-    private final Conditions conditions;
+
     private final Independence independence;
     private final Acknowledgements acknowledgements;
     private final HonestLag lag;
@@ -45,19 +46,18 @@ public final class RegionOracles implements RequestTap {
      *
      * @param faultless whether there are no faults and no ring changes at all
      * @param durable whether writes must be durable before they are acknowledged
-     * @param keepsDisks whether no single disk loses data that it has synced
-     * @param oneTime whether no clock is stepped, so that reported times can be compared with the true time
+     * @param damaged whether a machine's disk has suffered bit rot so far
      */
-    public record Conditions(boolean faultless, boolean durable, boolean keepsDisks, boolean oneTime) {}
+    public record Conditions(boolean faultless, boolean durable, IntPredicate damaged) {}
 
     public RegionOracles(Cluster cluster, Reaches reaches, Conditions conditions, Findings findings) {
         this.cluster = cluster;
         this.reaches = reaches;
-        this.conditions = conditions;
+
         this.faultless = conditions.faultless;
         this.independence = new Independence(cluster, findings);
         this.acknowledgements = new Acknowledgements(cluster, reaches, conditions.durable, findings);
-        this.lag = new HonestLag(cluster, findings);
+        this.lag = new HonestLag(cluster, conditions, findings);
         this.crossings = new Crossings(cluster.simulation().loop()::nowNanos, findings);
     }
 
@@ -69,14 +69,8 @@ public final class RegionOracles implements RequestTap {
 
     private void look() {
         independence.look();
-        if (checksLag()) {
-            lag.look();
-        }
+        lag.look();
         cluster.simulation().loop().schedule(LOOK_NANOS, "oracle", this::look);
-    }
-
-    private boolean checksLag() {
-        return conditions.durable && conditions.keepsDisks && conditions.oneTime;
     }
 
     /** Call before a machine of the region is stopped, slowed or disconnected from its neighbours. */
@@ -94,7 +88,7 @@ public final class RegionOracles implements RequestTap {
 
     /** Takes a survivor's report of the time from which the writes of the lost region may be missing. */
     public void onLossReported(RunningNode survivor, Region lost) {
-        if (conditions.oneTime) {
+        if (!lag.mayMisjudgeItsDowntime(lost.name(), 0)) {
             survivor.node()
                     .regions()
                     .missingSinceMillis(lost.id())
@@ -108,7 +102,7 @@ public final class RegionOracles implements RequestTap {
         int lossesBefore = losses;
         Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
             // A region may lose its disks while its acknowledgement is in flight.
-            if (result instanceof WriteResult.Written written && checksLag() && losses == lossesBefore) {
+            if (result instanceof WriteResult.Written written && losses == lossesBefore) {
                 lag.onAcknowledged(node, request.key(), written.dot());
             }
         });

@@ -117,11 +117,10 @@ final class PlanGenerator {
                 tempo == null && workload != Bias.DOCUMENTS ? addCollections(shape) : SwarmPlan.Data.PLAIN;
         shape = data == SwarmPlan.Data.CROWDED ? crowded(shape) : shape;
         steps.sort(null);
-        boolean losesNodes = tempo == null && random.fork("loss").nextInt(8) == 0;
+        boolean losesNodes = tempo == null && random.fork("loss").nextInt(layout == null ? 8 : 4) == 0;
         if (layout != null) {
             shape = shape.with(layout.geography(spares, victim, random.fork("geography")))
                     .with("replication.partitions", "8");
-            losesNodes &= !layout.hasSeveral() && !layout.changesReplicas();
         }
         return new SwarmPlan(seed, shape, victim, crippled, spares, keys, valueBytes, data, steps, false, losesNodes);
     }

@@ -75,7 +75,7 @@ final class RunContext {
         this.regionOracles = new RegionOracles(
                 cluster,
                 reaches,
-                new RegionOracles.Conditions(plan.isFaultless(), !plan.isLazy(), plan.victim() < 0, plan.hasOneTime()),
+                new RegionOracles.Conditions(plan.isFaultless(), !plan.isLazy(), faults.disks()::isDamaged),
                 new Findings(oracle::problem, watch::count));
         this.regions = new RegionOperator(
                 cluster, plan, new RegionOperator.Parties(faults, operators, strong, regionOracles, watch));

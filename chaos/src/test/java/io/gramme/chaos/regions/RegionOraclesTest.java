@@ -178,7 +178,7 @@ class RegionOraclesTest {
 
     @Test
     void honestLagRejectsAReportThatPassesAMissingWrite() {
-        HonestLag lag = new HonestLag(cluster, findings);
+        HonestLag lag = new HonestLag(cluster, new RegionOracles.Conditions(false, true, machine -> false), findings);
         cut();
         lag.onAcknowledged(
                 cluster.node(0),

@@ -129,7 +129,6 @@ class RegionRestoreSimTest {
 
         untilTrustedWithoutOldReads(3, 4);
         assertThat(keys.get(3, "newer").text()).isEqualTo("new");
-        scene.heal();
         assertCurrentEverywhere();
     }
 
