@@ -6,6 +6,7 @@ import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.region.RegionLag;
 import io.gramme.node.replication.region.RegionStatus;
 import io.gramme.node.store.causality.Actor;
@@ -56,8 +57,11 @@ final class HonestLag {
 
     private record Route(int node, String to) {}
 
-    /** @param nanos the time of the acknowledgement */
-    private record Write(Key key, Dot dot, long nanos) {}
+    /**
+     * @param nanos the time of the acknowledgement
+     * @param alone whether only the coordinator had stored it then
+     */
+    private record Write(Key key, Dot dot, long nanos, boolean alone) {}
 
     HonestLag(Cluster cluster, RegionOracles.Conditions conditions, Findings findings) {
         this.conditions = conditions;
@@ -66,7 +70,8 @@ final class HonestLag {
         this.findings = findings;
     }
 
-    void onAcknowledged(RunningNode node, Key key, Dot dot) {
+    void onAcknowledged(RunningNode node, Key key, WriteResult.Written written) {
+        Dot dot = written.dot();
         Ring ring = node.ring();
         Member coordinator = ring == null ? null : ring.member(Actor.nodeIndex(dot.actor()));
         // A retry may return the dot of an attempt in another region.
@@ -76,7 +81,11 @@ final class HonestLag {
                 || !node.usedRegion().equals(node.region())) {
             return;
         }
-        Write write = new Write(key, dot, cluster.simulation().loop().nowNanos());
+        Write write = new Write(
+                key,
+                dot,
+                cluster.simulation().loop().nowNanos(),
+                written.achieved().replies() == 1);
         ofRegions.computeIfAbsent(node.region(), unused -> new ArrayDeque<>()).add(write);
         for (String to : cluster.shape().geography().regions()) {
             if (!to.equals(node.region())) {
@@ -158,6 +167,7 @@ final class HonestLag {
                     .filter(other -> !other.equals(region))
                     .allMatch(other -> isMissingIn(other, write));
             if (missing
+                    && !isOnlyOnADeadNode(region, write)
                     && !mayMisjudgeItsDowntime(region, write.nanos)
                     && cluster.runningIn(region).stream().anyMatch(holder -> isLive(holder, write))) {
                 findings.problem(node.machine() + " reports that the writes of region " + region + " until "
@@ -172,6 +182,19 @@ final class HonestLag {
         return machinesIn(region)
                 .anyMatch(
                         machine -> hasRestartedSince(machine, sinceNanos) && clocks.hasJumpedSince(machine.name(), 0));
+    }
+
+    /** A region's lag leaves out a member that its neighbours consider dead, and so that member's writes with w=1. */
+    private boolean isOnlyOnADeadNode(String region, Write write) {
+        int coordinator = Actor.nodeIndex(write.dot.actor());
+        return write.alone
+                && cluster.runningIn(region).stream()
+                        .anyMatch(node -> node.node()
+                                .views(0)
+                                .current()
+                                .peer(coordinator)
+                                .liveness()
+                                .isGone());
     }
 
     private boolean mayHaveLost(SimNode<RunningNode> machine, Write write) {

@@ -103,7 +103,7 @@ public final class RegionOracles implements RequestTap {
         Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
             // A region may lose its disks while its acknowledgement is in flight.
             if (result instanceof WriteResult.Written written && losses == lossesBefore) {
-                lag.onAcknowledged(node, request.key(), written.dot());
+                lag.onAcknowledged(node, request.key(), written);
             }
         });
         return independence.isCoveredLocally(node, request.key(), request.context())

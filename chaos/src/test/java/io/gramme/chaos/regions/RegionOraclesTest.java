@@ -180,10 +180,7 @@ class RegionOraclesTest {
     void honestLagRejectsAReportThatPassesAMissingWrite() {
         HonestLag lag = new HonestLag(cluster, new RegionOracles.Conditions(false, true, machine -> false), findings);
         cut();
-        lag.onAcknowledged(
-                cluster.node(0),
-                KEY,
-                write(request(RegionQuorum.LOCAL), result -> {}).dot());
+        lag.onAcknowledged(cluster.node(0), KEY, write(request(RegionQuorum.LOCAL), result -> {}));
         cluster.run(Duration.ofSeconds(20));
         lag.look();
         assertThat(problems).isEmpty();

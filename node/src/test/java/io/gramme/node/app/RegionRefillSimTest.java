@@ -227,6 +227,26 @@ class RegionRefillSimTest {
     }
 
     @Test
+    void restoredOwnersAwaitTheirRefillEvenIfTheyBeginANewTerm() throws Exception {
+        found("eu:3,us:3,za:1", 3);
+        Map<Integer, SimFiles> backups = new TreeMap<>();
+        for (int node = 0; node < 6; node++) {
+            if (scene.ring(0).group().contains(scene.ringIndex(node))) {
+                backups.put(node, scene.nodes.backUp(node));
+            }
+        }
+        backups.keySet().forEach(scene.nodes::kill);
+        plantOn(6);
+
+        backups.forEach(scene.nodes::replaceDisk);
+        backups.keySet().forEach(scene.http::launch);
+        scene.run(Duration.ofSeconds(1));
+
+        untilServed(0);
+        scene.runUntil("a new term", () -> scene.ring(6).epoch().term() == 2);
+    }
+
+    @Test
     void aDamagedOnlyOwnerDeniesNoKeyUntilItIsRefilledEvenAfterARestart() {
         found("eu:2,us:1", 1);
         KEYS.forEach(key -> replicas.plant(replicas.owners("eu", key)[0], key, RegionReplicas.foreignRecord()));
