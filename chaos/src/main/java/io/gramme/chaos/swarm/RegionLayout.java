@@ -99,9 +99,9 @@ record RegionLayout(
         return !isFoundedPlain() || !added.isEmpty();
     }
 
-    /** Whether a machine's disk may lose data: two others in its region must remain, and no region may lose data. */
+    /** Whether a machine's disk may lose data: two others in its region must remain. */
     boolean mayLoseDisk(int machine) {
-        return machine >= 0 && hasQuorumWithout(machine) && (ending == null || ending == Action.REGION_REMOVAL);
+        return machine >= 0 && hasQuorumWithout(machine);
     }
 
     /** Whether a machine may stay dead. Changes of regions wait for every owner. */

@@ -33,6 +33,9 @@ final class RegionOperator {
     /** The number of an operator's turns for which the nodes of a lost region return. */
     private static final int RETURN_TURNS = 4;
 
+    /** The number of turns after healing in which a plan is decided if the voters have a majority. */
+    private static final int PLAN_TURNS = 12;
+
     private static final int MOST_REPLICAS = 5;
     private static final int SAFE_REPLICAS = 3;
 
@@ -342,6 +345,7 @@ final class RegionOperator {
         private boolean recovers;
         private @Nullable RunningNode recoveringDesk;
         private int returnTurns;
+        private int healedTurns;
 
         Loss(Step step) {
             super(step);
@@ -397,7 +401,10 @@ final class RegionOperator {
         /** A recovery bypasses the voters, so it is run on one node, and only when all survivors can be reached. */
         private void declareLost(Ring ring, Region region) {
             List<Integer> voters = ring.group().nodes();
-            recovers = 2 * voters.stream().filter(ring.in(region.id())::isLocal).count() >= voters.size();
+            long lost = voters.stream().filter(ring.in(region.id())::isLocal).count();
+            // A lost or restored disk elsewhere may have cost one more vote.
+            boolean planFails = healed && plan.victim() >= 0 && ++healedTurns > PLAN_TURNS;
+            recovers = 2 * (planFails ? lost + 1 : lost) >= voters.size();
             RunningNode desk = recoveringDesk != null && cluster.running().contains(recoveringDesk)
                     ? recoveringDesk
                     : parties.operators.desk(random);
