@@ -59,7 +59,7 @@ public final class DocumentWorkload {
         this.removalPercent = 4 + random.nextInt(30);
         this.replacesHotKey = random.nextInt(3) == 0;
         this.patterns = new RetryPatterns(clients);
-        this.clears = random.nextInt(2) == 0;
+        this.clears = random.nextInt(4) != 0;
         this.stepsToFlood = random.nextInt(8) == 0 ? random.nextInt(60) : -1;
         retries.addAll(Collections.nCopies(2, random.nextInt(2) == 0 ? Retry.SEQUENCE : Retry.IDEMPOTENCY_KEY));
     }

@@ -3,12 +3,14 @@ package io.gramme.chaos.documents;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.documents.ChangeCall.Style;
+import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Key;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Retries that independent random clients would hardly ever produce. Their guarantees need feature level 5. */
@@ -28,9 +30,10 @@ final class RetryPatterns {
         this.clients = clients;
     }
 
-    /** Sends two patches of one field or element to two machines, and retries each near the other's machine. */
+    /** Sends two patches of one field or element to two owners, and retries each at a neighbour of the other. */
     void crossOver(Randomness random) {
-        int[] machines = {clients.anyMachine(random), clients.anyMachine(random)};
+        int first = owner(machine -> true, random);
+        int[] machines = {first, owner(machine -> !shareRegion(machine, first), random)};
         int delayMillis = 1 + random.nextInt(30);
         boolean field = random.nextInt(2) == 0;
         String path = "/f" + clients.changes(CROSSED);
@@ -41,18 +44,27 @@ final class RetryPatterns {
             } else {
                 patch.add(path + "s", "common", Fact.Kind.COMMON_ELEMENT);
             }
-            Style style = Style.twice(machines[i], delayMillis, inRegionOf(machines[1 - i], random), false);
+            int other = machines[1 - i];
+            int neighbour = owner(machine -> machine != other && shareRegion(machine, other), random);
+            Style style = Style.twice(machines[i], delayMillis, neighbour, false);
             clients.write(patch, 0, style, random.fork("patch " + i));
         }
         clients.count(CoverageEvent.PATCHES_CROSSED);
     }
 
-    private int inRegionOf(int machine, Randomness random) {
+    private boolean shareRegion(int one, int other) {
         Geography geography = clients.cluster().shape().geography();
-        int[] near = IntStream.range(0, clients.cluster().shape().nodes())
-                .filter(other -> geography.regionOf(other).equals(geography.regionOf(machine)))
+        return geography.regionOf(one).equals(geography.regionOf(other));
+    }
+
+    /** Returns a running owner that meets a condition, or else any machine. */
+    private int owner(IntPredicate condition, Randomness random) {
+        Cluster cluster = clients.cluster();
+        int[] owners = IntStream.range(0, cluster.machines().size())
+                .filter(condition)
+                .filter(machine -> clients.isUsable(machine) && Replicas.owns(cluster.node(machine), CROSSED))
                 .toArray();
-        return near.length == 0 ? machine : near[random.nextInt(near.length)];
+        return owners.length == 0 ? clients.anyMachine(random) : owners[random.nextInt(owners.length)];
     }
 
     /** Retries some increments while and after other patches evict their receipts. Call it once per run. */
