@@ -197,6 +197,11 @@ public final class FeedConsumers {
 
     /** After {@link #stop}, requires that a recovery has invalidated the consumers' cursors. */
     public void checkRecovered() {
+        Ring ring = cluster.newestRing();
+        if (ring != null && ring.regions().byName(oracle.conditions.region()).isEmpty()) {
+            // The consumers' region was dropped, so no member is left to refuse them.
+            return;
+        }
         for (FeedConsumer consumer : consumers) {
             int refused = consumer.refusedCursors();
             long end = oracle.nowNanos() + CATCH_UP.toNanos();

@@ -110,8 +110,10 @@ final class RecoveryOperator {
         if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
             drop(destroyed.name());
         } else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
-            planFailed = false;
-            note("recover " + advised, ask(anyMember(), (plans, then) -> plans.recover(advised, then)));
+            PlanResult result = ask(anyMember(), (plans, then) -> plans.recover(advised, then));
+            // Without the voters of a destroyed region, the advice for that region comes first.
+            planFailed = destroyed != null && !(result instanceof PlanResult.Decided);
+            note("recover " + advised, result);
         } else if (!unplanned.isEmpty()) {
             List<PlanEdit> edits = new ArrayList<>();
             for (Member lost : ofOnePlan(unplanned)) {
