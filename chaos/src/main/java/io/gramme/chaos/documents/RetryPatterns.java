@@ -50,6 +50,8 @@ final class RetryPatterns {
             clients.write(patch, 0, style, random.fork("patch " + i));
         }
         clients.count(CoverageEvent.PATCHES_CROSSED);
+        // A later clear would excuse a lost value.
+        clients.after(200 + random.nextInt(400), () -> clients.read(CROSSED, random, view -> {}));
     }
 
     private boolean shareRegion(int one, int other) {
