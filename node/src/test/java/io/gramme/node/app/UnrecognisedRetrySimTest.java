@@ -93,13 +93,16 @@ class UnrecognisedRetrySimTest {
     @Test
     void anAttemptThatWaitedInAPauseIsNotAppliedAfterItsReceiptBecameOld() {
         scene.node(FALLBACK).pause();
-        scene.increment(1).id(0).send(FALLBACK, abandoned -> {});
+
         scene.increment(1).id(0).as(Attempt.REPEAT).at(A);
         flood(A, 100);
         scene.run(Duration.ofSeconds(91));
         scene.increment(0).at(A);
         assertThat(scene.count(A, DocumentEntry.PatchReceipt.class)).isEqualTo(1);
         scene.node(FALLBACK).resume();
+        // The node reconnects to the owners before it picks up the first attempt.
+        scene.run(Duration.ofMillis(1_500));
+        scene.increment(1).id(0).send(FALLBACK, abandoned -> {});
         scene.run(Duration.ofSeconds(3));
 
         scene.increment(10).id(-1).at(FALLBACK);
