@@ -91,7 +91,7 @@ final class Removals {
     /** Returns the newest of a document's removals that have seen one of these receipts. */
     static List<Sibling> needed(Document document, List<Sibling> receipts) {
         List<Sibling> needed = new ArrayList<>(0);
-        document.removals.sort((one, other) -> Sibling.byStamp(other, one));
+        document.removals.sort((a, b) -> Sibling.byStamp(b, a));
         int[] count = new int[2];
         for (Sibling sibling : document.removals) {
             if (sibling.entry() instanceof Removal removal
