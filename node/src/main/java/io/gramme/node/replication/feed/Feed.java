@@ -186,7 +186,7 @@ public final class Feed {
     }
 
     Set<Integer> rewound() {
-        return Set.copyOf(rewound);
+        return new HashSet<>(rewound);
     }
 
     boolean isSilent(int member) {
