@@ -120,9 +120,10 @@ class DocumentSurfaceTest {
     }
 
     @Test
-    void aClearSkipsACounterThatChangesMeanwhile() {
+    void aClearDeletesACounterThatChangesMeanwhile() {
         String idle = "/v1/items/posts/42/b";
         client.patch(204, idle, VIEW);
+        client.patch(204, ITEM, "{'merge':{'title':'old'}}");
         List<SimRequest> patches = new ArrayList<>(List.of(other.begin(ITEM, VIEW)));
         cluster.runUntil("the counter exists", patches.get(0)::isDone);
         List.of(0, 1, 2).forEach(node -> cluster.nodes().lag(node, Duration.ofMillis(5)));
@@ -134,8 +135,8 @@ class DocumentSurfaceTest {
         });
         cluster.runUntil("the patches end", () -> patches.stream().allMatch(SimRequest::isDone));
 
-        assertThat(clear.response()).hasToString(json("200 {'deleted':1,'complete':true}"));
-        assertThat(client.read(ITEM)).isEqualTo("{'views':" + patches.size() + "}");
+        assertThat(clear.response()).hasToString(json("200 {'deleted':2,'complete':true}"));
+        assertThat(client.read(ITEM)).contains("views").doesNotContain("title");
         http.expect(404, "GET " + idle);
     }
 

@@ -91,7 +91,7 @@ class ListUpgradeTest {
         ok(cluster.admin(0).send("POST", "/v1/admin/upgrade", "{}"));
         cluster.runUntil(
                 "all nodes know the level",
-                () -> IntStream.range(0, 3).allMatch(node -> ring(node).level().number() == 4));
+                () -> IntStream.range(0, 3).allMatch(node -> ring(node).level().number() == FeatureLevel.NEWEST));
     }
 
     private Ring ring(int node) {

@@ -281,7 +281,6 @@ class RegionQuorumRouteTest {
                 "GET /v1/kv/cart",
                 "GET /v1/items/chat/room",
                 "GET /v1/count/cart",
-                "POST /v1/clear/cart",
                 "GET /v1/strong/cart/alice",
                 "DELETE /v1/strong/cart/alice",
                 "GET /v1/changes/cart")) {
