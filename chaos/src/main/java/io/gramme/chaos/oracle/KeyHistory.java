@@ -417,7 +417,14 @@ final class KeyHistory {
         if (mayBeGone(dot) || (wallMillis != Long.MIN_VALUE && dot.isTombstone()) || dot.mayBeExpired(wallMillis)) {
             return true;
         }
-        return isShown(dot, shown) || mayBeOverwritten(dot);
+        return isShown(dot, shown) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
+    }
+
+    /** Two attempts of a write can get different TTLs from a changing bucket, and their merge keeps only one of them. */
+    private boolean hasExpiredAttempt(SeenDot dot, long wallMillis) {
+        return namesOf(dot).stream()
+                .map(dots::get)
+                .anyMatch(attempt -> attempt != null && (mayBeGone(attempt) || attempt.mayBeExpired(wallMillis)));
     }
 
     /**

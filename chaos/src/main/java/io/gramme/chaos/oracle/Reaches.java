@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Derives the reach of each response, and knows which acknowledged writes the loss of a region may take with it. */
 public final class Reaches {
     /** The N of every cluster without regions. */
-    private static final int REPLICAS = 3;
+    static final int REPLICAS = 3;
 
     private final Cluster cluster;
     private final boolean fallbacks;

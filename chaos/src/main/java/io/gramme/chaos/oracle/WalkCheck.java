@@ -38,7 +38,7 @@ public final class WalkCheck {
     private long earliestMillis = Long.MAX_VALUE;
     private long latestMillis = Long.MIN_VALUE;
 
-    /** @param r the number of owners that must respond for each page */
+    /** @param r the number of owners that must respond for each page, or 0 for the bucket's R */
     public WalkCheck(Cluster cluster, ReadCheck reads, WalkQuery query, int r) {
         this.cluster = cluster;
         this.reads = reads;
@@ -107,14 +107,16 @@ public final class WalkCheck {
                         .count()
                 > 1;
         Ring ring = cluster.shape().hasRegions() ? reads.reaches().ringAt(page.epoch()) : null;
-        int owners = ring == null
-                ? r
+        int replicas = ring == null
+                ? Reaches.REPLICAS
                 : ring.regions()
                         .byName(region())
-                        .map(region ->
-                                Math.min(r, region.current(ring.partition(key)).size()))
+                        .map(region -> region.current(ring.partition(key)).size())
                         .orElse(0);
-        return new AchievedQuorum(r, r, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
+        Reaches.Named named = new Reaches.Named(key, r == 0 ? null : r, 0);
+        int owners = reads.reaches().buckets().since(key, beganNanos).weakest(named, replicas).needed(replicas);
+        int replies = Math.max(r, owners);
+        return new AchievedQuorum(replies, replies, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
     }
 
     private String region() {

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * page. If a node's process ends before it responds, the walk never continues.
  */
 final class Walk {
-    private static final int DEFAULT_R = 2;
     private static final int MAX_R = 3;
     private static final int MAX_FAILURES = 8;
     private static final long RETRY_NANOS = 500_000_000;
@@ -62,7 +61,7 @@ final class Walk {
         this.query = query;
         this.style = style;
         this.random = random;
-        this.check = new WalkCheck(cluster, workload.reads(), query, style.r == 0 ? DEFAULT_R : style.r);
+        this.check = new WalkCheck(cluster, workload.reads(), query, style.r);
     }
 
     /** Requests the first page, and all others as time passes. */
