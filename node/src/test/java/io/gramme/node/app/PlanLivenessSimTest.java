@@ -216,6 +216,22 @@ class PlanLivenessSimTest {
     }
 
     @Test
+    void everyRemedyLeadsToTheRecoveryIfARestartedNodeHasSeenNoOtherVoter() {
+        RegionScene scene = new StrongRegions("eu:3,us:1").scene;
+        killAndWait(scene, 0, 1, 2, 3);
+        scene.http.launch(0);
+        scene.run(DETECTION);
+        PlanCalls operator = new PlanCalls(scene, 0);
+
+        assertThat(remedy(operator, "region-unreachable")).endsWith("recover --lost-region us");
+        assertThat(operator.refusal("plan/region/remove", "{'region':'us','lost':true}"))
+                .contains("recover --lost-region us");
+        assertThat(operator.refusal("recover", "{'lost':['n2']}")).contains("nodes-down", "--lost-region");
+        Response recovered = operator.post("recover", "{'lostRegion':'us'}");
+        assertThat(recovered.status()).as(recovered.text()).isEqualTo(200);
+    }
+
+    @Test
     void refusesToDeclareLiveVotersLost() {
         assertThat(new PlanCalls(found("eu:3"), 0).refusal("recover", "{'lost':['n2','n3']}"))
                 .contains("still-needed", "n2, n3");

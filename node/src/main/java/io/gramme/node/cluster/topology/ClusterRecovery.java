@@ -108,7 +108,7 @@ final class ClusterRecovery {
             return;
         }
         PlanResult.Refused running = RegionLoss.whileRunning(changer, ring, region);
-        Change change = Recovery.loseRegion(ring, region.id(), changer.silent(ring), changer.unreliable(ring));
+        Change change = Recovery.loseRegion(ring, region.id(), changer.silent(ring), changer.unavailable(ring));
         if (running != null) {
             onAnswer.accept(running);
         } else if (change instanceof Change.Changed changed) {
@@ -152,7 +152,7 @@ final class ClusterRecovery {
     }
 
     private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onAnswer) {
-        Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unreliable(ring));
+        Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unavailable(ring));
         if (change instanceof Change.Changed changed) {
             List<String> alive = names(ring, lost, liveness -> liveness == Liveness.ALIVE);
             if (alive.isEmpty()) {
@@ -173,6 +173,11 @@ final class ClusterRecovery {
         boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost) && !blocksRemoval;
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onAnswer.accept(PlanService.refused(refusal));
+        } else if (running.isEmpty() && !changer.canDecideWithout(ring, lost)) {
+            onAnswer.accept(new PlanResult.Refused(
+                    "nodes-down",
+                    "too few voters are up to decide this; start the other nodes that are down, or name them too if they"
+                            + " will never return; if a whole region is lost, use --lost-region first"));
         } else if (running.isEmpty()) {
             voters.accept(now -> Recovery.abandon(now, lost, changer.unreliable(now)), onAnswer);
         } else {

@@ -25,12 +25,12 @@ final class RegionLoss {
         PlanResult.Refused running = whileRunning(rings, ring, lost);
         List<Integer> members =
                 ring.members().in(lost.id()).stream().map(Member::index).toList();
-        if (running != null || ring.group().outlives(members)) {
+        if (running != null || rings.canDecideWithout(ring, members)) {
             return running;
         }
         return new PlanResult.Refused(
                 Refusal.Reason.STILL_NEEDED.text(),
-                "region " + lost.name() + " holds a majority of the voters, so no plan can be decided without it;"
+                "no plan can be decided without region " + lost.name() + ", because too few other voters can vote;"
                         + " use gramme cluster recover --lost-region " + lost.name());
     }
 

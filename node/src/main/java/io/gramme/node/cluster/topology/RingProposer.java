@@ -9,6 +9,7 @@ import io.gramme.node.cluster.membership.Membership;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -95,6 +96,23 @@ public final class RingProposer {
     /** Returns the live voters that cannot vote because their disks were restored. */
     Set<Integer> silent(Ring ring) {
         return register.abstaining(ring);
+    }
+
+    /** Returns the unreliable members, and those that this node has not seen since it started. */
+    Set<Integer> unavailable(Ring ring) {
+        Set<Integer> nodes = unreliable(ring);
+        ring.members().all().stream()
+                .filter(member -> !liveness(member).isPresent())
+                .forEach(member -> nodes.add(member.index()));
+        return nodes;
+    }
+
+    /** Whether a majority of the voters can vote without these members. */
+    boolean canDecideWithout(Ring ring, Collection<Integer> lost) {
+        Set<Integer> absent = new TreeSet<>(lost);
+        absent.addAll(unavailable(ring));
+        absent.addAll(silent(ring));
+        return ring.group().outlives(absent);
     }
 
     /** Applies {@code step} to the newest ring and proposes the result. */
