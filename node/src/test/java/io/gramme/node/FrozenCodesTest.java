@@ -60,7 +60,7 @@ class FrozenCodesTest {
             not-enough-replicas, quorum-failed, quorum-timeout, primaries-unavailable, overloaded, starting, \
             draining, disk-full, precondition-failed, context-required, conflict, too-many-siblings, stale, \
             invalid-context, invalid-parameter, value-too-large, older-members, strong-disabled, no-majority, \
-            invalid-patch, wrong-type, counter-overflow, document-too-large, cursor-too-old, region-not-serving, too-late
+            invalid-patch, wrong-type, counter-overflow, document-too-large, too-late, cursor-too-old, region-not-serving
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
             outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5

@@ -159,7 +159,10 @@ public final class DocumentWorkload {
 
     /** Increments all of a document's current counters, or removes something, to overlap a purge or a fold of it. */
     void race(Key key, Randomness random) {
-        if (!OBJECTS.contains(key) || random.nextInt(4) == 0) {
+        if (key.equals(RetryPatterns.CROSSED)) {
+            patterns.crossOver(random);
+            return;
+        } else if (!OBJECTS.contains(key) || random.nextInt(4) == 0) {
             turn(key, random);
             return;
         }

@@ -18,7 +18,9 @@ final class RetryPatterns {
     /** The only document whose receipts are evicted. */
     static final Key FLOODED = Key.of(DocumentClients.BUCKET, "flooded");
 
-    private static final Key CROSSED = Key.of(DocumentClients.BUCKET, "crossed");
+    /** The only document whose patches are retried in opposite orders. */
+    static final Key CROSSED = Key.of(DocumentClients.BUCKET, "crossed");
+
     private static final int FLOOD = PatchReceipts.MAX_RECEIPTS + 200;
     private static final int WAVE = 102;
     private static final int WAVE_MILLIS = 50;
