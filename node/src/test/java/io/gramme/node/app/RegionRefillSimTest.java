@@ -260,6 +260,7 @@ class RegionRefillSimTest {
         assertThat(keys.get(2, "k0").status()).isEqualTo(503);
 
         assertThat(health(2)).contains("n3 has restored or damaged partitions");
+        assertThat(scene.http.admin(2).get("/health/cluster").status()).isEqualTo(503);
 
         scene.heal();
         untilServed(2);

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.admin;
 
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.cluster.membership.Liveness;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
@@ -51,9 +51,10 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
                 .count();
     }
 
+    /** A member does not gossip which of its partitions are untrusted, so it counts for none of them. */
     private static boolean isPresent(ClusterView view, int node) {
-        Liveness liveness = view.peer(node).liveness();
-        return node == view.selfIndex() || liveness == Liveness.ALIVE || liveness == Liveness.SUSPECT;
+        return (node == view.selfIndex() || view.peer(node).liveness().isPresent())
+                && !view.peer(node).conditions().contains(Condition.UNTRUSTED);
     }
 
     boolean isHealthy() {
