@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -174,6 +175,35 @@ class RestoredCopiesSimTest {
 
         completeChecks();
         assertThat(scene.isGone(purged)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredOwnersWaitForALeavingIntactOwnerUntilItReturnsOrIsDeclaredLost(boolean returns) throws Exception {
+        start(FeatureLevel.SPOKEN);
+        scene.put(0, purged, "deleted");
+        backUp();
+        purge(PurgeScene.LONG);
+        int intact = RingMoves.index(scene.nodes.get(2));
+        scene.kill(2);
+        restore(0, 1);
+        scene.run(Duration.ofMinutes(1));
+        SimCluster.Process operator = scene.nodes.get(OUTSIDER);
+
+        RingMoves.commit(scene.cluster, operator, PlanRequest.of(new Edit.Leave(intact)));
+        scene.run(Duration.ofMinutes(1));
+
+        assertThat(scene.read(OUTSIDER, purged, null)).isNotInstanceOf(ReadResult.Found.class);
+        List<String> advised = SimHealth.advisedAsLost(operator.node, false);
+        assertThat(advised).hasSize(1);
+        if (returns) {
+            scene.restart(2);
+        } else {
+            operator.node.control().execute(() -> operator.node.moves().plans().recover(advised, result -> {}));
+        }
+        scene.run(Duration.ofMinutes(1));
+        assertThat(scene.get(OUTSIDER, kept)).containsExactly("kept");
+        assertThat(scene.get(OUTSIDER, purged)).hasSize(returns ? 0 : 1);
     }
 
     @Test

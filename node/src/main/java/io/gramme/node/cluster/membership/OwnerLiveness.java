@@ -3,6 +3,7 @@ package io.gramme.node.cluster.membership;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
@@ -40,7 +41,7 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /**
      * Whether this node must consult another owner before it trusts an old copy of a partition. A leaving owner that is
      * down is skipped only if another owner can report the partition's purges, because every owner takes part in each
-     * purge.
+     * purge. A restored or damaged owner cannot, but an owner in another region can take its place.
      */
     public boolean mustConsult(int partition, int owner) {
         if (ring.isLost(owner)) {
@@ -51,7 +52,19 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return undecided
                 || !isGivenUp(owner)
                 || Arrays.stream(ring.current(partition).toArray())
-                        .allMatch(other -> other == view.selfIndex() || isGivenUp(other));
+                        .allMatch(other -> other == view.selfIndex()
+                                || isGivenUp(other)
+                                || (isUntrusted(other) && !ring.regions().isSeveral()));
+    }
+
+    /** Whether only owners that are given up may have an intact copy of a partition. */
+    public boolean lacksIntactOwner(int partition) {
+        return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
+    }
+
+    private boolean isUntrusted(int node) {
+        Set<Condition> conditions = view.peer(node).conditions();
+        return conditions.contains(Condition.UNTRUSTED) || conditions.contains(Condition.RESTORED);
     }
 
     private boolean isMajority(int partition, IntPredicate counted) {

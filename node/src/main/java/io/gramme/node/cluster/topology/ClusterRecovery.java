@@ -26,10 +26,11 @@ import java.util.stream.Collectors;
 /**
  * Carries out {@code cluster recover}. If the lost members include a majority of the voters, it bypasses consensus,
  * which is dangerous. Otherwise the voters decide it, but only where a plan is not sufficient: if a partition has lost
- * the majority of its owners, if a leaving region waits for them, or if strong keys are enabled, whose owners wait for
- * every other owner that is not declared lost. Without lost members, it only lets those owners go on that report that
- * they wait for it. A whole region is dropped here only if the voters have no majority without it; otherwise a plan
- * does that. Confined to the control loop.
+ * the majority of its owners, if a leaving region or a restored node may wait for them, or if strong keys are enabled,
+ * whose owners wait for every other owner that is not declared lost.
+ *
+ * <p>Without lost members, it only lets those owners go on that report that they wait for it. A whole region is dropped
+ * here only if the voters have no majority without it; otherwise a plan does that. Confined to the control loop.
  */
 final class ClusterRecovery {
     /** How often to wait for a newer ring that a live member reports. It is fetched once a second. */
@@ -170,7 +171,7 @@ final class ClusterRecovery {
         List<String> running = names(ring, lost, Liveness::isPresent);
         boolean blocksRemoval =
                 lost.stream().anyMatch(node -> ring.seenBy(node).region().state() == RegionState.LEAVING);
-        boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost) && !blocksRemoval;
+        boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost) && !blocksRemoval && changer.reporting(Condition.UNTRUSTED).isEmpty();
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onAnswer.accept(PlanService.refused(refusal));
         } else if (running.isEmpty() && !changer.canDecideWithout(ring, lost)) {
