@@ -133,9 +133,15 @@ public final class BucketRegistry {
         if (map.entries().containsKey(name)) {
             change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, onEdited);
         } else {
-            // An entry would count towards the limit for good. The exchange reveals settings that this node has missed.
-            BucketEntry none = BucketEntry.EMPTY;
-            map.edit(map.entries(), reach -> onEdited.accept(edited(name, none, none, BucketSetting.ALL, reach)));
+            // An entry counts towards the limit for good, so it is stored only if an unreachable node may have
+            // settings.
+            map.edit(map.entries(), reach -> {
+                if (reach.waiting() || reach.pending().isEmpty()) {
+                    onEdited.accept(edited(name, BucketEntry.EMPTY, BucketEntry.EMPTY, BucketSetting.ALL, reach));
+                } else {
+                    change(bucket, BucketSetting.ALL, before -> BucketSettings.NONE, onEdited);
+                }
+            });
         }
     }
 

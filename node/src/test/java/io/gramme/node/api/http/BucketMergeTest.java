@@ -70,6 +70,13 @@ class BucketMergeTest {
     }
 
     @Test
+    void aLaterResetWinsEvenIfItsNodeDidNotKnowTheBucket() {
+        cluster = SimHttp.start(3);
+        changeApart("{'ttl':'1m','siblings':'lww'}", "DELETE", "");
+        assertSettings("'ttl':null");
+    }
+
+    @Test
     void keepsTheOldFormatAtLevel4AndMergesOldEntriesPerSettingAfterTheUpgrade() {
         cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(4), 3, Map.of());
         Set<Integer> formats = new HashSet<>();
