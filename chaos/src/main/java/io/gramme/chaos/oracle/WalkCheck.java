@@ -114,9 +114,14 @@ public final class WalkCheck {
                         .map(region -> region.current(ring.partition(key)).size())
                         .orElse(0);
         Reaches.Named named = new Reaches.Named(key, r == 0 ? null : r, 0);
-        int owners = reads.reaches().buckets().since(key, beganNanos).weakest(named, replicas).needed(replicas);
+        int owners = reads.reaches()
+                .buckets()
+                .since(key, beganNanos)
+                .weakest(named, replicas)
+                .needed(replicas);
         int replies = Math.max(r, owners);
-        return new AchievedQuorum(replies, replies, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
+        return new AchievedQuorum(
+                replies, replies, mayHaveMoved || regions.size() > 1 ? 0 : owners, 0, 0, page.epoch());
     }
 
     private String region() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnrecognisedRetrySimTest {
     private static final int FLOOD = 1_100;
 
-    private final DocumentScene scene = new DocumentScene(4);
+    private DocumentScene scene = new DocumentScene(4);
 
     /** Increments by zero, to leave receipts. */
     private void flood(int node, int patches) {
@@ -74,6 +74,19 @@ class UnrecognisedRetrySimTest {
         assertThat(scene.held(C)).isNull();
 
         assertTooLate(scene.increment(1).id(0).as(Attempt.REPEAT).failsAt(C));
+    }
+
+    @Test
+    void aRepeatedPutReadsAMajorityEvenIfRIsOne() {
+        scene = new DocumentScene(4, "replication.r", "1");
+        scene.put("0").w(3).at(A);
+        scene.node(C).kill();
+        scene.put("1").id(0).at(A);
+        flood(A, FLOOD);
+        scene.node(FALLBACK).kill();
+        scene.start(C);
+
+        assertTooLate(scene.put("1").id(0).as(Attempt.REPEAT).failsAt(C));
     }
 
     @ParameterizedTest

@@ -171,7 +171,10 @@ final class ClusterRecovery {
         List<String> running = names(ring, lost, Liveness::isPresent);
         boolean blocksRemoval =
                 lost.stream().anyMatch(node -> ring.seenBy(node).region().state() == RegionState.LEAVING);
-        boolean planSuffices = !ring.hasStrongKeys() && !Recovery.breaksMajority(ring, lost) && !blocksRemoval && changer.reporting(Condition.UNTRUSTED).isEmpty();
+        boolean planSuffices = !ring.hasStrongKeys()
+                && !Recovery.breaksMajority(ring, lost)
+                && !blocksRemoval
+                && changer.reporting(Condition.UNTRUSTED).isEmpty();
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onAnswer.accept(PlanService.refused(refusal));
         } else if (running.isEmpty() && !changer.canDecideWithout(ring, lost)) {

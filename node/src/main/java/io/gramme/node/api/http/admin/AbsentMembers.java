@@ -99,7 +99,8 @@ final class AbsentMembers {
             return START + "; only if these nodes will never return: " + recover(other -> ring.isLocal(other.index()));
         }
         if (!member.activeInRing()) {
-            return count(p -> ring.isOwner(p, member.index()) && (owners.isDepleted(p) || owners.lacksIntactOwner(p))) == 0
+            return count(p -> ring.isOwner(p, member.index()) && (owners.isDepleted(p) || owners.lacksIntactOwner(p)))
+                            == 0
                     ? WAIT
                     : START + "; if the moves do not end and these nodes will never return: "
                             + recover(other -> !other.activeInRing());

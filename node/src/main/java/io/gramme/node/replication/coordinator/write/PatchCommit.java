@@ -115,8 +115,8 @@ final class PatchCommit {
             readAllOwners();
         } else if (local == null || lead.needsRead()) {
             readQuorum(local == null);
-        } else if (patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard))) {
-            readReceipts();
+        } else if (mayHaveDuplicates()) {
+            readReceipts(null);
         } else {
             apply(local);
         }
@@ -182,19 +182,30 @@ final class PatchCommit {
             if (lead.needsRead()) {
                 readQuorum(false);
             } else {
-                onRead(null);
+                readReceipts(null);
             }
         });
     }
 
-    /** This owner may have missed an earlier attempt and the eviction of its receipt. If it is cut off, it proceeds. */
-    private void readReceipts() {
+    private boolean mayHaveDuplicates() {
+        return patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request(), shard));
+    }
+
+    /**
+     * This owner may have missed an earlier attempt and the eviction of its receipt. If it is cut off, it proceeds.
+     *
+     * @param known the result of an earlier read, which may have reached fewer owners than a majority
+     */
+    private void readReceipts(@Nullable KeyRecord known) {
+        if (!mayHaveDuplicates()) {
+            onRead(known);
+            return;
+        }
         int majority = route.preferences().current().size() / 2 + 1;
-        read(
-                new ConsistencyLevel(majority, majority, false),
-                ReadCore.Options.PLAIN,
-                optionalReadMillis(),
-                outcome -> onRead(outcome instanceof QuorumRead.Merged read ? read.merged() : null));
+        read(new ConsistencyLevel(majority, majority, false), ReadCore.Options.PLAIN, optionalReadMillis(), outcome -> {
+            KeyRecord found = outcome instanceof QuorumRead.Merged read ? read.merged() : null;
+            onRead(found == null ? known : known == null ? found : KeyRecord.merge(known, found));
+        });
     }
 
     private long optionalReadMillis() {
@@ -219,7 +230,7 @@ final class PatchCommit {
         read(needed, new ReadCore.Options(false, context, true), lead.write.leftMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged merged) {
                 recovers = unreadable;
-                onRead(merged.merged());
+                readReceipts(merged.merged());
             } else {
                 onMissed(((QuorumRead.Missed) outcome).failure());
             }
