@@ -88,6 +88,19 @@ class PlanLivenessSimTest {
     }
 
     @Test
+    void aFillingRegionVouchesForNoWrites() {
+        RegionScene scene = found("eu:3");
+        int added = scene.start("us");
+        new PlanCalls(scene, 0).commit("region/add", "{'region':'us','n':1}");
+
+        scene.runUntil(
+                "us vouches for the writes of eu",
+                () -> scene.node(added).regions().missingSinceMillis(0).isPresent());
+
+        assertThat(scene.ring(added).region().isServing()).isTrue();
+    }
+
+    @Test
     void refusesAnUnreachableHomeRegionEvenIfTheVotersKeepTheirMajority() {
         RegionScene scene = found("eu:3,us:2,za:1");
         scene.cut("za");

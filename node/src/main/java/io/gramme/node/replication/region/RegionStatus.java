@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.OwnerLoss;
 import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
+import io.gramme.ring.RegionState;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
@@ -159,11 +160,19 @@ public final class RegionStatus {
         return covered ? up : members;
     }
 
-    /** If the only serving region is lost, a recovery lets the oldest other region serve, even one that was leaving. */
+    /**
+     * If the only serving region is lost, a recovery lets the oldest other region serve, even one that was leaving. A
+     * filling region does not count, because the lags towards it omit old writes of partitions that have moved.
+     */
     private static List<Region> survivors(Ring ring, int lostRegion) {
         List<Region> others = ring.regions().seenFrom(lostRegion).others();
         List<Region> serving = others.stream().filter(Region::isServing).toList();
-        return serving.isEmpty() ? others.stream().limit(1).toList() : serving;
+        return serving.isEmpty()
+                ? others.stream()
+                        .limit(1)
+                        .filter(region -> region.state() == RegionState.LEAVING)
+                        .toList()
+                : serving;
     }
 
     private static long safeUntilMillis(Reports known, int node, int lostRegion) {
