@@ -43,6 +43,8 @@ final class DiskScenarios {
         stage.run(60);
         stage.restore(stage.owner(0), backup);
         stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
+        stage.eventually(
+                "the records have been checked", Duration.ofMinutes(1), () -> !stage.holdsBack(stage.owner(0)));
         Written written = stage.put(stage.owner(0), "restored").must();
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
