@@ -287,6 +287,17 @@ class PatchRouteTest {
     }
 
     @Test
+    void rejectsARepeatMarkThatCannotTakeEffect() {
+        assertThat(client.send(KEY, DocumentClient.VIEW, "Gramme-Repeat", "true")
+                        .text())
+                .contains("requires the Idempotency-Key");
+        assertThat(client.send(KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
+                        .text())
+                .contains("true, false or late");
+        http.expect(404, "GET " + KEY);
+    }
+
+    @Test
     void aLateRepeatIsConfirmedByItsReceiptButNeverApplied() {
         client.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "true");
         other.patch(204, KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "late");

@@ -153,7 +153,7 @@ final class KvWrites {
                 query, context, conditions, attempt, services.clock().wallMillis());
     }
 
-    private static @Nullable RequestId requestId(HttpExchange exchange) {
+    static @Nullable RequestId requestId(HttpExchange exchange) {
         String name = exchange.header(Headers.IDEMPOTENCY_KEY);
         if (name == null || name.isBlank()) {
             return null;

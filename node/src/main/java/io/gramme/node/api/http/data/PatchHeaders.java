@@ -1,7 +1,9 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.Repeats;
 import io.gramme.node.store.document.Patch.Format;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PatchHeaders {
     private static final List<Format> FORMATS = List.of(Format.OPERATIONS, Format.MERGE);
     private static final String ACCEPTED = Format.MERGE.mediaType() + ", " + Format.OPERATIONS.mediaType();
+    private static final Pattern REPEAT = Pattern.compile("(?i)\\s*(true|false|late)\\s*");
     private static final Pattern REPRESENTATION =
             Pattern.compile("(?i)(?:^|,)\\s*return\\s*=\\s*\"?representation\"?\\s*(?:$|[,;])");
 
@@ -48,6 +51,16 @@ final class PatchHeaders {
 
     /** Returns the error in the other headers, or {@code null} if they are acceptable. */
     static @Nullable Problem judge(HttpExchange exchange) {
+        String repeat = exchange.header(Headers.REPEAT);
+        if (repeat != null && !REPEAT.matcher(repeat).matches()) {
+            return Problem.invalidParameter("Gramme-Repeat is " + repeat + "; use true, false or late");
+        }
+        if (Repeats.isMarked(repeat)
+                && KvWrites.requestId(exchange) == null
+                && exchange.header(Headers.SEQUENCE) == null) {
+            return Problem.invalidParameter(
+                    "Gramme-Repeat requires the Idempotency-Key or Gramme-Sequence of the first attempt; without it, the patch could be applied twice");
+        }
         return ValueBodies.metadata(exchange).isEmpty()
                 ? WriteHeaders.judge(exchange)
                 : Problem.of(400, "invalid-patch", "a document has no metadata; use fields instead of Gramme-Meta-*");
