@@ -29,7 +29,8 @@ final class WaitCommand implements Runnable {
         ready,
         balanced,
         noTransfers,
-        caughtUp;
+        caughtUp,
+        healthy;
 
         @Override
         public String toString() {
@@ -58,7 +59,8 @@ final class WaitCommand implements Runnable {
             converter = GoalName.class,
             description = "ready (the default): all members serve requests. no-transfers: no partition is moving."
                     + " balanced: in addition, all removed nodes have left the ring and no region is filling or leaving, so it will not change by itself."
-                    + " caught-up: every region has the writes that were acknowledged before this command started.")
+                    + " caught-up: every region has the writes that were acknowledged before this command started."
+                    + " healthy: the status reports no problem, so restored nodes have also been repaired.")
     Goal goal = Goal.ready;
 
     WaitCommand(CliContext tool) {
@@ -143,6 +145,12 @@ final class WaitCommand implements Runnable {
             if (goal == Goal.caughtUp) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
                 return CatchUp.missing(RegionsCommand.fetch(AdminClient.of(tool, http, null)), waited);
+            }
+            if (goal == Goal.healthy) {
+                JsonNode cluster = AdminClient.of(tool, http, null).cluster();
+                return cluster.path("healthy").asBoolean()
+                        ? ""
+                        : cluster.at("/troubles/0/text").asText("partitions lack owners");
             }
             JsonNode ring = rings.fetch();
             if (!epoch.isEmpty() && RingWatch.isBefore(ring.path("epoch").asText(), epoch)) {
@@ -254,7 +262,7 @@ final class WaitCommand implements Runnable {
                 }
             }
             throw new CommandLine.TypeConversionException(
-                    "'" + text + "' is not one of ready, balanced, no-transfers and caught-up");
+                    "'" + text + "' is not one of ready, balanced, no-transfers, caught-up and healthy");
         }
     }
 }

@@ -77,7 +77,7 @@ public final class Feeds {
             return retryable(
                     Reason.STALE,
                     "the cursor is from ring " + cursor.epoch() + ", but this node has ring " + ring.epoch()
-                            + "; retry");
+                            + "; retry, or start without the cursor if the cluster was restored since");
         }
         return null;
     }

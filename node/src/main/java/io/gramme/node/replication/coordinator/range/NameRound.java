@@ -165,7 +165,10 @@ final class NameRound {
                 onPage(owner, scan.page());
             } else {
                 notIndexed |= result == Declined.NOT_INDEXED;
-                fail(result == Declined.NOT_INDEXED ? "name index not filled yet" : "cannot read its copy");
+                fail(
+                        result == Declined.NOT_INDEXED
+                                ? "name index not filled yet"
+                                : "not repaired yet, or cannot read its copy");
             }
         }
 

@@ -236,7 +236,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         } else if (reply instanceof ReadAbsent) {
             return core.onAbsent(node);
         }
-        return core.onError(node, "cannot read its copy");
+        return core.onError(node, "not repaired yet, or cannot read its copy");
     }
 
     private void askSelf() {
