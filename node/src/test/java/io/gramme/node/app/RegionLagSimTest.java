@@ -248,6 +248,26 @@ class RegionLagSimTest {
     }
 
     @Test
+    void theUnsentWritesOfALostOwnerAreNotReportedAsSafe() {
+        scene = RegionScene.found("eu:3,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(scene);
+        replicas.untilAllCaughtUp();
+        scene.cut("us");
+        replicas.putAll(1, "k", 20, 10);
+        long written = wallMillis(3);
+        scene.nodes.kill(1);
+        scene.heal();
+        scene.run(Duration.ofSeconds(40));
+
+        assertThat(new PlanCalls(scene, 0).post("recover", "{'lost':['n2']}").status())
+                .isEqualTo(200);
+        scene.run(Duration.ofSeconds(10));
+
+        assertThat(scene.node(3).regions().missingSinceMillis(replicas.id("eu")).orElse(0))
+                .isLessThan(written);
+    }
+
+    @Test
     void theSurvivorsOfALostRegionExchangeWhatOnlyOneOfThemReceived() {
         found("ap:3,eu:3,us:3");
         scene.cut("eu", "us");

@@ -143,12 +143,11 @@ public final class RegionStatus {
     /**
      * Returns the members whose reports cover all writes of a region. Only the reports decide which members are down,
      * because this node sees all members of a lost region as down. Those members are left out only if they are fewer
-     * than a write quorum: they may merely be cut off, and act as each other's fallbacks.
+     * than a write quorum: they may merely be cut off, and act as each other's fallbacks. That includes lost members
+     * until they have left the ring, because a former owner may yet reinstate the writes that they had not sent.
      */
     private List<Integer> accountable(Reports known, Region region) {
-        List<Integer> members = indices(known, region.id()).stream()
-                .filter(node -> !known.ring().isLost(node))
-                .toList();
+        List<Integer> members = indices(known, region.id());
         BitSet down = reportsOf(known, members).stream()
                 .max(Comparator.comparingLong(NodeReport::askedMillis))
                 .map(newest -> newest.report().down())

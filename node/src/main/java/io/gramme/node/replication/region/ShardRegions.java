@@ -224,6 +224,10 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         for (int partition : partitions) {
             if (ring.isOwner(partition, self) && (leaves || removed || !old.isOwner(partition, self))) {
                 markEverywhere(partition);
+                if (Arrays.stream(old.current(partition).toArray()).anyMatch(old::isLost)) {
+                    // The lost owners took the age of their marks with them.
+                    links.values().forEach(link -> link.backlog.neverPushed(partition));
+                }
             }
         }
     }
