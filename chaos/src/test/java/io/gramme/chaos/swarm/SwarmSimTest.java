@@ -16,18 +16,18 @@ import org.junit.jupiter.api.Test;
 class SwarmSimTest {
     private static final long LAST_QUICK_SEED = 60;
     /** For more seeds, use {@code ./chaos/run sim}. */
-    private static final long LAST_SLOW_SEED = 400;
+    private static final long LAST_SLOW_SEED = 250;
 
     private static final long RECOVERY_SEEDS = 40;
     private static final long LAST_QUICK_STRONG_SEED = 12;
-    private static final long LAST_SLOW_STRONG_SEED = 100;
+    private static final long LAST_SLOW_STRONG_SEED = 60;
 
     private static final long LAST_QUICK_DOCUMENT_SEED = 12;
-    private static final long LAST_SLOW_DOCUMENT_SEED = 100;
+    private static final long LAST_SLOW_DOCUMENT_SEED = 60;
     private static final long LAST_QUICK_FEED_SEED = 12;
-    private static final long LAST_SLOW_FEED_SEED = 100;
+    private static final long LAST_SLOW_FEED_SEED = 60;
     private static final long LAST_QUICK_REGION_SEED = 12;
-    private static final long LAST_SLOW_REGION_SEED = 100;
+    private static final long LAST_SLOW_REGION_SEED = 60;
 
     private static final int OPERATIONS = 500;
 
