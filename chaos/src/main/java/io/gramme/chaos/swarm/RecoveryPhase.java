@@ -97,7 +97,8 @@ final class RecoveryPhase {
 
     /** Changes the ring between writes, which one member may miss, and stops at a random stage of the moves. */
     private void changeRing() throws IOException {
-        SimNode<RunningNode> away = random.nextInt(3) == 0 ? machineOf(anyMember()) : null;
+        SimNode<RunningNode> away =
+                random.nextInt(3) == 0 && operator.members().size() > 1 ? machineOf(anyMember()) : null;
         if (away != null) {
             away.endProcess();
             write();
