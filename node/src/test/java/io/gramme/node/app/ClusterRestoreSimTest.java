@@ -25,6 +25,9 @@ import org.junit.jupiter.api.Test;
 
 /** A whole cluster is lost and comes back from the snapshots of its nodes, at other addresses. */
 class ClusterRestoreSimTest {
+    /** How long restored members wait for a running cluster while other members are missing. */
+    private static final Duration DISCOVERY = Duration.ofSeconds(70);
+
     private static final int KEYS = 60;
     private static final int OLD = 7072;
     private static final int NEW = 17072;
@@ -172,6 +175,7 @@ class ClusterRestoreSimTest {
     @Test
     void whatCameBackServesAndNamesWhoIsMissing() throws Exception {
         List<Process> back = restore(found(6), 0, 1, 2, 3, 5);
+        cluster.run(DISCOVERY);
         untilServed(back);
         untilNewTerm(back, 2);
         cluster.runUntil(
@@ -215,6 +219,7 @@ class ClusterRestoreSimTest {
             disks.add(backedUp(node));
         }
         List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY);
         untilNewTerm(back, 2);
         cluster.run(Duration.ofSeconds(20));
         Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));
@@ -246,6 +251,7 @@ class ClusterRestoreSimTest {
             disks.add(backedUp(node));
         }
         List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY);
         untilNewTerm(back, 2);
         cluster.run(Duration.ofSeconds(20));
         Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));
@@ -268,6 +274,7 @@ class ClusterRestoreSimTest {
             disks.add(backedUp(node));
         }
         List<Process> back = new ArrayList<>(restart(nodes, disks, 0, 1, 2, 3));
+        cluster.run(DISCOVERY);
         untilNewTerm(back, 2);
         cluster.run(Duration.ofSeconds(20));
         Spec late = new Spec("n6", NEW + 500, ports(NEW, 3));

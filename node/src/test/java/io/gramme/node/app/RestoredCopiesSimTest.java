@@ -223,6 +223,25 @@ class RestoredCopiesSimTest {
         assertThat(scene.get(sole, purged)).isEmpty();
     }
 
+    @Test
+    void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot() throws Exception {
+        scene = PurgeScene.of(31, 3, FeatureLevel.SPOKEN);
+        backUp();
+        SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeScene.PORTS.get(3), PurgeScene.PORTS.subList(0, 3));
+        spec.speaks = FeatureLevel.SPOKEN;
+        SimCluster.Process joined = scene.cluster.start(spec);
+        scene.run(Duration.ofSeconds(5));
+        RingMoves.commit(scene.cluster, scene.nodes.get(0), RingMoves.join(joined));
+        RingMoves.untilBalanced(scene.cluster, scene.nodes);
+        scene.run(Duration.ofMinutes(1));
+        scene.kill(2);
+
+        restore(0, 1);
+        scene.run(Duration.ofMinutes(3));
+
+        assertThat(scene.ring().members().all()).hasSize(4);
+    }
+
     private void setReplicas(int n) {
         RingMoves.commit(scene.cluster, scene.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
         RingMoves.untilBalanced(scene.cluster, scene.nodes);

@@ -39,6 +39,9 @@ final class RestoredCluster {
     /** The delay before reporting missing members, which allows for late starters. */
     private static final long COUNT_MILLIS = 15_000;
 
+    /** Two of the cycles in which running nodes contact a dead member and exchange their state with a live one. */
+    private static final long DISCOVERY_MILLIS = 70_000;
+
     private final Ports ports;
     private final RingStore keeper;
     private final RingRegister register;
@@ -47,6 +50,7 @@ final class RestoredCluster {
     /** The regions that were unreachable at the previous attempt; {@code null} before the first. */
     private @Nullable List<String> unreachableBefore;
 
+    private long discoveryLeftMillis = DISCOVERY_MILLIS;
     private boolean stopped;
 
     /** The dependencies. */
@@ -81,12 +85,29 @@ final class RestoredCluster {
         silentAt = ring.epoch();
         if (!reachesAllRegions(ring)) {
             start();
+        } else if (discoveryLeftMillis > 0 && mayMissARunningCluster(ring)) {
+            discoveryLeftMillis -= pauseMillis;
+            start();
         } else if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
             register.proposeTerm(changed.next(), proposed -> {
                 pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis * 3 / 2);
                 start();
             });
         }
+    }
+
+    /**
+     * Whether only restored members are present, and others are missing. Nodes that joined after the snapshot may then
+     * be running with a newer ring. This node does not know their addresses, and a new term would remove them.
+     */
+    private boolean mayMissARunningCluster(Ring ring) {
+        Set<Integer> missing = missing(ring);
+        Membership membership = ports.membership();
+        return !missing.isEmpty()
+                && ring.members().activeInRing().stream()
+                        .allMatch(member -> missing.contains(member.index())
+                                || member.id().equals(membership.self())
+                                || membership.isWithoutVote(member.id()));
     }
 
     /** The contact must have lasted for one pause, so that a newer ring has had time to arrive. */
