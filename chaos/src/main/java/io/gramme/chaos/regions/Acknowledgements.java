@@ -88,6 +88,7 @@ final class Acknowledgements {
                 .filter(region -> writes
                         ? region.isServing() || quorum == RegionQuorum.EACH
                         : region.state() != RegionState.FILLING)
+                .filter(region -> !(writes && hasLeft(region)))
                 .map(Region::name)
                 .toList();
         int needed = quorum == RegionQuorum.EACH
@@ -101,6 +102,14 @@ final class Acknowledgements {
         } else if (claimed.size() > 1) {
             findings.count(writes ? CoverageEvent.WIDE_WRITE : CoverageEvent.WIDE_READ);
         }
+    }
+
+    /** A write reports the ring under which it began, but does not wait for a region that was dropped since. */
+    private boolean hasLeft(Region region) {
+        Ring newest = cluster.newestRing();
+        return region.state() == RegionState.LEAVING
+                && newest != null
+                && newest.regions().byId(region.id()) == null;
     }
 
     /** A machine that has stopped or started since the write began may have held a copy, so it counts. */

@@ -45,6 +45,7 @@ final class RestorePhase {
     private final RestoredKeys keys;
     private final Map<NodeId, SimFiles> snapshots = new HashMap<>();
     private final List<String> events = new ArrayList<>();
+    private int snapshotMembers;
 
     RestorePhase(RunContext run) {
         this.run = run;
@@ -78,6 +79,7 @@ final class RestorePhase {
     /** In one of four runs, a member misses the writes, so that the snapshots contain hints. */
     private void backUp() {
         keys.createBucket();
+        snapshotMembers = ring().members().all().size();
         List<Integer> away = members().size() > 3 && random.nextInt(4) == 0 ? List.of(any(members())) : List.of();
         away.forEach(this::stop);
         keys.writeAll();
@@ -203,7 +205,8 @@ final class RestorePhase {
                 chosen.add(machine);
             }
         }
-        return chosen;
+        // Restoring every member of a snapshot restores the cluster, for which the newer nodes must be stopped.
+        return chosen.size() == snapshotMembers ? chosen.subList(1, chosen.size()) : chosen;
     }
 
     private void converge() {
