@@ -157,7 +157,7 @@ final class Convergence {
             for (int shard = 0; shard < node.loops().size(); shard++) {
                 for (HintTarget target : node.node().hints(shard)) {
                     Member member = ring == null ? null : ring.member(target.node());
-                    if (member == null || !member.name().equals(dead)) {
+                    if (member == null || acceptsHints(member)) {
                         found.add(node.machine() + " holds " + target.pending() + " hints for node " + target.node()
                                 + " (" + (member == null ? "not a member" : member.name()) + ")");
                     }
@@ -199,6 +199,15 @@ final class Convergence {
             Ring ring = node.ring();
             return ring != null && waitsForTheDead(node, ring);
         });
+    }
+
+    /** An unchecked copy refuses some hints until the dead member is back; the next convergence requires them. */
+    private boolean acceptsHints(Member member) {
+        return !member.name().equals(dead)
+                && cluster.running().stream().noneMatch(node -> {
+                    Ring ring = node.ring();
+                    return ring != null && node.id().equals(member.id()) && waitsForTheDead(node, ring);
+                });
     }
 
     private boolean waitsForTheDead(RunningNode node, Ring ring) {
