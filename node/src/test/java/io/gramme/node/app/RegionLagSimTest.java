@@ -263,7 +263,7 @@ class RegionLagSimTest {
                 .isEqualTo(200);
         scene.run(Duration.ofSeconds(10));
 
-        assertThat(scene.node(3).regions().missingSinceMillis(replicas.id("eu")).orElse(0))
+        assertThat(scene.node(3).regions().missingSinceMillis(replicas.id("eu")).orElseThrow())
                 .isLessThan(written);
     }
 
