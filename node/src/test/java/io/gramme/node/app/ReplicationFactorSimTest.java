@@ -257,6 +257,20 @@ class ReplicationFactorSimTest {
         assertThat(consumer.copy).hasSize(40);
     }
 
+    @Test
+    void aFeedCopiesFromAMajorityWhateverTheBucketsPr() {
+        RegionScene scene = cluster(3, 3);
+        assertServes(scene.http.data(0), "k");
+        scene.http.data(0).send("PUT", "/v1/buckets/b", "{\"r\":3,\"pr\":3}");
+        scene.nodes.kill(2);
+
+        FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET)
+                .open(scene.process(0), FeedStart.Fresh.COPY)
+                .awaitCaughtUp();
+
+        assertThat(consumer.copy).hasSize(40);
+    }
+
     private static void cancelHalfWayToThree(RegionScene scene) {
         scene.nodes.stop(3);
         scene.run(Duration.ofSeconds(10));

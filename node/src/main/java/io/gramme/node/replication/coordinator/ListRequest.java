@@ -26,7 +26,7 @@ public record ListRequest(
         String requestId,
         Phases phases,
         WriteRequest.@Nullable Options clearing) {
-    /** The R that stands for a majority of each replica set. Their sizes differ while N changes. */
+    /** The R that stands for a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
 
     /** Creates a request that is not part of a clear. */
@@ -57,9 +57,13 @@ public record ListRequest(
                 selection, position, itsLimit, detail, r, itsBudgetMillis, requestId, new Phases(), clearing);
     }
 
+    public boolean needsMajority() {
+        return r != null && r == MAJORITY;
+    }
+
     /** Returns the R for one replica set, or {@code null} for the default. */
     public @Nullable Integer quorumIn(ReplicaSet owners) {
-        return r != null && r == MAJORITY ? Integer.valueOf(owners.size() / 2 + 1) : r;
+        return needsMajority() ? Integer.valueOf(owners.size() / 2 + 1) : r;
     }
 
     public ListRequest withBudget(int millis) {

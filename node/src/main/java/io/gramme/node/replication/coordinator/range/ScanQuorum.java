@@ -31,7 +31,8 @@ public record ScanQuorum(ListRequest request, BucketSettings bucket, Coordinator
 
     /** The number of owners that must respond in the route's region. */
     public int owners(Route route) {
-        int readers = Quorums.names(request.quorumIn(route.preferences().current()), bucket, settings, route);
+        Integer r = request.quorumIn(route.preferences().current());
+        int readers = r != null && request.needsMajority() ? r : Quorums.names(r, bucket, settings, route);
         WriteRequest.Options deletes = request.clearing();
         if (deletes == null) {
             return readers;
