@@ -23,6 +23,14 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return member != null && !member.activeInRing() && !isUp(node);
     }
 
+    /** Whether more than half of the voters are up and have not lost their votes in a restore. */
+    public boolean hasVotingMajority() {
+        return ring.group()
+                .outlives(ring.group().nodes().stream()
+                        .filter(node -> !isUp(node) || view.voteless().contains(node))
+                        .toList());
+    }
+
     /** Whether more than half of a partition's owners are up. */
     public boolean hasMajority(int partition) {
         return isMajority(partition, this::isUp);

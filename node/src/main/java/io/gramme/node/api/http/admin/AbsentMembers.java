@@ -119,13 +119,9 @@ final class AbsentMembers {
      * regain their votes in a new term, provided that more than half of the members are up.
      */
     private boolean canDecide() {
-        VoterGroup voters = ring.group();
-        List<Integer> unable = voters.nodes().stream()
-                .filter(node -> !owners.isUp(node) || view.voteless().contains(node))
-                .toList();
         List<Member> active = ring.members().activeInRing();
         long up = active.stream().filter(member -> owners.isUp(member.index())).count();
-        return voters.outlives(unable) || (!voters.outlives(view.voteless()) && up > active.size() / 2);
+        return owners.hasVotingMajority() || (!ring.group().outlives(view.voteless()) && up > active.size() / 2);
     }
 
     private boolean isRegionLeaving() {

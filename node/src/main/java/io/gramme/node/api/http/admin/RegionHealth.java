@@ -83,7 +83,7 @@ final class RegionHealth {
                         ? "; " + local.name() + " keeps serving local requests, and sends the writes later"
                         : "")
                 + (isHome && ring.hasStrongKeys() ? "; strong keys and locks are unavailable here" : "")
-                + (canDecide() ? "" : "; the ring cannot be changed from here");
+                + (new OwnerLiveness(view, ring).hasVotingMajority() ? "" : "; the ring cannot be changed from here");
         return new HealthReason(
                 name,
                 "region-unreachable",
@@ -94,18 +94,9 @@ final class RegionHealth {
 
     /** The command that drops an unreachable region for good. */
     String dropCommand(Region region) {
-        return canDecide()
+        return new OwnerLiveness(view, ring).hasVotingMajority()
                 ? "gramme plan region remove " + region.name() + " --lost"
                 : "gramme cluster recover --lost-region " + region.name();
-    }
-
-    /** Voters of reachable regions may be down or restored as well. */
-    private boolean canDecide() {
-        OwnerLiveness liveness = new OwnerLiveness(view, ring);
-        return ring.group()
-                .outlives(ring.group().nodes().stream()
-                        .filter(node -> !liveness.isUp(node) || view.voteless().contains(node))
-                        .toList());
     }
 
     /** Lists the lags towards a region that exceed the limit. Those from unreachable regions are only old reports. */
