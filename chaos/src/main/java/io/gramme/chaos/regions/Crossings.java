@@ -1,5 +1,8 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.node.base.requests.Phases;
+import io.gramme.node.replication.coordinator.write.ForwardCodec;
+import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -31,8 +34,6 @@ final class Crossings {
     /** Longer than a relay and a push round that overlap. */
     private static final long RACE_NANOS = 2_000_000_000;
 
-    private static final int FURTHER_CANDIDATES = 3;
-
     private final LongSupplier nowNanos;
     private final Findings findings;
     private final Map<Route, Crossed> crossed = new HashMap<>();
@@ -52,15 +53,22 @@ final class Crossings {
         this.findings = findings;
     }
 
-    void onWrite(WriteRequest request, BucketHistory.Possible settings) {
+    void onWrite(WriteRequest request) {
         RequestId id = request.id();
         if (id != null && !ids.add(id)) {
             repeats.merge(request.key(), 1, Integer::sum);
         }
-        // A forwarding node asks the next owner after half of the timeout, which may be less than a round trip.
-        if (request.budgetMillis() < Cluster.BUDGET_MILLIS
-                && settings.regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
-            repeats.merge(request.key(), FURTHER_CANDIDATES, Integer::sum);
+    }
+
+    /** A forwarding node asks the next owner after half of the timeout, which may be less than a round trip. */
+    void onForward(ForwardMessage.Forward forward, BucketHistory buckets) {
+        try {
+            WriteRequest request = ForwardCodec.decode(forward.body(), Cluster.BUDGET_MILLIS, new Phases());
+            if (buckets.ever(request.key()).regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
+                repeats.merge(request.key(), 1, Integer::sum);
+            }
+        } catch (MalformedRecordException malformed) {
+            findings.problem("a forwarded write cannot be decoded: " + malformed.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
@@ -55,6 +56,9 @@ final class HonestLag {
     /** By the coordinator's region, the writes that no report on its loss has covered yet. */
     private final Map<String, Deque<Write>> ofRegions = new HashMap<>();
 
+    /** By node index, the last time at which a member of its own region considered it dead. */
+    private final Map<Integer, Long> deadNanos = new HashMap<>();
+
     private record Route(int node, String to) {}
 
     /**
@@ -86,6 +90,7 @@ final class HonestLag {
                 dot,
                 cluster.simulation().loop().nowNanos(),
                 written.achieved().replies() == 1);
+        noteDeadMembers();
         ofRegions.computeIfAbsent(node.region(), unused -> new ArrayDeque<>()).add(write);
         for (String to : cluster.shape().geography().regions()) {
             if (!to.equals(node.region())) {
@@ -104,6 +109,7 @@ final class HonestLag {
     /** Checks the current reports of all nodes. */
     void look() {
         clocks.look();
+        noteDeadMembers();
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
             RegionStatus status = node.node().regions();
@@ -167,7 +173,7 @@ final class HonestLag {
                     .filter(other -> !other.equals(region))
                     .allMatch(other -> isMissingIn(other, write));
             if (missing
-                    && !isOnlyOnADeadNode(region, write)
+                    && !isOnlyOnADeadNode(write, untilNanos)
                     && !mayMisjudgeItsDowntime(region, write.nanos)
                     && cluster.runningIn(region).stream().anyMatch(holder -> isLive(holder, write))) {
                 findings.problem(node.machine() + " reports that the writes of region " + region + " until "
@@ -185,16 +191,21 @@ final class HonestLag {
     }
 
     /** A region's lag leaves out a member that its neighbours consider dead, and so that member's writes with w=1. */
-    private boolean isOnlyOnADeadNode(String region, Write write) {
-        int coordinator = Actor.nodeIndex(write.dot.actor());
-        return write.alone
-                && cluster.runningIn(region).stream()
-                        .anyMatch(node -> node.node()
-                                .views(0)
-                                .current()
-                                .peer(coordinator)
-                                .liveness()
-                                .isGone());
+    private boolean isOnlyOnADeadNode(Write write, long reportedNanos) {
+        Long dead = deadNanos.get(Actor.nodeIndex(write.dot.actor()));
+        return write.alone && dead != null && dead >= Math.max(write.nanos, reportedNanos - IN_FLIGHT_NANOS);
+    }
+
+    private void noteDeadMembers() {
+        for (RunningNode node : cluster.running()) {
+            ClusterView view = node.node().views(0).current();
+            Ring ring = view.ring();
+            for (Member member : ring == null ? List.<Member>of() : ring.localMembers()) {
+                if (view.peer(member.index()).liveness().isGone()) {
+                    deadNanos.put(member.index(), cluster.simulation().loop().nowNanos());
+                }
+            }
+        }
     }
 
     private boolean mayHaveLost(SimNode<RunningNode> machine, Write write) {

@@ -1,5 +1,6 @@
 package io.gramme.chaos.regions;
 
+import java.util.Objects;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
@@ -70,13 +71,17 @@ final class Independence {
         }
         long began = cluster.simulation().loop().nowNanos();
         long runnableBefore = cluster.simulation().loop().runnableNanos();
+        Ring before = Objects.requireNonNull(node.ring());
         return result -> {
             long nanos = cluster.simulation().loop().runnableNanos() - runnableBefore;
             if (!isChecked(node)) {
                 return;
             }
             findings.count(CoverageEvent.LOCAL_REQUEST_TIMED);
-            if (nanos > LOCAL_NANOS || (result instanceof RequestFailure failure && isUnavailable(failure))) {
+            boolean failed = result instanceof RequestFailure failure
+                    && isUnavailable(failure)
+                    && !exceedsLoweredN(failure, before, Objects.requireNonNull(node.ring()));
+            if (nanos > LOCAL_NANOS || failed) {
                 findings.problem("the local " + request + " on " + node.machine() + " at " + began / 1_000_000
                         + " ms took " + nanos / 1_000_000 + " ms without any fault in region " + node.region()
                         + (result instanceof RequestFailure ? ", and returned " + result : ""));
@@ -89,6 +94,11 @@ final class Independence {
         boolean queueFull =
                 failure.failed().stream().anyMatch(node -> node.reason().equals(Refusal.Reason.OVERLOADED.text()));
         return UNAVAILABLE.contains(failure.reason()) && !queueFull;
+    }
+
+    /** A request's own R or W is not lowered if its replica set shrinks while it is in flight. */
+    private static boolean exceedsLoweredN(RequestFailure failure, Ring before, Ring now) {
+        return now.epoch().isAfter(before.epoch()) && failure.needed() > now.shape().replicas();
     }
 
     private boolean isChecked(RunningNode node) {

@@ -1,5 +1,6 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
@@ -98,7 +99,7 @@ public final class RegionOracles implements RequestTap {
 
     @Override
     public Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-        crossings.onWrite(request, reaches.buckets().ever(request.key()));
+        crossings.onWrite(request);
         int lossesBefore = losses;
         Consumer<WriteResult> observer = acknowledgements.onWrite(node, request).andThen(result -> {
             // A region may lose its disks while its acknowledgement is in flight.
@@ -145,6 +146,9 @@ public final class RegionOracles implements RequestTap {
     public void onPeerRequest(int machine, NodeId peer, Request request) {
         if (!regions.containsKey(peer)) {
             cluster.running().forEach(node -> regions.put(node.id(), node.region()));
+        }
+        if (faultless && request instanceof ForwardMessage.Forward forward) {
+            crossings.onForward(forward, reaches.buckets());
         }
         String from = cluster.shape().geography().regionOf(machine);
         String to = regions.getOrDefault(peer, from);

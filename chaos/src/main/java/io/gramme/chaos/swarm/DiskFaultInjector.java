@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
@@ -102,7 +103,7 @@ final class DiskFaultInjector {
 
     static void markAsRestored(SimFiles disk) {
         try {
-            new DurableCell(disk, "", "RESTORED").write(new byte[] {1});
+            Restore.mark(disk);
         } catch (IOException impossible) {
             throw new IllegalStateException("cannot write to a simulated disk", impossible);
         }

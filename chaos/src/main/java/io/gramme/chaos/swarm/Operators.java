@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageCollector;
@@ -318,15 +319,22 @@ final class Operators {
 
     /** Returns the member that was on a machine's previous, lost disk, or {@code null}. */
     private @Nullable Member memberOfLostDisk(Ring ring, RunningNode node) {
-        for (Member member : ring.members().activeInRing()) {
+        for (Member member : ring.members().all()) {
             boolean itsMachine = machines.disks().home(member).equals(node.machine());
             boolean elsewhere =
                     cluster.running().stream().anyMatch(other -> other.id().equals(member.id()) && !isCopy(other));
-            if (itsMachine && !elsewhere && !member.id().equals(node.id())) {
+            if (itsMachine && !elsewhere && !member.id().equals(node.id()) && keepsItsPlace(ring, member)) {
                 return member;
             }
         }
         return null;
+    }
+
+    /** A member that was declared lost keeps its partitions until a plan removes or replaces it. */
+    static boolean keepsItsPlace(Ring ring, Member member) {
+        return member.activeInRing()
+                || IntStream.range(0, ring.shape().partitions().count())
+                        .anyMatch(p -> ring.in(member.region()).ownership().intended(p).contains(member.index()));
     }
 
     /** Returns a machine that lost its disk and whose new node was permanently removed by a plan, or -1. */
@@ -354,7 +362,11 @@ final class Operators {
         }
         PlanEdit lost = ofLostDisk(ring);
         int removed = removedOnLostDisk(ring);
-        if (lost != null) {
+        // A lost disk and a restored region can leave the voters without a majority.
+        List<String> advised = impatient ? SimHealth.advisedAsLost(desk.node(), false) : List.of();
+        if (lost != null && !advised.isEmpty() && lastAnswer instanceof PlanResult.Unknown) {
+            desk.loops().get(0).execute(() -> desk.node().moves().plans().recover(advised, this::onCommitted));
+        } else if (lost != null) {
             commit(desk, List.of(lost));
         } else if (removed >= 0) {
             machines.startAfresh(removed);

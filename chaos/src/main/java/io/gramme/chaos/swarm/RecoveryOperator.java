@@ -172,12 +172,7 @@ final class RecoveryOperator {
         List<NodeId> running = members().stream().map(RunningNode::id).toList();
         return ring.members().all().stream()
                 .filter(member -> !running.contains(member.id()))
-                .filter(member -> member.activeInRing()
-                        || IntStream.range(0, ring.shape().partitions().count())
-                                .anyMatch(p -> ring.in(member.region())
-                                        .ownership()
-                                        .intended(p)
-                                        .contains(member.index())))
+                .filter(member -> Operators.keepsItsPlace(ring, member))
                 .toList();
     }
 
