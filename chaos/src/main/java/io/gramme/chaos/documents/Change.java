@@ -47,6 +47,8 @@ final class Change {
 
     /** Whether its receipts may be evicted, and a retry may have reached a coordinator that could not know. */
     boolean mayLoseItsReceipt;
+    /** Whether it began below feature level 5, where receipts do not record what their patch has seen. */
+    boolean belowLevel5;
     /** Whether it wrote a plain value, before the bucket became a merge bucket. */
     boolean plain;
 

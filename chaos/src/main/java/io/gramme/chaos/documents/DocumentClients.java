@@ -200,6 +200,9 @@ public final class DocumentClients {
                         RegionQuorums.draw(cluster, random)),
                 Cluster.BUDGET_MILLIS,
                 change.requestId());
+        change.belowLevel5 = cluster.running().stream()
+                .map(RunningNode::ring)
+                .anyMatch(ring -> ring != null && ring.level().number() < RETRIES_LEVEL);
         history(change.key).begin(change, expiryMillis);
         new ChangeCall(this, change, request, style, transport, random).start(certain -> {
             if (!certain) {

@@ -170,7 +170,7 @@ final class DocumentHistory {
     }
 
     private void checkMissing(Fact fact, View view, Occasion occasion, boolean covered) {
-        if (mayHaveExpired(fact)) {
+        if (mayHaveExpired(fact) || mayBeLostInACycle(fact)) {
             return;
         }
         // Overwriting a field leaves a value in it, so it cannot explain a missing field.
@@ -185,6 +185,20 @@ final class DocumentHistory {
         } else if (covered && fact.removedIn == null) {
             fact.removedIn = view.context();
         }
+    }
+
+    /** Below feature level 5, two doubled patches of a field or element can overwrite each other and what they saw. */
+    private boolean mayBeLostInACycle(Fact fact) {
+        if (fact.kind != Fact.Kind.FIELD && fact.kind != Fact.Kind.COMMON_ELEMENT) {
+            return false;
+        }
+        List<Change> doubled = changes.stream()
+                .filter(change -> change.wasRepeated() && !change.isRefused())
+                .filter(change -> change.facts.stream().anyMatch(its -> its.kind == fact.kind && its.path.equals(fact.path)))
+                .toList();
+        return doubled.size() > 1
+                && doubled.stream().anyMatch(change -> change.belowLevel5)
+                && doubled.stream().anyMatch(change -> change.isOpen() || fact.change.beganNanos <= change.endedNanos);
     }
 
     private boolean mayHaveExpired(Fact fact) {
