@@ -223,9 +223,11 @@ class RestoredCopiesSimTest {
         assertThat(scene.get(sole, purged)).isEmpty();
     }
 
-    @Test
-    void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot() throws Exception {
-        scene = PurgeScene.of(31, 3, FeatureLevel.SPOKEN);
+    /** With seed 11, a new term is due between the first contact with that node and the arrival of its ring. */
+    @ParameterizedTest
+    @ValueSource(ints = {11, 31})
+    void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot(int seed) throws Exception {
+        scene = PurgeScene.of(seed, 3, FeatureLevel.SPOKEN);
         backUp();
         SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeScene.PORTS.get(3), PurgeScene.PORTS.subList(0, 3));
         spec.speaks = FeatureLevel.SPOKEN;
