@@ -1,5 +1,6 @@
 package io.gramme.chaos.oracle;
 
+import io.gramme.node.store.causality.RetiredRequest;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -123,6 +124,13 @@ final class KeyHistory {
 
     /** Like {@link #see(Sibling, Object)}, for all versions of a record. */
     void see(KeyRecord record, Object where) {
+        // A sole owner can store an attempt and replace it before any message has shown its dot.
+        for (RetiredRequest retired : record.retired()) {
+            LogicalWrite write = byId.get(retired.request().id());
+            if (write != null) {
+                name(write, retired.dot());
+            }
+        }
         for (Sibling sibling : record.siblings()) {
             LogicalWrite delete = sibling.content().tombstone() ? writeOf(sibling) : null;
             if (delete != null
