@@ -8,11 +8,13 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.PlanRequest;
 import java.time.Duration;
@@ -204,6 +206,41 @@ class RestoredCopiesSimTest {
         scene.run(Duration.ofMinutes(1));
         assertThat(scene.get(OUTSIDER, kept)).containsExactly("kept");
         assertThat(scene.get(OUTSIDER, purged)).hasSize(returns ? 0 : 1);
+    }
+
+    @Test
+    void restoredOwnersKeepWaitingForALeavingIntactOwnerWhileOneOfThemRestarts() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        backUp();
+        Key later = keyOfAnEmptyPartition();
+        scene.put(0, later, "later");
+        scene.run(Duration.ofSeconds(1));
+        int intact = RingMoves.index(scene.nodes.get(2));
+        scene.kill(2);
+        restore(0, 1);
+        scene.run(Duration.ofMinutes(1));
+        RingMoves.commit(scene.cluster, scene.nodes.get(OUTSIDER), PlanRequest.of(new Edit.Leave(intact)));
+
+        scene.kill(1);
+        scene.run(Duration.ofSeconds(30));
+        scene.restart(1);
+        scene.run(Duration.ofMinutes(2));
+
+        assertThat(scene.read(OUTSIDER, later, null)).isInstanceOf(RequestFailure.class);
+        scene.restart(2);
+        scene.run(Duration.ofMinutes(1));
+        assertThat(scene.get(OUTSIDER, later)).containsExactly("later");
+    }
+
+    /** Returns a key that the outsider does not own. */
+    private Key keyOfAnEmptyPartition() {
+        Ring ring = scene.ring();
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> Key.of("b", "later" + i))
+                .filter(key -> ring.partition(key) != ring.partition(kept))
+                .filter(key -> !ring.lookup(key).contains(RingMoves.index(scene.nodes.get(OUTSIDER))))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

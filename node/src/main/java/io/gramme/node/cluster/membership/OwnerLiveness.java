@@ -49,7 +49,8 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /**
      * Whether this node must consult another owner before it trusts an old copy of a partition. A leaving owner that is
      * down is skipped only if another owner can report the partition's purges, because every owner takes part in each
-     * purge. A restored or damaged owner cannot, but an owner in another region can take its place.
+     * purge. A restored or damaged owner cannot, but an owner in another region can take its place. An owner
+     * that is down reports no conditions, so it may be one of those.
      */
     public boolean mustConsult(int partition, int owner) {
         if (ring.isLost(owner)) {
@@ -62,7 +63,8 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
                 || Arrays.stream(ring.current(partition).toArray())
                         .allMatch(other -> other == view.selfIndex()
                                 || isGivenUp(other)
-                                || (isUntrusted(other) && !ring.regions().isSeveral()));
+                                || ((!isUp(other) || isUntrusted(other))
+                                        && !ring.regions().isSeveral()));
     }
 
     /** Whether only owners that are given up may have an intact copy of a partition. */

@@ -223,7 +223,7 @@ public final class ShardTrust implements ReplicaTrust {
         stopped = true;
     }
 
-    /** Whether the partition is {@link ReplicaState#UNCHECKED}. */
+    /** Whether a restored partition has yet to be checked for purged records. */
     public boolean holdsBack(int partition) {
         return restored.holdsBack(partition);
     }
@@ -252,8 +252,20 @@ public final class ShardTrust implements ReplicaTrust {
         return switch (trust.level(partition)) {
             case FULL -> ReplicaState.TRUSTED;
             case NO_ABSENCE -> ReplicaState.DAMAGED;
-            case NOTHING -> holdsBack(partition) ? ReplicaState.UNCHECKED : ReplicaState.CHECKED;
+            case NOTHING ->
+                holdsBack(partition) || awaitsALeavingOwner(partition) ? ReplicaState.UNCHECKED : ReplicaState.CHECKED;
         };
+    }
+
+    /** A move from a checked copy would drop the only owner with the newer writes, and no other region could refill it. */
+    private boolean awaitsALeavingOwner(int partition) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        return ring != null
+                && !ring.regions().isSeveral()
+                && awaitedOwners(ring, partition)
+                        .filter(owner -> trust.lacksRound(partition, owner))
+                        .anyMatch(new OwnerLiveness(view, ring)::isGivenUp);
     }
 
     /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
