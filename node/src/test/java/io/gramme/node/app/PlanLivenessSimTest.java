@@ -245,6 +245,21 @@ class PlanLivenessSimTest {
     }
 
     @Test
+    void aRecoveryWaitsForVotersThatARestartedNodeHasNotSeenYet() {
+        RegionScene scene = new StrongRegions("eu:3,us:1").scene;
+        killAndWait(scene, 0, 1, 2, 3);
+        scene.http.launch(0);
+        scene.run(DETECTION);
+        scene.cluster.loop.schedule(Duration.ofSeconds(1).toNanos(), "start", () -> {
+            scene.http.launch(1);
+            scene.http.launch(2);
+        });
+
+        assertThat(new PlanCalls(scene, 0).refusal("recover", "{'lostRegion':'us'}"))
+                .contains("group-has-majority");
+    }
+
+    @Test
     void refusesToDeclareLiveVotersLost() {
         assertThat(new PlanCalls(found("eu:3"), 0).refusal("recover", "{'lost':['n2','n3']}"))
                 .contains("still-needed", "n2, n3");

@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
  * here only if the voters have no majority without it; otherwise a plan does that. Confined to the control loop.
  */
 final class ClusterRecovery {
-    /** How often to wait for a newer ring that a live member reports. It is fetched once a second. */
+    /** How often to wait for an unseen survivor, or for a newer ring, which is fetched once a second. */
     private static final int WAITS = 20;
 
     private static final long WAIT_MILLIS = 250;
@@ -85,10 +85,13 @@ final class ClusterRecovery {
                         .isEmpty())
                 .findFirst()
                 .orElse(null);
-        if (ahead == null) {
-            then.accept(ring);
-        } else if (waitsLeft > 0) {
+        // Just after startup, a survivor that has not been seen yet may well be running.
+        boolean unseen = ring.members().activeInRing().stream()
+                .anyMatch(member -> !isLost.test(ring, member) && changer.liveness(member) == Liveness.UNKNOWN);
+        if ((ahead != null || unseen) && waitsLeft > 0) {
             timers.schedule(WAIT_MILLIS, () -> onNewestRing(isLost, then, onAnswer, waitsLeft - 1));
+        } else if (ahead == null) {
+            then.accept(ring);
         } else {
             String holder = ring.members().byId(ahead.node()).map(Member::name).orElse("node " + ahead.node());
             onAnswer.accept(new PlanResult.Refused(
