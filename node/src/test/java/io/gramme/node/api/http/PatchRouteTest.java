@@ -294,6 +294,11 @@ class PatchRouteTest {
         assertThat(client.send(KEY, DocumentClient.VIEW, "Idempotency-Key", "a", "Gramme-Repeat", "lat")
                         .text())
                 .contains("true, false or late");
+        String patch = "'patch':" + DocumentClient.VIEW;
+        String batch = "POST /v1/batch {'operations':[" + operation(patch + ",'repeat':true") + ","
+                + operation(patch + ",'idempotencyKey':'a','repeat':'lat'") + "]}";
+        assertThat(http.expect(200, DocumentClient.json(batch)).text())
+                .contains("requires the idempotencyKey", "true, false or late");
         http.expect(404, "GET " + KEY);
     }
 

@@ -183,6 +183,8 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         Conditions conditions = Conditions.ofWrite(optional(json, "ifMatch"), optional(json, "ifNoneMatch"));
         // In a batch, an invalid context takes precedence over invalid options.
         check(context.problem());
+        boolean identified = json.has("idempotencyKey") || json.has("sequence");
+        check(Repeats.validate("repeat", json.path("repeat").asText(null), identified, "idempotencyKey or sequence"));
         boolean put = name.equals("put");
         WriteOptions parsed = WriteOptions.parse(
                 parameters(json, put || patch), context, conditions, attempt(json, terms), terms.nowMillis);

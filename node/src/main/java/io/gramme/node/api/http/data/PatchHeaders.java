@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class PatchHeaders {
     private static final List<Format> FORMATS = List.of(Format.OPERATIONS, Format.MERGE);
     private static final String ACCEPTED = Format.MERGE.mediaType() + ", " + Format.OPERATIONS.mediaType();
-    private static final Pattern REPEAT = Pattern.compile("(?i)\\s*(true|false|late)\\s*");
     private static final Pattern REPRESENTATION =
             Pattern.compile("(?i)(?:^|,)\\s*return\\s*=\\s*\"?representation\"?\\s*(?:$|[,;])");
 
@@ -51,15 +50,11 @@ final class PatchHeaders {
 
     /** Returns the error in the other headers, or {@code null} if they are acceptable. */
     static @Nullable Problem judge(HttpExchange exchange) {
-        String repeat = exchange.header(Headers.REPEAT);
-        if (repeat != null && !REPEAT.matcher(repeat).matches()) {
-            return Problem.invalidParameter("Gramme-Repeat is " + repeat + "; use true, false or late");
-        }
-        if (Repeats.isMarked(repeat)
-                && KvWrites.requestId(exchange) == null
-                && exchange.header(Headers.SEQUENCE) == null) {
-            return Problem.invalidParameter(
-                    "Gramme-Repeat requires the Idempotency-Key or Gramme-Sequence of the first attempt; without it, the patch could be applied twice");
+        boolean identified = KvWrites.requestId(exchange) != null || exchange.header(Headers.SEQUENCE) != null;
+        Problem invalid = Repeats.validate(
+                "Gramme-Repeat", exchange.header(Headers.REPEAT), identified, "Idempotency-Key or Gramme-Sequence");
+        if (invalid != null) {
+            return invalid;
         }
         return ValueBodies.metadata(exchange).isEmpty()
                 ? WriteHeaders.judge(exchange)

@@ -2,11 +2,30 @@ package io.gramme.node.api.http.exchange;
 
 import io.gramme.node.replication.coordinator.WriteRequest.Attempt;
 import io.vertx.core.http.HttpMethod;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets {@code Gramme-Repeat}, which marks an attempt that follows one with an unknown outcome. */
 public final class Repeats {
+    private static final Pattern MARK = Pattern.compile("(?i)\\s*(true|false|late)\\s*");
+
     private Repeats() {}
+
+    /**
+     * Returns the error in a mark that cannot take effect, or {@code null}.
+     *
+     * @param name the header or member that holds the mark
+     * @param idNames the headers or members that identify a write
+     */
+    public static @Nullable Problem validate(String name, @Nullable String mark, boolean identified, String idNames) {
+        if (mark != null && !MARK.matcher(mark).matches()) {
+            return Problem.invalidParameter(name + " is " + mark + "; use true, false or late");
+        }
+        return isMarked(mark) && !identified
+                ? Problem.invalidParameter(name + " requires the " + idNames
+                        + " of the first attempt; without it, the write could be applied twice")
+                : null;
+    }
 
     /** Whether a header marks a repeat. An invalid value does, so that its rejection has an unknown outcome too. */
     public static boolean isMarked(@Nullable String header) {
