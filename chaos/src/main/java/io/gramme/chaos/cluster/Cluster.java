@@ -106,8 +106,8 @@ public final class Cluster {
         }
 
         @Override
-        public void onPeerRequest(int machine, NodeId peer, Request request) {
-            requests.onPeerRequest(machine, peer, request);
+        public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
+            requests.onPeerRequest(machine, peer, request, budgetMillis);
         }
 
         @Override

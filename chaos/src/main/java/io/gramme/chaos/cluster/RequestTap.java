@@ -32,7 +32,7 @@ public interface RequestTap {
     }
 
     /** Called when a node of a cluster with regions passes a request for a peer to its transport. */
-    default void onPeerRequest(int machine, NodeId peer, Request request) {}
+    default void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {}
 
     /** Called with the reply to such a request, before the node receives it. */
     default void onPeerReply(Request request, Reply reply) {}

@@ -78,7 +78,7 @@ final class TappedTransport implements NodeTransport {
 
         @Override
         public void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome) {
-            tap.onPeerRequest(machine, peer, message);
+            tap.onPeerRequest(machine, peer, message, budgetMillis);
             transport.request(peer, message, budgetMillis, outcome -> {
                 if (outcome instanceof Reply reply) {
                     tap.onPeerReply(message, reply);
@@ -94,7 +94,7 @@ final class TappedTransport implements NodeTransport {
 
         @Override
         public void send(NodeId peer, Request message) {
-            tap.onPeerRequest(machine, peer, message);
+            tap.onPeerRequest(machine, peer, message, 0);
             transport.send(peer, message);
         }
 

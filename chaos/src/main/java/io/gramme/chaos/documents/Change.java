@@ -110,6 +110,16 @@ final class Change {
                 && other.acks.stream().anyMatch(ack -> acks.get(0).context().covers(ack.dot()));
     }
 
+    /** Whether one of its attempts may have been applied after another change began. */
+    boolean mayFollow(Change other) {
+        return number != other.number && (isOpen() || other.beganNanos <= lastResponseNanos());
+    }
+
+    /** A paused node may apply and acknowledge a change after its client has given up. */
+    private long lastResponseNanos() {
+        return reaches.stream().mapToLong(Reach::nanos).reduce(endedNanos, Math::max);
+    }
+
     boolean sets(String path) {
         return facts.stream().anyMatch(fact -> fact.kind == Fact.Kind.FIELD && fact.path.equals(path));
     }
@@ -127,9 +137,7 @@ final class Change {
     /** Whether some coordinator may have had the fact when it applied this change. */
     boolean mayHaveSeen(Fact fact) {
         if (base == null) {
-            // A paused node may apply and acknowledge a change after its client has given up.
-            long lastNanos = reaches.stream().mapToLong(Reach::nanos).reduce(endedNanos, Math::max);
-            return isOpen() || attempts > 1 || fact.change.beganNanos <= lastNanos;
+            return isOpen() || attempts > 1 || fact.change.beganNanos <= lastResponseNanos();
         }
         // A context also covers values that a concurrent write hides.
         boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.beganNanos <= base.endedNanos();

@@ -189,16 +189,16 @@ final class DocumentHistory {
 
     /** Below feature level 5, two doubled patches of a field or element can overwrite each other and what they saw. */
     private boolean mayBeLostInACycle(Fact fact) {
-        if (fact.kind != Fact.Kind.FIELD && fact.kind != Fact.Kind.COMMON_ELEMENT) {
-            return false;
-        }
         List<Change> doubled = changes.stream()
                 .filter(change -> change.wasRepeated() && !change.isRefused())
-                .filter(change -> change.facts.stream().anyMatch(its -> its.kind == fact.kind && its.path.equals(fact.path)))
+                .filter(change -> change.facts.stream().anyMatch(its -> its.overwrites(fact)))
                 .toList();
-        return doubled.size() > 1
-                && doubled.stream().anyMatch(change -> change.belowLevel5)
-                && doubled.stream().anyMatch(change -> change.isOpen() || fact.change.beganNanos <= change.endedNanos);
+        return doubled.stream()
+                .anyMatch(old -> old.belowLevel5
+                        && doubled.stream()
+                                .anyMatch(other -> old.mayFollow(other)
+                                        && other.mayFollow(old)
+                                        && (old.mayFollow(fact.change) || other.mayFollow(fact.change))));
     }
 
     private boolean mayHaveExpired(Fact fact) {

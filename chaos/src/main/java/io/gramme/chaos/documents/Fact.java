@@ -47,6 +47,11 @@ final class Fact {
         this.json = json;
     }
 
+    /** Whether both set the same field or add the same element. */
+    boolean overwrites(Fact other) {
+        return kind == other.kind && path.equals(other.path) && (kind == Kind.FIELD || json.equals(other.json));
+    }
+
     /** Identifies the fact in a {@link View}. */
     String name() {
         return name(path, json);

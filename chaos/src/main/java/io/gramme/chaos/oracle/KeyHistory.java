@@ -1,6 +1,5 @@
 package io.gramme.chaos.oracle;
 
-import io.gramme.node.store.causality.RetiredRequest;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -9,6 +8,7 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.causality.RetiredRequest;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.causality.VersionVector;
@@ -142,18 +142,23 @@ final class KeyHistory {
         }
     }
 
-    /** A value may be emptied only if, in true time, its expiry has passed or its TTL has elapsed. */
     private void onEmptied(Sibling emptied, Object where) {
         LogicalWrite write = knownWriteOf(emptied);
-        dots.put(emptied.dot(), new SeenDot(emptied, write));
-        Content content = emptied.content();
+        SeenDot seen = new SeenDot(emptied, write);
+        dots.put(emptied.dot(), seen);
+        if (!hasExpired(seen)) {
+            problems.accept(where + ": " + write + " of " + key + " was emptied before its TTL had elapsed");
+        }
+    }
+
+    /** Whether, in true time, a value's expiry has passed or its TTL has elapsed. */
+    private boolean hasExpired(SeenDot value) {
+        LogicalWrite write = value.write();
+        Content content = value.sibling().content();
         long now = nowNanos.getAsLong();
         long ageMillis = write == null ? Long.MAX_VALUE : (now - write.beganNanos()) / 1_000_000;
         long ttlMillis = content.expiryMillis() - content.lastModifiedMillis();
-        if (SimClock.START_MILLIS + now / 1_000_000 < content.expiryMillis() && ageMillis < ttlMillis) {
-            problems.accept(where + ": " + write + " of " + key + " was emptied within " + ageMillis
-                    + " ms, but its TTL is " + ttlMillis + " ms");
-        }
+        return SimClock.START_MILLIS + now / 1_000_000 >= content.expiryMillis() || ageMillis >= ttlMillis;
     }
 
     private void meet(Sibling sibling, Object where) {
@@ -432,7 +437,8 @@ final class KeyHistory {
     private boolean hasExpiredAttempt(SeenDot dot, long wallMillis) {
         return namesOf(dot).stream()
                 .map(dots::get)
-                .anyMatch(attempt -> attempt != null && (mayBeGone(attempt) || attempt.mayBeExpired(wallMillis)));
+                .anyMatch(attempt -> attempt != null
+                        && ((mayBeGone(attempt) && hasExpired(attempt)) || attempt.mayBeExpired(wallMillis)));
     }
 
     /**

@@ -1,18 +1,18 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.node.base.requests.Phases;
-import io.gramme.node.replication.coordinator.write.ForwardCodec;
-import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
@@ -60,7 +60,7 @@ final class Crossings {
         }
     }
 
-    /** A forwarding node asks the next owner after half of the timeout, which may be less than a round trip. */
+    /** A forwarding node asks the next owner after half of a short timeout, which may be less than a round trip. */
     void onForward(ForwardMessage.Forward forward, BucketHistory buckets) {
         try {
             WriteRequest request = ForwardCodec.decode(forward.body(), Cluster.BUDGET_MILLIS, new Phases());

@@ -1,12 +1,12 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.region.RegionLag;
 import io.gramme.node.replication.region.RegionStatus;

@@ -1,6 +1,5 @@
 package io.gramme.chaos.regions;
 
-import java.util.Objects;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
@@ -21,6 +20,7 @@ import io.gramme.ring.Ring;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,8 @@ final class Independence {
 
     /** A request's own R or W is not lowered if its replica set shrinks while it is in flight. */
     private static boolean exceedsLoweredN(RequestFailure failure, Ring before, Ring now) {
-        return now.epoch().isAfter(before.epoch()) && failure.needed() > now.shape().replicas();
+        return now.epoch().isAfter(before.epoch())
+                && failure.needed() > now.shape().replicas();
     }
 
     private boolean isChecked(RunningNode node) {

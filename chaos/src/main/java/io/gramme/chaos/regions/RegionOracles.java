@@ -1,12 +1,12 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Reaches;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -143,11 +143,13 @@ public final class RegionOracles implements RequestTap {
     }
 
     @Override
-    public void onPeerRequest(int machine, NodeId peer, Request request) {
+    public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
         if (!regions.containsKey(peer)) {
             cluster.running().forEach(node -> regions.put(node.id(), node.region()));
         }
-        if (faultless && request instanceof ForwardMessage.Forward forward) {
+        if (faultless
+                && budgetMillis < Cluster.BUDGET_MILLIS / 2
+                && request instanceof ForwardMessage.Forward forward) {
             crossings.onForward(forward, reaches.buckets());
         }
         String from = cluster.shape().geography().regionOf(machine);

@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
@@ -11,7 +10,6 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.chaos.strong.StrongWorkload;
-import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files.ReadFile;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
@@ -20,6 +18,7 @@ import io.gramme.node.cluster.membership.DiskIdentity;
 import io.gramme.node.store.causality.DocumentEntry;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;

@@ -1,11 +1,11 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.api.http.admin.SimHealth;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
@@ -334,7 +334,8 @@ final class Operators {
     static boolean keepsItsPlace(Ring ring, Member member) {
         return member.activeInRing()
                 || IntStream.range(0, ring.shape().partitions().count())
-                        .anyMatch(p -> ring.in(member.region()).ownership().intended(p).contains(member.index()));
+                        .anyMatch(p ->
+                                ring.in(member.region()).ownership().intended(p).contains(member.index()));
     }
 
     /** Returns a machine that lost its disk and whose new node was permanently removed by a plan, or -1. */

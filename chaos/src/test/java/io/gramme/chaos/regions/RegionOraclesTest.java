@@ -198,7 +198,7 @@ class RegionOraclesTest {
         List<Request> relays = new ArrayList<>();
         cluster.tapRequests(new RequestTap() {
             @Override
-            public void onPeerRequest(int machine, NodeId peer, Request request) {
+            public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
                 if (request instanceof RelayMessage.Relay) {
                     relays.add(request);
                     crossings.onCrossing("ap", "eu", request);
