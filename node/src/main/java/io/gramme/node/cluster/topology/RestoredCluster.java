@@ -84,7 +84,8 @@ final class RestoredCluster {
         Ring ring = known.ring();
         silentAt = ring.epoch();
         // A new term would replace a newer ring that is still being fetched.
-        if (!reachesAllRegions(ring) || !ports.membership().holdersAfter(ring.epoch()).isEmpty()) {
+        if (!reachesAllRegions(ring)
+                || !ports.membership().holdersAfter(ring.epoch()).isEmpty()) {
             start();
         } else if (discoveryLeftMillis > 0 && mayMissARunningCluster(ring)) {
             discoveryLeftMillis -= pauseMillis;

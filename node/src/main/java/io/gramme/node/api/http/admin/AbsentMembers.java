@@ -7,7 +7,6 @@ import io.gramme.ring.Member;
 import io.gramme.ring.MemberState;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import io.gramme.ring.VoterGroup;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
