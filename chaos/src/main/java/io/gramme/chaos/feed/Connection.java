@@ -179,7 +179,9 @@ final class Connection implements FeedSink {
         completeNanos = Math.max(completeNanos, page.caughtUp() ? Math.max(claimed, openedNanos) : claimed);
         List<StoreWatch.Stored> states = oracle.store.states();
         for (; compared < states.size() && states.get(compared).nanos() <= completeNanos; compared++) {
-            oracle.checkDelivered(consumer, states.get(compared), this);
+            if (!oracle.store.wasLeftBehind(states.get(compared))) {
+                oracle.checkDelivered(consumer, states.get(compared), this);
+            }
         }
     }
 

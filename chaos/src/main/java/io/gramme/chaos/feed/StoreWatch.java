@@ -1,5 +1,7 @@
 package io.gramme.chaos.feed;
 
+import io.gramme.ring.ReplicaSet;
+import io.gramme.ring.Region;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
@@ -43,6 +45,10 @@ final class StoreWatch {
     private final Map<Key, Stored> newest = new HashMap<>();
     private final Map<Key, Stored> onMinority = new LinkedHashMap<>();
     private final Map<NodeId, Generation> generations = new HashMap<>();
+    /** By partition, the last time at which it switched to new owners while most former ones were considered dead. */
+    private final Map<Integer, Long> minoritySwitchNanos = new HashMap<>();
+
+    private @Nullable Region sampledOwners;
     private int next;
 
     /** A record that the key's owners had fsynced at that time. */
@@ -75,6 +81,7 @@ final class StoreWatch {
     /** Samples the next few keys. */
     void look() {
         sampleGenerations();
+        sampleSwitches();
         List<Key> all = keys();
         for (int i = 0; i < Math.min(KEYS_PER_LOOK, all.size()); i++) {
             Key key = all.get(next++ % all.size());
@@ -104,6 +111,34 @@ final class StoreWatch {
                                         : cluster.simulation().loop().nowNanos()));
             }
         }
+    }
+
+    private void sampleSwitches() {
+        Ring ring = ring();
+        Region before = sampledOwners;
+        Region now = ring == null ? null : ring.regions().byName(region).orElse(null);
+        if (now == null) {
+            return;
+        }
+        sampledOwners = now;
+        for (int p = 0; before != null && p < cluster.shape().partitions(); p++) {
+            if (!before.current(p).equals(now.current(p)) && areMostlyDead(before.current(p))) {
+                minoritySwitchNanos.put(p, cluster.simulation().loop().nowNanos());
+            }
+        }
+    }
+
+    private boolean areMostlyDead(ReplicaSet owners) {
+        return cluster.runningIn(region).stream()
+                .map(node -> node.node().views(0).current())
+                .anyMatch(view -> Arrays.stream(owners.toArray()).filter(owner -> view.peer(owner).liveness().isGone()).count() > owners.size() / 2);
+    }
+
+    /** Whether the state's partition has since moved without most of its owners. */
+    boolean wasLeftBehind(Stored state) {
+        sampleSwitches();
+        int partition = Objects.requireNonNull(ring()).partition(state.key);
+        return minoritySwitchNanos.getOrDefault(partition, Long.MIN_VALUE) >= state.nanos;
     }
 
     /** Whether the disks of most owners of the key were restored or damaged after the state was found. */
