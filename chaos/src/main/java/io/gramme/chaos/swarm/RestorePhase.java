@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 
 /**
  * A last phase of a run: several members are restored from snapshots whose keys have since been deleted and purged. Every
- * partition keeps an owner that is not restored, in some region, so no deleted value may return and no other may be lost.
+ * partition keeps an intact owner, in some region, so no deleted value may return and no other may be lost.
  * Clients write while a stopped member keeps the checks of the restored disks pending.
  */
 final class RestorePhase {
@@ -175,7 +175,7 @@ final class RestorePhase {
                 .forEach(refused -> run.oracle.problem("a restored node failed to start: " + refused.getValue()));
     }
 
-    /** Picks one member, two, a region, or as many as leave every partition an owner that is not restored. */
+    /** Picks one member, two, a region, or as many as leave every partition an intact owner. */
     private List<Integer> chooseRestored() {
         Ring ring = ring();
         List<Integer> candidates = new ArrayList<>(members());
@@ -189,24 +189,25 @@ final class RestorePhase {
             wanted = candidates.size();
         }
         List<Integer> chosen = new ArrayList<>();
-        BitSet indices = new BitSet();
+        // A node can find its flipped bits at any time, and then cannot distinguish a purged key from a lost one.
+        BitSet notIntact = new BitSet();
+        members().stream().filter(run.faults.disks()::isDamaged).map(this::indexOf).forEach(notIntact::set);
         while (chosen.size() < wanted && !candidates.isEmpty()) {
             int machine = candidates.remove(random.nextInt(candidates.size()));
-            int index = ring.members()
-                    .byId(cluster.node(machine).id())
-                    .orElseThrow()
-                    .index();
-            indices.set(index);
+            int index = indexOf(machine);
             if (IntStream.range(0, cluster.shape().partitions())
-                    .anyMatch(partition ->
-                            Arrays.stream(ring.ownersEverywhere(partition)).allMatch(indices::get))) {
-                indices.clear(index);
-            } else {
+                    .allMatch(partition ->
+                            Arrays.stream(ring.ownersEverywhere(partition)).anyMatch(owner -> owner != index && !notIntact.get(owner)))) {
+                notIntact.set(index);
                 chosen.add(machine);
             }
         }
         // Restoring every member of a snapshot restores the cluster, for which the newer nodes must be stopped.
         return chosen.size() == snapshotMembers ? chosen.subList(1, chosen.size()) : chosen;
+    }
+
+    private int indexOf(int machine) {
+        return ring().members().byId(cluster.node(machine).id()).orElseThrow().index();
     }
 
     private void converge() {
