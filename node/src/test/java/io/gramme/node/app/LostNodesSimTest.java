@@ -84,6 +84,27 @@ class LostNodesSimTest {
     }
 
     @Test
+    void formerOwnersSupplyThePartitionsWhoseOwnersAreReplacedOneAtATime() throws Exception {
+        LostNodesScene scene = new LostNodesScene(3, Map.of());
+        scene.add(4, 5, 6);
+        scene.node(3).kill();
+        scene.writeAll(2);
+        scene.commit(new PlanEdit.Join("n4"));
+        scene.cluster.run(Duration.ofMinutes(1));
+        scene.lose(1);
+        scene.startOn(3, scene.node(3).spec.files);
+        scene.cluster.run(Duration.ofSeconds(1));
+
+        scene.commit(new PlanEdit.Replace("n1", "n5"));
+        scene.lose(4);
+        scene.cluster.run(Duration.ofSeconds(30));
+        scene.commit(new PlanEdit.Replace("n4", "n6"));
+
+        scene.awaitNoTransfers();
+        scene.awaitFound(KEYS);
+    }
+
+    @Test
     void aPartitionOfWhichNoCopySurvivesStartsEmpty() throws Exception {
         LostNodesScene scene = new LostNodesScene(4, Map.of());
         scene.grow(4, 5);

@@ -46,6 +46,12 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return !isMajority(partition, node -> !isGivenUp(node));
     }
 
+    /** Whether an owner is given up while no majority is up, so that its successor may miss acknowledged writes. */
+    public boolean movesFromAMinority(int partition) {
+        // Just after startup, the owners that have not been seen yet may well be running.
+        return view.isDiskConfirmed() ? !hasMajority(partition) && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp) : isDepleted(partition);
+    }
+
     /**
      * Whether this node must consult another owner before it trusts an old copy of a partition. A leaving owner that is
      * down is skipped only if another owner can report the partition's purges, because every owner takes part in each

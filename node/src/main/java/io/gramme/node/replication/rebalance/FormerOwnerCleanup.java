@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  *
  * <p>Deleting a copy relies on a majority of the owners having the data, so nothing is deleted while that majority is
- * down. If it is given up, this node may hold the only surviving copy. The retired records are then checked for purges
+ * down. If one of those is given up, this node may hold the only surviving copy. The retired records are then checked for purges
  * and reinstated: a new owner keeps them as the start of its copy, and any other node hands them off again.
  */
 final class FormerOwnerCleanup {
@@ -106,7 +106,7 @@ final class FormerOwnerCleanup {
         roles.forEach((partition, role) -> {
             if (role.state() == State.DROPPING && !members.owners().hasMajority(partition)) {
                 kept.put(partition, State.RETIRING);
-            } else if (role.state() == State.HANDED_OFF && members.owners().isDepleted(partition)) {
+            } else if (role.state() == State.HANDED_OFF && members.owners().movesFromAMinority(partition)) {
                 kept.put(partition, State.REINSTATING);
             }
         });
