@@ -1,5 +1,10 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.oracle.Replicas;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.ConditionCheck;
@@ -40,8 +45,20 @@ final class ResponseChecks {
         this.conditions = new ConditionCheck(reads);
     }
 
+    /** A sole owner sends no replica writes, so the next write may replace a version that no message has shown. */
+    private void observeSoleOwners(Key key) {
+        for (RunningNode node : cluster.running()) {
+            Ring ring = node.ring();
+            KeyRecord record = ring != null && ring.lookup(key).size() == 1 ? Replicas.held(node, key) : null;
+            if (record != null) {
+                oracle.see(key, record, node.machine());
+            }
+        }
+    }
+
     /** Registers an attempt that is about to be sent, and returns the observer of its result. */
     Consumer<WriteResult> onWrite(LogicalWrite write, WriteRequest request, String region) {
+        observeSoleOwners(write.key());
         LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
         AckCheck.Before before = acks.before();
         long began = now();
