@@ -281,6 +281,24 @@ class RestoredCopiesSimTest {
         assertThat(scene.ring().members().all()).hasSize(4);
     }
 
+    @Test
+    void restoredOwnersWaitForANewerRingWhileNoIntactMemberIsUp() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        scene.put(0, purged, "deleted");
+        backUp();
+        setReplicas(4);
+        purge(PurgeScene.LONG);
+        scene.kill(OUTSIDER);
+
+        restore(0, 1, 2);
+        scene.run(Duration.ofSeconds(30));
+        scene.restart(OUTSIDER);
+        scene.run(Duration.ofMinutes(2));
+
+        assertThat(scene.get(0, kept)).containsExactly("kept");
+        assertThat(scene.get(0, purged)).isEmpty();
+    }
+
     private void setReplicas(int n) {
         RingMoves.commit(scene.cluster, scene.nodes.get(0), PlanRequest.of(new Edit.Replicas(0, n)));
         RingMoves.untilBalanced(scene.cluster, scene.nodes);

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import java.util.List;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
@@ -11,6 +12,9 @@ import java.util.function.IntPredicate;
  * respond. An owner is <em>given up</em> if it was declared lost, or if it is down and a plan is removing it. Pure.
  */
 public record OwnerLiveness(ClusterView view, Ring ring) {
+    /** Two of the cycles in which running nodes contact a dead member and exchange their state with a live one. */
+    public static final long DISCOVERY_MILLIS = 70_000;
+
     /** Whether a member is this node, or is alive or only suspected and was not declared lost. */
     public boolean isUp(int node) {
         return node == view.selfIndex()
@@ -76,6 +80,13 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Whether only owners that are given up may have an intact copy of a partition. */
     public boolean lacksIntactOwner(int partition) {
         return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
+    }
+
+    /** Whether some members have not been seen, and all that are up are restored or damaged. */
+    public boolean mayMissARunningCluster() {
+        List<Integer> others = ring.members().activeInRing().stream().map(Member::index).filter(node -> node != view.selfIndex()).toList();
+        return others.stream().anyMatch(node -> view.peer(node).liveness() == Liveness.UNKNOWN)
+                && others.stream().filter(this::isUp).allMatch(this::isUntrusted);
     }
 
     private boolean isUntrusted(int node) {

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.KnownRing;
@@ -39,9 +40,6 @@ final class RestoredCluster {
     /** The delay before reporting missing members, which allows for late starters. */
     private static final long COUNT_MILLIS = 15_000;
 
-    /** Two of the cycles in which running nodes contact a dead member and exchange their state with a live one. */
-    private static final long DISCOVERY_MILLIS = 70_000;
-
     private final Ports ports;
     private final RingStore keeper;
     private final RingRegister register;
@@ -50,7 +48,7 @@ final class RestoredCluster {
     /** The regions that were unreachable at the previous attempt; {@code null} before the first. */
     private @Nullable List<String> unreachableBefore;
 
-    private long discoveryLeftMillis = DISCOVERY_MILLIS;
+    private long discoveryLeftMillis = OwnerLiveness.DISCOVERY_MILLIS;
     private boolean stopped;
 
     /** The dependencies. */

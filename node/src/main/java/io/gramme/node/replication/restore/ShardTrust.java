@@ -47,6 +47,7 @@ public final class ShardTrust implements ReplicaTrust {
     private final int[] partitions;
     private final PartitionTrust trust = new PartitionTrust();
     private final RestoredCheck restored;
+    private final RingDiscovery discovery;
     private final RegionRestore regions;
     private final PartitionSteps catchUp;
     private final Refills refills = new Refills();
@@ -84,6 +85,7 @@ public final class ShardTrust implements ReplicaTrust {
         this.ports = ports;
         this.partitions = own.clone();
         this.restored = new RestoredCheck(trust, ports.timers(), this::lanes, this::onChecked);
+        this.discovery = new RingDiscovery(ports.views(), ports.timers());
         this.regions = new RegionRestore(ports, this::awaits, () -> stopped);
         this.catchUp = new PartitionSteps(ports.timers(), this::behind, this::lanes, this::onChecked);
     }
@@ -168,8 +170,7 @@ public final class ShardTrust implements ReplicaTrust {
         onView(ports.views().current());
         catchUp.with(catchingUp(regions.catchingUp(copy)));
         restored.with(Check.inOrder(List.of(
-                // Until then the ring may still be the backup's, which lacks the owners that were added since.
-                (partition, onEnd) -> onEnd.accept(ports.views().current().isDiskConfirmed()),
+                (partition, onEnd) -> onEnd.accept(discovery.isOver()),
                 new Rehash(records, ports.background(), () -> stopped),
                 regions.choosing(copy, partition -> KeySpaceRecords.holdsNone(records, partition)),
                 recall(new KeySpaceRecords(records, Space.LIVE), regions::witnesses),

@@ -1,0 +1,52 @@
+package io.gramme.node.replication.restore;
+
+import io.gramme.ring.Ring;
+import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.ClusterView;
+/**
+ * Delays the check of a restored disk while its ring may still be the backup's. That ring lacks the owners that were added
+ * since, which may be the only ones that know of a purge. Confined to the shard's event loop.
+ */
+final class RingDiscovery {
+    /** The time from the first contact with a running cluster until its ring has been fetched. */
+    private static final long FETCH_MILLIS = 3_000;
+
+    private final ClusterViews views;
+    private final Timers timers;
+    private State state = State.IDLE;
+
+    private enum State {
+        IDLE,
+        WAITING,
+        FETCHING,
+        OVER
+    }
+
+    RingDiscovery(ClusterViews views, Timers timers) {
+        this.views = views;
+        this.timers = timers;
+    }
+
+    /** Whether the check may begin. Must be called again until it may. */
+    boolean isOver() {
+        ClusterView view = views.current();
+        Ring ring = view.ring();
+        if (ring == null || !view.isDiskConfirmed()) {
+            return false;
+        }
+        boolean isolated = new OwnerLiveness(view, ring).mayMissARunningCluster();
+        if (state == State.IDLE && isolated) {
+            endAfter(State.WAITING, OwnerLiveness.DISCOVERY_MILLIS);
+        } else if (state == State.WAITING && !isolated) {
+            endAfter(State.FETCHING, FETCH_MILLIS);
+        }
+        return state == State.IDLE || state == State.OVER;
+    }
+
+    private void endAfter(State next, long millis) {
+        state = next;
+        timers.schedule(millis, () -> state = State.OVER);
+    }
+}
