@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
@@ -136,13 +137,20 @@ final class RestoredKeys {
         RunningNode node = anyNode.get();
         calls.add(node.read(new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read"), result -> {
             String values = result instanceof ReadResult.Found found ? text(found.view()) : "[]";
-            if (deleted.contains(key) && values.contains(OLD)) {
+            if (deleted.contains(key) && values.contains(OLD) && !isStaleHint(key, result)) {
                 problems.accept(
                         node.machine() + " returned the deleted value of " + key + " after a restore: " + values);
             } else if (!(result instanceof RequestFailure)) {
                 onValues.accept(values);
             }
         }));
+    }
+
+    /** A hint alone can satisfy R=1. That read is merely stale as long as the delete has not been purged. */
+    private boolean isStaleHint(Key key, ReadResult result) {
+        return result instanceof ReadResult.Found found
+                && found.achieved().owners() == 0
+                && cluster.running().stream().map(node -> Replicas.held(node, key)).anyMatch(record -> record != null && record.context().covers(found.view().context()));
     }
 
     private static String text(LiveView view) {
