@@ -33,7 +33,7 @@ public final class ConditionCheck {
     private void checkFresh(LogicalWrite write, WriteRequest request, WriteResult.Written written, String region) {
         boolean mayBeRepeated = reads.reaches().isDisturbed()
                 || request.budgetMillis() < Cluster.BUDGET_MILLIS
-                || written.achieved().regions() != null;
+                || reads.reaches().hasRegions();
         if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
             Reach reach = reads.reaches().ofPrecedingRead(region, write.key(), written.achieved(), write.beganNanos());
             ReadCheck.Asked asked = new ReadCheck.Asked(write.key(), write.beganNanos(), null, 0, 0, 0, reach);

@@ -145,6 +145,11 @@ public final class Reaches {
         disturbed = true;
     }
 
+    /** Whether the machines are in several regions, even if the ring has only one yet. */
+    boolean hasRegions() {
+        return cluster.shape().geography().regions().size() > 1;
+    }
+
     boolean isDisturbed() {
         return disturbed;
     }

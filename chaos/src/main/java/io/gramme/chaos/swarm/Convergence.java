@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import java.util.stream.Stream;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Oracle;
@@ -164,14 +165,17 @@ final class Convergence {
                 }
             }
         }
+        boolean halfPurged = false;
         for (Key key : keys()) {
             Map<String, Replicas.Copy> copies = replicas.of(key);
-            if (found.size() < 5 && !areEqual(copies)) {
+            if (!areEqual(copies) && awaitsTheRestOfItsPurge(key, copies)) {
+                halfPurged = true;
+            } else if (found.size() < 5 && !areEqual(copies)) {
                 found.add(key + ": " + copies);
             }
             found.addAll(replicas.strays(key));
         }
-        if (found.isEmpty()) {
+        if (found.isEmpty() && !halfPurged) {
             found.addAll(replicas.unlikeTrees());
         }
         return found;
@@ -221,6 +225,17 @@ final class Convergence {
                 && Arrays.stream(ring.current(partition).toArray())
                         .mapToObj(ring::member)
                         .anyMatch(owner -> owner != null && owner.name().equals(dead));
+    }
+
+    /** A region that missed the end of a purge keeps its tombstone until the next round, which needs the dead member. */
+    private boolean awaitsTheRestOfItsPurge(Key key, Map<String, Replicas.Copy> copies) {
+        return !dead.isEmpty()
+                && cluster.shape().hasRegions()
+                && cluster.running().stream().anyMatch(node -> Replicas.isInLedger(node, key))
+                && copies.values().stream()
+                        .flatMap(copy -> Stream.ofNullable(copy.record()))
+                        .flatMap(record -> record.siblings().stream())
+                        .allMatch(version -> version.content().tombstone() || version.content().emptied());
     }
 
     private static boolean areEqual(Map<String, Replicas.Copy> copies) {
