@@ -1,7 +1,5 @@
 package io.gramme.chaos.feed;
 
-import io.gramme.ring.ReplicaSet;
-import io.gramme.ring.Region;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
@@ -17,6 +15,8 @@ import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
+import io.gramme.ring.Region;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -131,7 +131,10 @@ final class StoreWatch {
     private boolean areMostlyDead(ReplicaSet owners) {
         return cluster.runningIn(region).stream()
                 .map(node -> node.node().views(0).current())
-                .anyMatch(view -> Arrays.stream(owners.toArray()).filter(owner -> view.peer(owner).liveness().isGone()).count() > owners.size() / 2);
+                .anyMatch(view -> Arrays.stream(owners.toArray())
+                                .filter(owner -> view.peer(owner).liveness().isGone())
+                                .count()
+                        > owners.size() / 2);
     }
 
     /** Whether the state's partition has since moved without most of its owners. */

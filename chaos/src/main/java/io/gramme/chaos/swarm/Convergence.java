@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import java.util.stream.Stream;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.Oracle;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,7 +235,8 @@ final class Convergence {
                 && copies.values().stream()
                         .flatMap(copy -> Stream.ofNullable(copy.record()))
                         .flatMap(record -> record.siblings().stream())
-                        .allMatch(version -> version.content().tombstone() || version.content().emptied());
+                        .allMatch(version -> version.content().tombstone()
+                                || version.content().emptied());
     }
 
     private static boolean areEqual(Map<String, Replicas.Copy> copies) {

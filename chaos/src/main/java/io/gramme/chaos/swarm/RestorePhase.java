@@ -191,13 +191,16 @@ final class RestorePhase {
         List<Integer> chosen = new ArrayList<>();
         // A node can find its flipped bits at any time, and then cannot distinguish a purged key from a lost one.
         BitSet notIntact = new BitSet();
-        members().stream().filter(run.faults.disks()::isDamaged).map(this::indexOf).forEach(notIntact::set);
+        members().stream()
+                .filter(run.faults.disks()::isDamaged)
+                .map(this::indexOf)
+                .forEach(notIntact::set);
         while (chosen.size() < wanted && !candidates.isEmpty()) {
             int machine = candidates.remove(random.nextInt(candidates.size()));
             int index = indexOf(machine);
             if (IntStream.range(0, cluster.shape().partitions())
-                    .allMatch(partition ->
-                            Arrays.stream(ring.ownersEverywhere(partition)).anyMatch(owner -> owner != index && !notIntact.get(owner)))) {
+                    .allMatch(partition -> Arrays.stream(ring.ownersEverywhere(partition))
+                            .anyMatch(owner -> owner != index && !notIntact.get(owner)))) {
                 notIntact.set(index);
                 chosen.add(machine);
             }

@@ -1,9 +1,9 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.cluster.Call;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.oracle.Replicas;
 import io.gramme.node.app.Node;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -150,7 +150,10 @@ final class RestoredKeys {
     private boolean isStaleHint(Key key, ReadResult result) {
         return result instanceof ReadResult.Found found
                 && found.achieved().owners() == 0
-                && cluster.running().stream().map(node -> Replicas.held(node, key)).anyMatch(record -> record != null && record.context().covers(found.view().context()));
+                && cluster.running().stream()
+                        .map(node -> Replicas.held(node, key))
+                        .anyMatch(record -> record != null
+                                && record.context().covers(found.view().context()));
     }
 
     private static String text(LiveView view) {

@@ -1,9 +1,9 @@
 package io.gramme.node.cluster.membership;
 
-import java.util.List;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
@@ -53,7 +53,10 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Whether an owner is given up while no majority is up, so that its successor may miss acknowledged writes. */
     public boolean movesFromAMinority(int partition) {
         // Just after startup, the owners that have not been seen yet may well be running.
-        return view.isDiskConfirmed() ? !hasMajority(partition) && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp) : isDepleted(partition);
+        return view.isDiskConfirmed()
+                ? !hasMajority(partition)
+                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp)
+                : isDepleted(partition);
     }
 
     /**
@@ -84,7 +87,10 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
 
     /** Whether some members have not been seen, and all that are up are restored or damaged. */
     public boolean mayMissARunningCluster() {
-        List<Integer> others = ring.members().activeInRing().stream().map(Member::index).filter(node -> node != view.selfIndex()).toList();
+        List<Integer> others = ring.members().activeInRing().stream()
+                .map(Member::index)
+                .filter(node -> node != view.selfIndex())
+                .toList();
         return others.stream().anyMatch(node -> view.peer(node).liveness() == Liveness.UNKNOWN)
                 && others.stream().filter(this::isUp).allMatch(this::isUntrusted);
     }

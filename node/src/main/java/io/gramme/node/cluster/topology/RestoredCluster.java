@@ -1,10 +1,10 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.KnownRing;
 import io.gramme.node.cluster.membership.Membership;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;

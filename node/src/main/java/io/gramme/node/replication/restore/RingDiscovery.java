@@ -1,10 +1,11 @@
 package io.gramme.node.replication.restore;
 
-import io.gramme.ring.Ring;
 import io.gramme.node.base.runtime.Timers;
-import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.OwnerLiveness;
+import io.gramme.ring.Ring;
+
 /**
  * Delays the check of a restored disk while its ring may still be the backup's. That ring lacks the owners that were added
  * since, which may be the only ones that know of a purge. Confined to the shard's event loop.
