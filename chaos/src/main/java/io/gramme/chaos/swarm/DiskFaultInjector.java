@@ -100,7 +100,9 @@ final class DiskFaultInjector {
                                         .anyMatch(seen -> seen.process().bootCounter() > old.bootCounter() + 1));
     }
 
+    /** Also makes room for the mark, because the image may be of a full disk. */
     static void markAsRestored(SimFiles disk) {
+        disk.capacity(Long.MAX_VALUE);
         try {
             Restore.mark(disk);
         } catch (IOException impossible) {
@@ -144,7 +146,6 @@ final class DiskFaultInjector {
     void beforeStart(int machine) {
         if (strongKeys && clones.get(machine)) {
             SimFiles marked = cluster.machine(machine).disk().image(Crash.everything());
-            marked.capacity(Long.MAX_VALUE);
             markAsRestored(marked);
             cluster.machine(machine).insert(marked);
         }
