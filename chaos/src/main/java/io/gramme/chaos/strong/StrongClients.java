@@ -151,6 +151,11 @@ public final class StrongClients {
         }
     }
 
+    /** A key may keep its highest fencing token across a cut, but its new history starts without one. */
+    boolean knowsFenceOf(Key key) {
+        return !cuts.containsKey(key);
+    }
+
     boolean isCut(Key key) {
         return cut.contains(key);
     }

@@ -88,7 +88,7 @@ public final class StrongWorkload {
             case 3, 4 -> call(key, deletes ? write.ifPresent() : write.ifAbsent(), random);
             case 5 ->
                 call(key, versions.containsKey(key) ? write.ifMatch(recent(versions.get(key), random)) : write, random);
-            case 6, 7 -> call(key, write.fenced(recent(tokens, random)), random);
+            case 6, 7 -> call(key, clients.knowsFenceOf(key) ? write.fenced(recent(tokens, random)) : write, random);
             default -> call(key, write, random);
         }
     }
