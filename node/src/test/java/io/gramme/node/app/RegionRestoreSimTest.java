@@ -91,7 +91,8 @@ class RegionRestoreSimTest {
         scene.cut("eu");
         restore(scene.in("eu"));
 
-        scene.run(Duration.ofMinutes(1));
+        // Longer than the wait for a running cluster, which also delays a new term.
+        scene.run(Duration.ofMinutes(2));
         assertThat(scene.ring(0).epoch().term()).isEqualTo(1);
         assertThat(keys.get(0, "purged").status()).isEqualTo(503);
         assertThat(keys.get(0, "kept").status()).isEqualTo(503);
