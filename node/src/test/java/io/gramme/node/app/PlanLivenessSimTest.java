@@ -228,12 +228,17 @@ class PlanLivenessSimTest {
         assertThat(PlanCalls.problem(operator.tryCommit(plan))).contains("nodes-down", "n4");
     }
 
-    @Test
-    void everyRemedyLeadsToTheRecoveryIfARestartedNodeHasSeenNoOtherVoter() {
+    private static RegionScene withOneNodeRestartedAlone() {
         RegionScene scene = new StrongRegions("eu:3,us:1").scene;
         killAndWait(scene, 0, 1, 2, 3);
         scene.http.launch(0);
         scene.run(DETECTION);
+        return scene;
+    }
+
+    @Test
+    void everyRemedyLeadsToTheRecoveryIfARestartedNodeHasSeenNoOtherVoter() {
+        RegionScene scene = withOneNodeRestartedAlone();
         PlanCalls operator = new PlanCalls(scene, 0);
 
         assertThat(remedy(operator, "region-unreachable")).endsWith("recover --lost-region us");
@@ -246,10 +251,7 @@ class PlanLivenessSimTest {
 
     @Test
     void aRecoveryWaitsForVotersThatARestartedNodeHasNotSeenYet() {
-        RegionScene scene = new StrongRegions("eu:3,us:1").scene;
-        killAndWait(scene, 0, 1, 2, 3);
-        scene.http.launch(0);
-        scene.run(DETECTION);
+        RegionScene scene = withOneNodeRestartedAlone();
         scene.cluster.loop.schedule(Duration.ofSeconds(1).toNanos(), "start", () -> {
             scene.http.launch(1);
             scene.http.launch(2);
