@@ -198,10 +198,35 @@ class RegionLagSimTest {
         scene.run(Duration.ofSeconds(40));
 
         assertThat(replicas.lag(joining, "us").millis()).isGreaterThan(wallMillis(0) - written - 1_100);
-        assertThat(replicas.lag(0, "us").partitionsDue()).isLessThanOrEqualTo(8);
         scene.nodes.intercept((node, message) -> message);
         replicas.untilAllCaughtUp();
         assertThat(keys).allSatisfy(key -> assertThat(replicas.holders(key, 1)).isOne());
+    }
+
+    @Test
+    void aMarkThatWasHandedOverCountsEvenIfTheNewOwnersLastReportIsOlder() {
+        scene = RegionScene.found("eu:2,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        replicas = new RegionReplicas(scene);
+        replicas.untilAllCaughtUp();
+        scene.nodes.intercept((node, message) ->
+                message instanceof Relay || message instanceof RoundMessage.RoundRequest ? new LagRequest() : message);
+        String key = IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(each -> replicas.owners("eu", each)[0] == 0)
+                .findFirst()
+                .orElseThrow();
+        replicas.put(0, key, "v");
+        long written = wallMillis(2);
+        scene.run(Duration.ofSeconds(5));
+        scene.cluster.cut(List.of(scene.spec(1).at), List.of(scene.spec(2).at));
+
+        scene.commit(0, new Edit.Weight(scene.ringIndex(0), 1));
+        scene.untilBalanced();
+        scene.run(Duration.ofSeconds(20));
+
+        assertThat(replicas.owners("eu", key)).containsExactly(1);
+        assertThat(scene.node(2).regions().missingSinceMillis(replicas.id("eu")).orElseThrow())
+                .isLessThanOrEqualTo(written);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
@@ -12,7 +13,9 @@ import java.util.function.LongSupplier;
  * Tracks which of a shard's partitions are due to one other region, and since when. Each mark has the time of the
  * oldest write that the region may lack. Pure: monotonic time is an argument. Holds one entry per partition.
  *
- * <p>A round covers only the marks that were made before it began, and they remain until it has completed.
+ * <p>A round covers only the marks that were made before it began, and they remain until it has completed. A mark that
+ * was handed over to the owners also remains until they have pushed. Observers collect the members' reports at different
+ * times, and would otherwise miss a mark that moved between two of them.
  */
 final class Backlog {
     /** The time of a mark that does not exist. */
@@ -29,6 +32,8 @@ final class Backlog {
         COMPLETE,
         /** The round completed, but this node's copy may lack records, so it must be repeated after the repair. */
         COMPLETE_UNTRUSTED,
+        /** The owners have accepted the mark. */
+        HANDED_OVER,
         /** The gateway was busy with another owner or did not respond, or the ring changed. */
         POSTPONED,
         FAILED
@@ -37,6 +42,8 @@ final class Backlog {
     private static final class Entry {
         private long waitingSince = NONE;
         private long coveredSince = NONE;
+        private long handedOverSince = NONE;
+        private long handedOverAt;
         private long periodicAt;
         private long restsUntil = Long.MIN_VALUE;
         private int failures;
@@ -89,6 +96,26 @@ final class Backlog {
     }
 
     /**
+     * Drops the marks that were handed over and have been pushed since, and takes back those of the partitions that this
+     * node owns again.
+     *
+     * @param pushedSince tests a partition and the time of its handover
+     */
+    void settleHandovers(IntPredicate owned, BiPredicate<Integer, Long> pushedSince) {
+        entries.forEach((partition, entry) -> {
+            if (entry.handedOverSince == NONE) {
+                return;
+            }
+            if (owned.test(partition)) {
+                mark(partition, entry.handedOverSince);
+                entry.handedOverSince = NONE;
+            } else if (pushedSince.test(partition, entry.handedOverAt)) {
+                entry.handedOverSince = NONE;
+            }
+        });
+    }
+
+    /**
      * Returns the partition that has been due the longest, or else one whose periodic round is next; -1 if there is
      * none.
      *
@@ -122,7 +149,11 @@ final class Backlog {
         Entry entry = entry(partition);
         entry.running = false;
         entry.restsUntil = nowMillis + REST_MILLIS;
-        if (result == Result.COMPLETE || result == Result.COMPLETE_UNTRUSTED) {
+        if (result == Result.HANDED_OVER) {
+            entry.handedOverSince = Math.min(entry.handedOverSince, entry.coveredSince);
+            entry.handedOverAt = nowMillis;
+        }
+        if (result != Result.POSTPONED && result != Result.FAILED) {
             entry.failures = 0;
             entry.neverPushed = false;
             entry.awaitsTrust = result == Result.COMPLETE_UNTRUSTED;
@@ -156,8 +187,9 @@ final class Backlog {
         boolean bounded = true;
         for (Map.Entry<Integer, Entry> each : entries.entrySet()) {
             Entry entry = each.getValue();
-            due.set(each.getKey(), entry.since() != NONE || entry.awaitsTrust);
-            oldest = Math.min(oldest, entry.since());
+            long since = Math.min(entry.since(), entry.handedOverSince);
+            due.set(each.getKey(), since != NONE || entry.awaitsTrust);
+            oldest = Math.min(oldest, since);
             bounded &= !entry.neverPushed;
         }
         return new Lag(region, nowMillis - oldest, bounded, due);

@@ -270,6 +270,9 @@ public final class NodeRegions {
             reports.keySet().removeIf(node -> ring.member(node) == null);
             Reports now = snapshot(ring);
             publish(now);
+            if (own.lags().stream().anyMatch(lag -> !lag.due().isEmpty())) {
+                onShards(shard -> shard.onReports(now));
+            }
             Region ready = transitions.onReports(now);
             if (ready != null) {
                 complete(ready, ring.epoch());

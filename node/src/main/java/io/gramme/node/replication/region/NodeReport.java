@@ -14,6 +14,12 @@ record NodeReport(LagReport report, long askedMillis, long askedWallMillis, long
         return roundTripMillis < 0;
     }
 
+    /** Whether the node has nothing to push of a partition that was due to a region before a monotonic time. */
+    boolean hasPushed(int partition, int region, long beforeMillis) {
+        Lag lag = report.towards(region);
+        return lag != null && askedMillis - (lag.due().get(partition) ? lag.millis() : 0) > beforeMillis;
+    }
+
     /** The wall-clock time before which all of the node's writes are in a region; 0 if it is unknown. */
     long completeUntilMillis(int region) {
         Lag lag = report.towards(region);

@@ -254,7 +254,7 @@ final class RegionLink {
         Gather.<Member, Boolean>each(
                 liveOwners(view, ring, partition),
                 (owner, onAck) -> PushRequests.send(ports, owner, mark, onAck),
-                acks -> ended(partition, acks.contains(false) ? Result.POSTPONED : Result.COMPLETE));
+                acks -> ended(partition, acks.contains(false) ? Result.POSTPONED : Result.HANDED_OVER));
     }
 
     private void ended(int partition, Result result) {

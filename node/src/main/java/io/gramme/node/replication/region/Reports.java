@@ -2,11 +2,14 @@ package io.gramme.node.replication.region;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.ring.Ring;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members' last reports at one time. Immutable.
@@ -27,6 +30,19 @@ record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set
     boolean isGone(int node) {
         return node != view.selfIndex()
                 && (ring.isLost(node) || view.peer(node).liveness().isGone() || silent.contains(node));
+    }
+
+    /** Whether all live owners have reported after a time that a partition is not due to a region. */
+    boolean hasBeenPushed(int partition, int region, long afterMillis) {
+        List<@Nullable NodeReport> ofOwners = Arrays.stream(ring.current(partition).toArray())
+                .filter(owner -> !isGone(owner))
+                .<@Nullable NodeReport>mapToObj(byNode::get)
+                .toList();
+        return !ofOwners.isEmpty()
+                && ofOwners.stream()
+                        .allMatch(last -> last != null
+                                && last.report().epoch().packed() >= ring.changedAt(partition)
+                                && last.hasPushed(partition, region, afterMillis));
     }
 
     long ageMillis(NodeReport report) {

@@ -289,6 +289,13 @@ public final class ShardRegions implements RelayLog, RegionPushes {
                         links.forEach((region, link) -> link.backlog.mark(partition, since(last, region))));
     }
 
+    /** Releases the marks that the owners have taken over and pushed. */
+    void onReports(Reports reports) {
+        links.forEach((region, link) -> link.backlog.settleHandovers(
+                partition -> reports.ring().isOwner(partition, reports.view().selfIndex()),
+                (partition, handedOverAt) -> reports.hasBeenPushed(partition, region, handedOverAt)));
+    }
+
     /** Marks all partitions after a member of another region has restarted, possibly without some of its data. */
     void onRestartIn(int region) {
         owned().forEach(partition -> markDue(partition, region));
