@@ -40,6 +40,8 @@ public final class DocumentEditor {
     private long counter;
     private long hlc;
     private int evicted;
+    /** Whether the last patch outlasted its own TTL while it waited. The next one must not inherit that expiry. */
+    private boolean lastHasExpired;
 
     /**
      * One patch, with the circumstances of its request.
@@ -123,6 +125,10 @@ public final class DocumentEditor {
                             "the sender has already sent a higher number than " + tag.number()
                                     + "; a sender must have one patch in flight at a time, with rising numbers");
         }
+        if (lastHasExpired) {
+            document.root.dropExpired(nowMillis);
+        }
+        lastHasExpired = edit.expiryMillis() != 0 && edit.expiryMillis() <= nowMillis;
         Dot dot = new Dot(actor, counter + 1);
         PatchEffect effect =
                 new PatchEffect(document, edit, new PatchEffect.Origin(base.context(), dot, stamp, nowMillis));

@@ -90,6 +90,13 @@ final class Field {
         return members == null ? List.of() : members.entrySet();
     }
 
+    /** Drops the expired entries of this field and of those below it. */
+    void dropExpired(long nowMillis) {
+        entries.removeIf(
+                entry -> !entry.content().tombstone() && !entry.content().isLiveAt(nowMillis));
+        members().forEach(member -> member.getValue().dropExpired(nowMillis));
+    }
+
     boolean hasMembers() {
         for (var member : members()) {
             if (!member.getValue().isAbsent()) {

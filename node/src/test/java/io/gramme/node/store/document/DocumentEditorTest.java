@@ -284,6 +284,20 @@ class DocumentEditorTest {
         assertThat(merged()).isEqualTo("{'n':7}");
     }
 
+    @Test
+    void aPatchDoesNotInheritTheExpiryOfOneThatExpiredWhileItWaitedForTheSameCommit() {
+        KeyRecord base = a.record();
+        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
+        Patch late = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
+        Patch fresh = parse(Format.OPERATIONS, "{'inc':{'/m':1}}");
+
+        editor.apply(new Edit(late, null, null, time.millis, 100), base.hlc() + 1);
+        editor.apply(new Edit(fresh, null, null, time.millis + 1_000, 100), base.hlc() + 2);
+
+        assertThat(DocumentReplica.view(editor.record(), time.millis)).isEqualTo("{'m':1}");
+        assertThat(DocumentReplica.view(editor.record(), time.millis + 1_000)).isEqualTo(ABSENT);
+    }
+
     // Values from before the bucket's setting
 
     @Test
