@@ -62,7 +62,10 @@ final class CloneDetector {
         Member known = members.get(answered.node());
         if (open != null && open.pinged == sequence && known != null && answered.equals(known.process)) {
             open.pinged = 0;
-            settle(answered, open, Effect.Verdict.REFUSED, now);
+            // The new process itself responds if it has raised its boot counter meanwhile, as after a restore.
+            if (answered.nonce() != open.joiningNode.nonce()) {
+                settle(answered, open, Effect.Verdict.REFUSED, now);
+            }
         }
     }
 

@@ -242,6 +242,25 @@ class FaultsSimTest {
     }
 
     @Test
+    void aRestoredProcessThatRaisesItsBootCounterIsNotReportedAsItsOwnCopy() {
+        for (int raiseAfterMillis = 0; raiseAfterMillis < 10; raiseAfterMillis++) {
+            SimCluster cluster = new SimCluster(29, 5).started();
+            SimNode node = cluster.nodes.get(4);
+            node.kill();
+            node.startAs(99, cluster.seeds, List.of());
+            cluster.network.run(raiseAfterMillis);
+
+            node.bootCounter++;
+            node.carryOut(node.gossip.onIdentityRaised(cluster.network.now(), node.bootCounter, node.marks), null);
+            cluster.network.run(8_000);
+
+            assertThat(cluster.nodes.stream().flatMap(each -> each.identityEffects.stream()))
+                    .noneMatch(effect -> effect instanceof Effect.IdentityConflict conflict
+                            && conflict.verdict() == Effect.Verdict.REFUSED);
+        }
+    }
+
+    @Test
     void aCopiedDiskCountsAsRestoredOnceItsOriginalIsDead() {
         SimCluster cluster = new SimCluster(29, 5).started();
         SimNode original = cluster.nodes.get(4);

@@ -210,11 +210,13 @@ public final class Engine {
         return restored;
     }
 
-    /** Clears the restore marker once the generation is durably raised. Blocks; call it before the loops run. */
+    /** Clears the restore marker once the generation is durably raised, which a peer can make happen twice. Blocks. */
     public void clearRestored() throws IOException {
-        ports.files().delete(Restore.MARK);
-        ports.files().forceDirectory("");
-        restored = false;
+        if (restored) {
+            ports.files().delete(Restore.MARK);
+            ports.files().forceDirectory("");
+            restored = false;
+        }
     }
 
     /**

@@ -55,6 +55,8 @@ class SnapshotTest {
             assertThat(restored.get("k" + i)).contains("of key " + i).doesNotContain("round 0 ");
         }
         restored.engine.clearRestored();
+        // A node raises its generation again if a peer knows a later one than the snapshot.
+        restored.engine.clearRestored();
         EngineOnDisk again = new EngineOnDisk(restored.files.crash(Crash.syncedOnly()), 3);
         assertThat(again.engine.wasRestored()).isFalse();
         assertThat(disk.engine.wasRestored()).isFalse();
