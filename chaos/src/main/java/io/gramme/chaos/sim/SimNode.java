@@ -4,11 +4,14 @@ import io.gramme.node.app.sim.NodeProgram;
 import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.InjectedFault;
 import io.gramme.node.base.runtime.sim.SimClock;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,7 @@ public final class SimNode<P> {
     private final NodeProgram<P> program;
     private final SimClock clock;
     private final List<String> fatalFaults = new ArrayList<>();
+    private final List<String> uninjectedFaults = new ArrayList<>();
     private SimFiles disk = SimFiles.empty();
     private DiskSpeed speed = DiskSpeed.FAST;
     private @Nullable SimProcess process;
@@ -58,6 +62,11 @@ public final class SimNode<P> {
     /** The fatal faults with which processes stopped themselves, oldest first. */
     public List<String> fatalFaults() {
         return List.copyOf(fatalFaults);
+    }
+
+    /** The fatal faults that no injected disk failure has caused. */
+    public List<String> uninjectedFaults() {
+        return List.copyOf(uninjectedFaults);
     }
 
     public boolean isRunning() {
@@ -165,7 +174,11 @@ public final class SimNode<P> {
 
     /** Kills the process, but not the machine, after the current event. */
     private void onFatal(String message, Throwable cause) {
-        fatalFaults.add(message + ": " + cause.getMessage());
+        String fault = message + ": " + cause.getMessage();
+        fatalFaults.add(fault);
+        if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause).noneMatch(InjectedFault.class::isInstance)) {
+            uninjectedFaults.add(fault);
+        }
         SimProcess failing = process;
         simulation.loop().schedule(0, name, () -> {
             if (process == failing) {

@@ -65,6 +65,7 @@ final class SwarmRun {
         when(plan.losesNodes(), this::recover);
         then(run.collections::auditAll);
         run.strong.checkHistory();
+        checkStops();
         return oracle.problems();
     }
 
@@ -101,6 +102,16 @@ final class SwarmRun {
         long unreadable = run.watch.of(CoverageEvent.UNREADABLE_MET);
         if (unreadable > 0 && !plan.rots()) {
             oracle.problem(unreadable + " lookups encountered unreadable data although no bit rot was injected");
+        }
+    }
+
+    /** Healing restarts stopped nodes, and would hide a stop that no fault justifies. One of two clones must stop. */
+    private void checkStops() {
+        if (plan.steps().stream().noneMatch(step -> step.action() == Action.CLONED_DISK)) {
+            cluster.machines()
+                    .forEach(machine -> machine.uninjectedFaults()
+                            .forEach(fault ->
+                                    oracle.problem(machine.name() + " stopped without a disk failure: " + fault)));
         }
     }
 

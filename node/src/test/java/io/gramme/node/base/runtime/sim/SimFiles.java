@@ -184,7 +184,7 @@ public final class SimFiles implements Files {
 
     private void requireInode(String path) throws IOException {
         if (outOfInodes) {
-            throw new IOException(path + ": the disk has no free inodes");
+            throw new InjectedFault(path + ": the disk has no free inodes");
         }
     }
 
@@ -298,7 +298,7 @@ public final class SimFiles implements Files {
     public Space space() {
         requireRunning();
         if (faults.failsSpace()) {
-            fail(new IOException("injected fault on free space"));
+            fail(new InjectedFault("injected fault on free space"));
         }
         return new Space(unusedBytes(), capacityBytes, outOfInodes);
     }
@@ -310,7 +310,7 @@ public final class SimFiles implements Files {
     private void look(String path) {
         requireRunning();
         if (faults.failsLook(path)) {
-            fail(new IOException(path + ": injected fault on a look"));
+            fail(new InjectedFault(path + ": injected fault on a look"));
         }
     }
 
@@ -327,7 +327,7 @@ public final class SimFiles implements Files {
         beforeOperation();
         latency.onAccess(Access.NAMES, path, 0);
         if (faults.failsNames(path)) {
-            throw new IOException(path + ": injected fault on names");
+            throw new InjectedFault(path + ": injected fault on names");
         }
     }
 
@@ -349,7 +349,7 @@ public final class SimFiles implements Files {
             record(new Operation.Append(inode.id, offset, written));
         }
         if (taken < bytes.length) {
-            throw new IOException(path + (full ? ": no space left on device" : ": injected short write"));
+            throw new InjectedFault(path + (full ? ": no space left on device" : ": injected short write"));
         }
     }
 
@@ -357,7 +357,7 @@ public final class SimFiles implements Files {
         beforeOperation();
         latency.onAccess(Access.APPEND, path, Math.max(0, length - inode.seen.length()));
         if (length - inode.seen.length() > unusedBytes()) {
-            throw new IOException(path + ": no space left on device");
+            throw new InjectedFault(path + ": no space left on device");
         }
         if (length > inode.seen.length()) {
             resize(inode, length);
@@ -376,7 +376,7 @@ public final class SimFiles implements Files {
             settle(Long.MAX_VALUE);
             inode.loseUnsynced();
             record(new Operation.ForceFailed(inode.id));
-            throw new IOException(path + ": injected fsync error");
+            throw new InjectedFault(path + ": injected fsync error");
         }
         long before = disk.sequence();
         long length = inode.seen.length();
@@ -424,7 +424,7 @@ public final class SimFiles implements Files {
         requireRunning();
         latency.onAccess(Access.READ, path, bytes);
         if (faults.failsRead(path, position, bytes)) {
-            throw new IOException(path + ": injected read error at " + position);
+            throw new InjectedFault(path + ": injected read error at " + position);
         }
     }
 
