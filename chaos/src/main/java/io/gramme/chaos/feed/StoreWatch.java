@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.Replicas;
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.FeedMessage.Place;
 import io.gramme.node.replication.feed.FeedCursor;
 import io.gramme.node.store.causality.CausalContext;
@@ -128,9 +129,11 @@ final class StoreWatch {
         }
     }
 
+    /** Only a node that reaches a majority of the voters can have proposed the switch. */
     private boolean areMostlyDead(ReplicaSet owners) {
         return cluster.runningIn(region).stream()
                 .map(node -> node.node().views(0).current())
+                .filter(view -> view.ring() != null && new OwnerLiveness(view, view.ring()).hasVotingMajority())
                 .anyMatch(view -> Arrays.stream(owners.toArray())
                                 .filter(owner -> view.peer(owner).liveness().isGone())
                                 .count()

@@ -14,6 +14,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -175,13 +176,18 @@ public final class Replicas {
     }
 
     /** Describes the partitions whose Merkle trees differ between running owners. */
-    public List<String> unlikeTrees() {
+    public List<String> unlikeTrees(Collection<Key> mayDiffer) {
         List<String> unlike = new ArrayList<>();
         Map<Integer, String> roots = new TreeMap<>();
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
+            List<Integer> skipped = ring == null
+                    ? List.of()
+                    : mayDiffer.stream().map(ring::partition).toList();
             for (int partition = 0; ring != null && partition < partitions(ring); partition++) {
-                if (ring.isOwner(partition, seat(node, ring)) && !apart.is(node, ring, partition)) {
+                if (ring.isOwner(partition, seat(node, ring))
+                        && !apart.is(node, ring, partition)
+                        && !skipped.contains(partition)) {
                     String root = text(node.inspection().root(partition));
                     String other = roots.putIfAbsent(partition, root);
                     if (other != null && !other.equals(root)) {

@@ -165,18 +165,18 @@ final class Convergence {
                 }
             }
         }
-        boolean halfPurged = false;
+        List<Key> halfPurged = new ArrayList<>();
         for (Key key : keys()) {
             Map<String, Replicas.Copy> copies = replicas.of(key);
             if (!areEqual(copies) && awaitsTheRestOfItsPurge(key, copies)) {
-                halfPurged = true;
+                halfPurged.add(key);
             } else if (found.size() < 5 && !areEqual(copies)) {
                 found.add(key + ": " + copies);
             }
             found.addAll(replicas.strays(key));
         }
-        if (found.isEmpty() && !halfPurged) {
-            found.addAll(replicas.unlikeTrees());
+        if (found.isEmpty()) {
+            found.addAll(replicas.unlikeTrees(halfPurged));
         }
         return found;
     }
