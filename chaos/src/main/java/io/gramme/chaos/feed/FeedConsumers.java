@@ -173,6 +173,12 @@ public final class FeedConsumers {
         return connection != null && connection.completeNanos() >= nanos;
     }
 
+    private int reportedExpiries(Key key) {
+        return observers.reads().reaches().buckets().ever(key).any(bucket -> Boolean.TRUE.equals(bucket.expiryEvents()))
+                ? observers.oracle().expiries(key)
+                : 0;
+    }
+
     /** Checks the consumer that has stayed connected through a run without faults. */
     private void checkSteady(FeedConsumer consumer) {
         Connection connection = consumer.connection();
@@ -185,7 +191,7 @@ public final class FeedConsumers {
         int changes = keysOf(consumer).stream()
                 .mapToInt(key -> DocumentClients.isDocument(key)
                         ? observers.documents().changes(key)
-                        : observers.oracle().changes(key))
+                        : observers.oracle().changes(key) + reportedExpiries(key))
                 .sum();
         if (connection.events() > MOST_EVENTS_PER_CHANGE * changes) {
             oracle.problem(consumer + " received " + connection.events() + " events for " + changes + " changes");

@@ -290,7 +290,9 @@ final class KeyHistory {
             return true;
         }
         Collection<Dot> known = namesOf(dot);
-        boolean mayReadAsNotFound = dot.isTombstone() || dot.sibling().content().expiryMillis() != 0;
+        boolean mayReadAsNotFound = dot.isTombstone()
+                || hasTtl(dot)
+                || known.stream().map(dots::get).anyMatch(KeyHistory::hasTtl);
         for (LogicalWrite write : writes) {
             if (!write.mayHaveApplied() || write == dot.write()) {
                 continue;
@@ -308,6 +310,10 @@ final class KeyHistory {
             }
         }
         return false;
+    }
+
+    private static boolean hasTtl(@Nullable SeenDot dot) {
+        return dot != null && dot.sibling().content().expiryMillis() != 0;
     }
 
     boolean mayBeOverwritten(Sibling version) {
@@ -431,6 +437,10 @@ final class KeyHistory {
             return true;
         }
         return isShown(dot, shown) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
+    }
+
+    boolean hasExpiredAttempt(Sibling version, long wallMillis) {
+        return hasExpiredAttempt(new SeenDot(version, knownWriteOf(version)), wallMillis);
     }
 
     /** Two attempts of a write can get different TTLs from a changing bucket, and their merge keeps only one of them. */

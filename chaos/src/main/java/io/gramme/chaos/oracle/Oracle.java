@@ -86,6 +86,13 @@ public final class Oracle {
         return history(key).writes().stream().mapToInt(LogicalWrite::changes).sum();
     }
 
+    /** Returns the number of a key's writes that may have a TTL. */
+    public int expiries(Key key) {
+        return (int) history(key).writes().stream()
+                .filter(write -> write.shortestLived().expiryMillis() != 0)
+                .count();
+    }
+
     /** The number of the next write, from which a unique value can be built. */
     public int nextNumber() {
         return writes + 1;

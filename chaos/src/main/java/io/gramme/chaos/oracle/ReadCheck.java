@@ -171,7 +171,8 @@ public final class ReadCheck {
         KeyHistory history = oracle.history(asked.key());
         if (!history.isLww() && !hasExpired(asked, version.content()) && !history.mayBeOverwritten(version)) {
             lookAround.accept(asked.key());
-            if (!history.mayBeOverwritten(version)) {
+            if (!history.mayBeOverwritten(version)
+                    && !history.hasExpiredAttempt(version, asked.latestMillis() + 1_000)) {
                 oracle.problem(where + ": " + asked.key() + " no longer shows " + KeyHistory.text(version)
                         + ", which was neither replaced nor expired");
             }

@@ -16,6 +16,7 @@ import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,13 +113,17 @@ final class DocumentTraffic {
 
     /** Checks that a converged cluster, in which all members are running, accepts patches. */
     void checkHealed() {
-        List<Key> failed = List.of();
+        List<Key> failed = new ArrayList<>();
         for (int i = 0; i < PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
             Supplier<List<Key>> unacknowledged = workload.probe(random);
             cluster.runUntil(
                     Duration.ofMillis(Cluster.BUDGET_MILLIS),
                     () -> unacknowledged.get().isEmpty());
-            failed = unacknowledged.get();
+            // A probe may name a W above its region's N, so the keys need not all succeed in one round.
+            if (i == 0) {
+                failed.addAll(unacknowledged.get());
+            }
+            failed.retainAll(unacknowledged.get());
         }
         if (!failed.isEmpty()) {
             observers.problems().accept("a healed cluster acknowledges no patch of " + failed);

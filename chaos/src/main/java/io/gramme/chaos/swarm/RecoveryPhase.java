@@ -186,7 +186,7 @@ final class RecoveryPhase {
         }
         operator.note(loss, "restarted " + names(restarted) + (restored.isEmpty() ? "" : " from snapshots"));
         cluster.run(DETECTION);
-        restarted.forEach(node -> strong.onRestarted(operator.ring().atHome(), numberOf(node), node));
+        strong.noticeLostVotes(operator.ring().atHome());
         check.onLoss(operator.members());
         refills.onLoss(operator.ring());
         documents.onLoss();
@@ -283,6 +283,7 @@ final class RecoveryPhase {
             // An unreadable index blocks moves until the next start rebuilds it, as the node advises.
             faults.restartDamaged();
             cluster.run(OPERATOR_TURN);
+            strong.noticeLostVotes(operator.ring().atHome());
             recoverWithin(RECOVERY.dividedBy(2));
         }
         List<String> problems = await("the recovery has not ended", Duration.ZERO, operator::unfinished);

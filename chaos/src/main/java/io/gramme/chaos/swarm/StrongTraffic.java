@@ -16,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The strong keys of a run, through all its phases. Does nothing if the plan has none. */
 final class StrongTraffic {
@@ -35,6 +37,9 @@ final class StrongTraffic {
     private final Randomness random;
     private final Set<NodeId> damaged = new HashSet<>();
     private int turnsLeft;
+    /** The last generation of the node with bit rot in which it is known to have had all its votes. */
+    private long votingGeneration;
+
     private boolean majorityLost;
 
     StrongTraffic(Cluster cluster, SwarmPlan plan, StrongClients.Observers observers) {
@@ -97,6 +102,8 @@ final class StrongTraffic {
 
     /** Keeps clients working in the background, until {@link #checkRecovered} or a bounded number of turns. */
     void keepBusy() {
+        RunningNode rotten = rottenNode();
+        votingGeneration = rotten == null ? 0 : rotten.generation();
         turnsLeft = enabled ? BACKGROUND_TURNS : 0;
         tick();
     }
@@ -141,14 +148,24 @@ final class StrongTraffic {
         }
     }
 
-    /** A restart can reveal earlier bit rot in the log, which costs the node its votes as a restore does. */
-    void onRestarted(Ring ring, int machine, RunningNode before) {
-        if (plan.rots()
-                && machine == plan.victim()
-                && cluster.machine(machine).isRunning()
-                && cluster.node(machine).generation() > before.generation()) {
-            onDisksLost(ring, List.of(before.id()));
+    /** A restart can reveal earlier bit rot in the log, which costs the node its votes until it has rejoined. */
+    void noticeLostVotes(Ring ring) {
+        RunningNode node = rottenNode();
+        if (node == null || node.generation() <= votingGeneration) {
+            return;
         }
+        int self = node.node().views(0).current().selfIndex();
+        if (IntStream.range(0, cluster.shape().partitions())
+                .anyMatch(partition -> ring.isOwnerOrTarget(partition, self)
+                        && !node.inspection().votes(partition))) {
+            onDisksLost(ring, List.of(node.id()));
+        } else {
+            votingGeneration = node.generation();
+        }
+    }
+
+    private @Nullable RunningNode rottenNode() {
+        return plan.rots() && cluster.machine(plan.victim()).isRunning() ? cluster.node(plan.victim()) : null;
     }
 
     /** Whether some partition has lost a majority of its disks, so that an operator may have to accept the loss. */

@@ -8,6 +8,7 @@ import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,11 @@ public final class Inspection {
     /** Whether the node counts in the quorums of a partition's strong keys. */
     public boolean votes(int partition) {
         return node.shards.get(division.of(partition)).strong().votes(partition);
+    }
+
+    /** The stored entries of the bucket settings. They include timestamps, so equal entries have the same history. */
+    public Map<?, ?> bucketEntries() {
+        return node.maps.buckets().map().entries();
     }
 
     /** The budget of the node's background work. */

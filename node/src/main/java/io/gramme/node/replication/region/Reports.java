@@ -34,7 +34,8 @@ record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set
 
     /** Whether all live owners have reported after a time that a partition is not due to a region. */
     boolean hasBeenPushed(int partition, int region, long afterMillis) {
-        List<@Nullable NodeReport> ofOwners = Arrays.stream(ring.current(partition).toArray())
+        List<@Nullable NodeReport> ofOwners = Arrays.stream(
+                        ring.current(partition).toArray())
                 .filter(owner -> !isGone(owner))
                 .<@Nullable NodeReport>mapToObj(byNode::get)
                 .toList();
