@@ -11,18 +11,23 @@ import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.StrongCommand.Kind;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists strong keys and checks the pages. A list is not linearizable, but it reads a majority. It therefore shows no
  * version older than one that was acknowledged before it began, and no key twice. With full coverage, it also has every
- * key that was put before and that no request can have removed.
+ * key that was put before and that no request can have removed. A coordinator that has missed a partition's move is
+ * exempt for that partition, because a list, unlike a read, does not ask the target owners.
  */
 final class StrongLists {
     private final Cluster cluster;
@@ -85,6 +90,7 @@ final class StrongLists {
         private final Consumer<Boolean> onEnd;
         private final Map<Key, Expected> expected = new LinkedHashMap<>();
         private final Map<Key, Long> listed = new HashMap<>();
+        private final Set<Key> movedAway = new HashSet<>();
         private boolean partial;
 
         Walk(byte[] bucket, Randomness random, Consumer<Boolean> onEnd) {
@@ -110,7 +116,19 @@ final class StrongLists {
                         Cluster.BUDGET_MILLIS,
                         "strong",
                         new Phases());
-                nodes.get(random.nextInt(nodes.size())).list(request, this::onResult);
+                RunningNode node = nodes.get(random.nextInt(nodes.size()));
+                node.list(request, result -> {
+                    noteMoves(node.ring(), cluster.newestRing());
+                    onResult(result);
+                });
+            }
+        }
+
+        private void noteMoves(@Nullable Ring used, @Nullable Ring newest) {
+            if (used != null && newest != null) {
+                expected.keySet().stream()
+                        .filter(key -> !used.atHome().lookup(key).equals(newest.atHome().lookup(key)))
+                        .forEach(movedAway::add);
             }
         }
 
@@ -140,7 +158,7 @@ final class StrongLists {
                 boolean wrong = version == null
                         ? complete && before.exists && before.removals == before.known.removals
                         : version < before.version;
-                if (wrong && before.known.equals(keys.get(key))) {
+                if (wrong && !movedAway.contains(key) && before.known.equals(keys.get(key))) {
                     observers
                             .problems()
                             .accept("a list of strong keys has " + key + " as " + (version == null ? "absent" : version)
