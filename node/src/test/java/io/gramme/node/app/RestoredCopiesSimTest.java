@@ -232,6 +232,28 @@ class RestoredCopiesSimTest {
         assertThat(scene.get(OUTSIDER, later)).containsExactly("later");
     }
 
+    @Test
+    void aPartitionDoesNotMoveAwayFromItsOnlyIntactOwnerWhileThatIsDown() throws Exception {
+        start(FeatureLevel.SPOKEN);
+        backUp();
+        Key later = keyOfAnEmptyPartition();
+        scene.put(0, later, "later");
+        scene.run(Duration.ofSeconds(1));
+        int intact = RingMoves.index(scene.nodes.get(2));
+        scene.kill(2);
+        restore(0, 1);
+        scene.run(Duration.ofMinutes(1));
+
+        RingMoves.commit(scene.cluster, scene.nodes.get(OUTSIDER), PlanRequest.of(new Edit.Weight(intact, 1)));
+        scene.run(Duration.ofMinutes(2));
+
+        assertThat(scene.read(OUTSIDER, later, null)).isInstanceOf(RequestFailure.class);
+        scene.restart(2);
+        scene.run(Duration.ofMinutes(1));
+        assertThat(scene.get(OUTSIDER, later)).containsExactly("later");
+        assertThat(scene.ring().lookup(later).contains(intact)).isFalse();
+    }
+
     /** Returns a key that the outsider does not own. */
     private Key keyOfAnEmptyPartition() {
         Ring ring = scene.ring();

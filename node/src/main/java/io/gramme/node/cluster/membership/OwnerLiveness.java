@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.membership;
 
 import io.gramme.ring.Member;
+import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
 import java.util.List;
@@ -83,6 +84,16 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     /** Whether only owners that are given up may have an intact copy of a partition. */
     public boolean lacksIntactOwner(int partition) {
         return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
+    }
+
+    /** Whether a partition is moving away from an owner that is down, and no other peer has an intact copy of it. */
+    public boolean movesWithoutIntactOwner(int partition, int owner) {
+        ReplicaSet target = ring.target(partition);
+        return !isUp(owner)
+                && !target.isEmpty()
+                && !target.contains(owner)
+                && Arrays.stream(ring.current(partition).toArray())
+                        .allMatch(other -> other == view.selfIndex() || !isUp(other) || isUntrusted(other));
     }
 
     /** Whether some members have not been seen, and all that are up are restored or damaged. */

@@ -254,19 +254,23 @@ public final class ShardTrust implements ReplicaTrust {
             case FULL -> ReplicaState.TRUSTED;
             case NO_ABSENCE -> ReplicaState.DAMAGED;
             case NOTHING ->
-                holdsBack(partition) || awaitsALeavingOwner(partition) ? ReplicaState.UNCHECKED : ReplicaState.CHECKED;
+                holdsBack(partition) || awaitsAnOutgoingOwner(partition)
+                        ? ReplicaState.UNCHECKED
+                        : ReplicaState.CHECKED;
         };
     }
 
     /** A move from a checked copy would drop the only owner with the newer writes, and no other region could refill it. */
-    private boolean awaitsALeavingOwner(int partition) {
+    private boolean awaitsAnOutgoingOwner(int partition) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
-        return ring != null
-                && !ring.regions().isSeveral()
-                && awaitedOwners(ring, partition)
-                        .filter(owner -> trust.lacksRound(partition, owner))
-                        .anyMatch(new OwnerLiveness(view, ring)::isGivenUp);
+        if (ring == null || ring.regions().isSeveral()) {
+            return false;
+        }
+        OwnerLiveness owners = new OwnerLiveness(view, ring);
+        return awaitedOwners(ring, partition)
+                .filter(owner -> trust.lacksRound(partition, owner))
+                .anyMatch(owner -> owners.isGivenUp(owner) || owners.movesWithoutIntactOwner(partition, owner));
     }
 
     /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
