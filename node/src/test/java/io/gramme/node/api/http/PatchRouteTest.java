@@ -299,6 +299,9 @@ class PatchRouteTest {
                 + operation(patch + ",'idempotencyKey':'a','repeat':'lat'") + "]}";
         assertThat(http.expect(200, DocumentClient.json(batch)).text())
                 .contains("requires the idempotencyKey", "true, false or late");
+        List<String> identified = List.of(operation(patch + ",'idempotencyKey':'a'"));
+        assertThat(http.batch("", identified, "Gramme-Repeat", "lat").toString())
+                .contains("Gramme-Repeat is lat");
         http.expect(404, "GET " + KEY);
     }
 

@@ -90,9 +90,13 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     /**
      * The state that all operations of a batch share.
      *
-     * @param attempt from the batch's {@code Gramme-Repeat}, the default for its operations' {@code repeat}
+     * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of operations with an id
      */
-    record Terms(EncodedContexts tokens, Grant grant, long nowMillis, Attempt attempt) {}
+    record Terms(
+            EncodedContexts tokens,
+            Grant grant,
+            long nowMillis,
+            @Nullable String repeat) {}
 
     /** Parses one operation. Invalid input is reported as {@link Invalid}, never thrown. */
     static BatchOperation read(JsonNode json, Terms terms) {
@@ -119,7 +123,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     private static Attempt attempt(JsonNode json, Terms terms) {
-        return json.has("repeat") ? Repeats.attempt(json.path("repeat").asText()) : terms.attempt;
+        return Repeats.attempt(json.path("repeat").asText(terms.repeat));
     }
 
     private static boolean isStrong(JsonNode json, String name) throws Refused {
@@ -185,6 +189,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
         check(context.problem());
         boolean identified = json.has("idempotencyKey") || json.has("sequence");
         check(Repeats.validate("repeat", json.path("repeat").asText(null), identified, "idempotencyKey or sequence"));
+        if (patch && identified && !json.hasNonNull("repeat")) {
+            check(Repeats.validate("Gramme-Repeat", terms.repeat, true, ""));
+        }
         boolean put = name.equals("put");
         WriteOptions parsed = WriteOptions.parse(
                 parameters(json, put || patch), context, conditions, attempt(json, terms), terms.nowMillis);
@@ -217,7 +224,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             return new Strong(StrongCommand.GET, StrongRequest.Attempt.ONLY);
         }
         Map<String, String> members = new HashMap<>();
-        if (terms.attempt != Attempt.FIRST && json.has("idempotencyKey")) {
+        if (Repeats.isMarked(terms.repeat) && json.has("idempotencyKey")) {
             members.put("repeat", "true");
         }
         for (String member : List.of("ifMatch", "ifNoneMatch", "idempotencyKey")) {

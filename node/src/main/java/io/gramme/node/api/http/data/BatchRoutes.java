@@ -9,7 +9,6 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
-import io.gramme.node.api.http.exchange.Repeats;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
@@ -144,7 +143,7 @@ public final class BatchRoutes {
                     services.shown().tokens(),
                     exchange.grant(),
                     services.clock().wallMillis(),
-                    Repeats.attempt(exchange.header(Headers.REPEAT)));
+                    exchange.header(Headers.REPEAT));
             this.results = new ObjectNode[operations.size()];
             this.phases = new Phases[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budget * 1_000_000L;

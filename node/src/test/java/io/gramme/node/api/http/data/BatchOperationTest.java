@@ -25,7 +25,7 @@ class BatchOperationTest {
         EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
         return BatchOperation.read(
                         VerbatimJson.lines(line, 1).get(0),
-                        new BatchOperation.Terms(contexts, Grant.EVERYTHING, NOW, WriteRequest.Attempt.FIRST))
+                        new BatchOperation.Terms(contexts, Grant.EVERYTHING, NOW, null))
                 .work();
     }
 
