@@ -55,17 +55,17 @@ public final class BucketHistory {
         }
         if (!current.equals(bucket.current)
                 || cluster.machines().stream().anyMatch(machine -> machine.upSinceNanos() > bucket.sinceNanos)) {
-            bucket.current = haveSameEntries() ? current : Set.of();
+            bucket.current = haveSameStamps(key) ? current : Set.of();
             bucket.sinceNanos = cluster.simulation().loop().nowNanos();
         }
         return current.size() == 1 && bucket.sinceNanos < beganNanos ? new Possible(List.copyOf(current)) : ever(key);
     }
 
     /** Equal values are not enough: a change may still be in flight after another has undone it. */
-    private boolean haveSameEntries() {
+    private boolean haveSameStamps(Key key) {
         return cluster.running().stream()
                         .filter(node -> node.ring() != null)
-                        .map(node -> node.inspection().bucketEntries())
+                        .map(node -> node.inspection().bucketStamps(key.bucket()))
                         .distinct()
                         .count()
                 == 1;

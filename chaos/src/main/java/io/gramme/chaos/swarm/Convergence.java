@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -232,6 +233,9 @@ final class Convergence {
         return !dead.isEmpty()
                 && cluster.shape().hasRegions()
                 && cluster.running().stream().anyMatch(node -> Replicas.isInLedger(node, key))
+                && areEqual(copies.entrySet().stream()
+                        .filter(copy -> copy.getValue().record() != null)
+                        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
                 && copies.values().stream()
                         .flatMap(copy -> Stream.ofNullable(copy.record()))
                         .flatMap(record -> record.siblings().stream())

@@ -15,8 +15,10 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.Documents;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.ring.Key;
@@ -153,7 +155,12 @@ final class RestoredKeys {
                 && cluster.running().stream()
                         .map(node -> Replicas.held(node, key))
                         .anyMatch(record -> record != null
-                                && record.context().covers(found.view().context()));
+                                && record.context().covers(found.view().context())
+                                && !textOf(record).contains(OLD));
+    }
+
+    private static String textOf(KeyRecord record) {
+        return text(record.isDocument() ? Documents.view(record, 0) : record.liveAt(0));
     }
 
     private static String text(LiveView view) {

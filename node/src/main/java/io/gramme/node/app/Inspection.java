@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.background.BackgroundBudget;
+import io.gramme.node.cluster.buckets.BucketSetting;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
@@ -45,9 +46,9 @@ public final class Inspection {
         return node.shards.get(division.of(partition)).strong().votes(partition);
     }
 
-    /** The stored entries of the bucket settings. They include timestamps, so equal entries have the same history. */
-    public Map<?, ?> bucketEntries() {
-        return node.maps.buckets().map().entries();
+    /** The timestamp of the last change of each of a bucket's settings. */
+    public Map<BucketSetting, Long> bucketStamps(byte[] bucket) {
+        return node.maps.buckets().stamps(bucket);
     }
 
     /** The budget of the node's background work. */

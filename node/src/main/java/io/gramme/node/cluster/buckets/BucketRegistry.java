@@ -16,6 +16,7 @@ import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.ring.Regions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -143,6 +144,11 @@ public final class BucketRegistry {
                 }
             });
         }
+    }
+
+    /** Returns the timestamp of the last change of each of a bucket's settings. */
+    public Map<BucketSetting, Long> stamps(byte[] bucket) {
+        return entry(new BucketName(bucket)).stamps();
     }
 
     private BucketEntry entry(BucketName name) {
