@@ -45,7 +45,16 @@ final class CatchUp {
         double oldest = seconds + lag.path("reportedSecondsAgo").asLong() + MARGIN_SECONDS;
         return due == 0 && oldest * 1000 <= waited.toMillis()
                 ? ""
-                : link + " is " + RegionsCommand.seconds(seconds) + ", with " + due + " partitions due";
+                : link + " is " + RegionsCommand.seconds(seconds) + ", with " + due + " partitions due"
+                        + nodesDown(from) + nodesDown(to);
+    }
+
+    private static String nodesDown(JsonNode region) {
+        int nodes = region.path("nodes").asInt();
+        int down = nodes - region.path("nodesAlive").asInt();
+        return down == 0
+                ? ""
+                : "; down or unreachable in " + region.path("name").asText() + ": " + down + " of " + nodes + " nodes";
     }
 
     /** Returns the regions that receive a region's writes. A leaving region no longer has to catch up. */

@@ -147,7 +147,7 @@ public final class PlanCommand {
             throw new CommandFailure(
                     answer.failure().exitCode(),
                     "no plan is staged on " + AdminClient.answerer(answer),
-                    "stage one with gramme plan join, leave, replace, weight or zone, or use --admin URL for"
+                    "stage one with gramme plan join, leave, replace, weight, zone or region, or use --admin URL for"
                             + " the node that has the plan");
         }
         return answer.orFail();

@@ -1,6 +1,7 @@
 package io.gramme.node.app;
 
 import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.GrammeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -108,14 +109,27 @@ final class RestoreTarget {
         if (belongsToPackage()) {
             return "start the node with: sudo systemctl start gramme";
         }
-        for (Path file : List.of(beside, Path.of("gramme.yaml").toAbsolutePath(), PACKAGE_CONFIGURATION)) {
-            if (isConfiguredIn(file)) {
-                return "start the node with: gramme server -c " + quoted(file.toString());
-            }
+        Optional<Path> file = configurationFile();
+        if (file.isPresent()) {
+            return "start the node with: gramme server -c " + quoted(file.get().toString());
         }
         return "no valid configuration names this directory. Restore the node's gramme.yaml with its secret and"
                 + " certificates (or run gramme join), then start the node with: gramme server -c FILE --node.dataDir "
                 + quoted(directory.toString());
+    }
+
+    /** Returns the node name in the configuration that names this directory. */
+    Optional<String> configuredName() {
+        return configurationFile().flatMap(RestoreTarget::node).map(GrammeConfig.Node::name);
+    }
+
+    private Optional<Path> configurationFile() {
+        return Stream.of(
+                        directory.resolveSibling("gramme.yaml"),
+                        Path.of("gramme.yaml").toAbsolutePath(),
+                        PACKAGE_CONFIGURATION)
+                .filter(this::isConfiguredIn)
+                .findFirst();
     }
 
     private boolean isConfiguredIn(Path file) {
@@ -124,13 +138,17 @@ final class RestoreTarget {
 
     private static Optional<Path> dataDirectory(Path configuration) {
         try {
-            return Files.exists(configuration)
-                            && Main.load(List.of("-c", configuration.toString())) instanceof Loaded loaded
-                    ? Optional.of(Path.of(loaded.config().node().dataDir()))
-                    : Optional.empty();
+            return node(configuration).map(node -> Path.of(node.dataDir()));
         } catch (InvalidPathException unusable) {
             return Optional.empty();
         }
+    }
+
+    private static Optional<GrammeConfig.Node> node(Path configuration) {
+        return Files.exists(configuration)
+                        && Main.load(List.of("-c", configuration.toString())) instanceof Loaded loaded
+                ? Optional.of(loaded.config().node())
+                : Optional.empty();
     }
 
     private boolean isTarget(Path path) {

@@ -81,8 +81,15 @@ final class SnapshotCommand {
             NioFiles to = new NioFiles(target);
             Restore.copy(from, "", to);
             tellWhatItIs(from, to, errors);
+            ClusterManifest.read(from, "")
+                    .ifPresent(manifest -> place.configuredName()
+                            .filter(name -> !name.equals(manifest.node()))
+                            .ifPresent(name -> errors.println("! this directory is configured for " + name
+                                    + ", but now has the identity of " + manifest.node() + "; if " + manifest.node()
+                                    + " is running, restore the part of " + name + " instead")));
         } catch (IOException fault) {
-            errors.println("gramme: " + target + " could not be restored: " + FileErrors.words(fault));
+            errors.println(
+                    "gramme: " + target + " could not be restored from " + snapshot + ": " + FileErrors.words(fault));
             return FAILED;
         }
         try {

@@ -229,6 +229,16 @@ class SnapshotCommandIT {
     }
 
     @Test
+    void warnsIfThePartBelongsToAnotherNodeThanTheConfigurationNames(@TempDir Path directory) throws IOException {
+        Path data = directory.resolve("data");
+        Files.writeString(directory.resolve("gramme.yaml"), "node:\n  name: n3\n  dataDir: " + data + "\n");
+
+        assertThat(run("restore", FOLDERS.get(1), data.toString())).isZero();
+
+        assertThat(errors.toString()).contains("configured for n3, but now has the identity of n2");
+    }
+
+    @Test
     void marksAStoppedDirectoryForItsOwner(@TempDir Path directory) throws IOException {
         assertThat(run("restore", FOLDERS.get(0), directory.toString())).isZero();
         Path mark = directory.resolve("RESTORED");

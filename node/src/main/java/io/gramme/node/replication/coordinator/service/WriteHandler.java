@@ -75,7 +75,9 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
 
     /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
     private @Nullable RequestFailure unfitForPatch(WriteRequest request, Route route) {
-        if (shard.ports.buckets().settings(request.key().bucket()).siblings() == BucketSettings.Siblings.MERGE) {
+        BucketSettings.Siblings siblings =
+                shard.ports.buckets().settings(request.key().bucket()).siblings();
+        if (siblings == BucketSettings.Siblings.MERGE) {
             // The setting proves that the cluster has reached the level, even if the new ring has not arrived here.
             return null;
         }
@@ -83,7 +85,11 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
                 ? CollectionLevel.notReached(route.ring(), "documents")
                 : Failures.refused(
                         Reason.WRONG_TYPE,
-                        "only a bucket with the setting siblings=merge accepts patches; set it with gramme bucket set, or use PUT",
+                        "only a bucket with the setting siblings=merge accepts patches; "
+                                + (siblings == null
+                                        ? "set it with gramme bucket set"
+                                        : "this bucket has another permanent value, so choose a new bucket")
+                                + ", or use PUT",
                         0,
                         route);
     }

@@ -3,6 +3,7 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import java.io.IOException;
+import java.util.List;
 import java.util.TreeSet;
 
 /**
@@ -21,8 +22,8 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Copies a snapshot into an empty data directory. Blocks on disk I/O. After a failure the target is unusable and
-     * should be deleted.
+     * Copies a snapshot into an empty data directory. Blocks on disk I/O. If the copy fails after it has begun, the
+     * target is unusable and should be deleted.
      *
      * @param directory the snapshot's directory relative to {@code from}; empty if it is {@code from} itself
      * @throws IOException if the snapshot is incomplete, a file does not match its checksum, or the target is not empty
@@ -30,12 +31,13 @@ public final class Restore {
     public static void copy(Files from, String directory, Files to) throws IOException {
         // A newly formatted volume already contains lost+found.
         if (to.list("").stream().anyMatch(name -> !name.equals("lost+found"))) {
-            throw new IOException("the directory to restore into is not empty");
+            throw new IOException("the directory to restore into is not empty; stop its node and move it away");
         }
+        List<SnapshotFile> files = SnapshotFile.readList(from, directory);
         DurableCell mark = new DurableCell(to, "", MARK);
         mark.write(new byte[] {UNFINISHED});
         TreeSet<String> directories = new TreeSet<>();
-        for (SnapshotFile file : SnapshotFile.readList(from, directory)) {
+        for (SnapshotFile file : files) {
             String parent = Files.parentOf(file.path());
             if (!parent.isEmpty()) {
                 to.createDirectories(parent);

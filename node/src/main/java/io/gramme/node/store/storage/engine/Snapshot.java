@@ -49,10 +49,8 @@ final class Snapshot {
         try {
             if (files.exists(directory)) {
                 boolean whole = files.exists(directory + "/" + SnapshotFile.LIST);
-                throw new IOException(directory + " already exists"
-                        + (whole
-                                ? ""
-                                : " and is incomplete; choose another name, or run gramme snapshot delete first"));
+                throw new IOException(directory + " already exists" + (whole ? "" : " and is incomplete")
+                        + "; choose another name, or run gramme snapshot delete first");
             }
             files.createDirectories(directory + "/" + SegmentFile.DIRECTORY);
             copy(SnapshotCompanion.When.BEFORE);

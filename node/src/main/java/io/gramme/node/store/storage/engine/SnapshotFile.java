@@ -67,8 +67,8 @@ record SnapshotFile(String path, long bytes, int checksum) {
     static List<SnapshotFile> readList(Files files, String directory) throws IOException {
         byte[] payload = new DurableCell(files, directory, LIST)
                 .read()
-                .orElseThrow(() -> new IOException(
-                        (directory.isEmpty() ? "the directory" : directory) + " holds no complete snapshot"));
+                .orElseThrow(() -> new IOException((directory.isEmpty() ? "the snapshot's directory" : directory)
+                        + " holds no complete snapshot; name the directory of one node's part"));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(payload));
         int format = in.readInt();
         if (format != Manifest.FORMAT) {

@@ -91,8 +91,12 @@ class SnapshotTest {
         disk.loops.settle();
         SimFiles incomplete = disk.files.image(Crash.syncedOnly());
         incomplete.delete("snapshots/s/SNAPSHOT");
-        assertThatThrownBy(() -> Restore.copy(incomplete, "snapshots/s", SimFiles.empty()))
+        SimFiles target = SimFiles.empty();
+        assertThatThrownBy(() -> Restore.copy(incomplete, "snapshots/s", target))
                 .hasMessageContaining("no complete snapshot");
+        assertThat(target.list(""))
+                .as("the corrected command needs an empty directory")
+                .isEmpty();
         disk.files.flipBit("snapshots/s/log/0000000001.seg", 700, 2);
         assertThatThrownBy(() -> Restore.copy(disk.files, "snapshots/s", SimFiles.empty()))
                 .isInstanceOf(IOException.class)
@@ -107,6 +111,6 @@ class SnapshotTest {
         disk.loops.settle();
         List<String> second = take(disk, "s");
         disk.loops.settle();
-        assertThat(second).containsExactly("failed: snapshots/s already exists");
+        assertThat(second).singleElement().asString().startsWith("failed: snapshots/s already exists;");
     }
 }
