@@ -6,6 +6,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
+import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
  * be relayed only for a retry, for a consistent read or after a refusal, and pushed only while the relay is still in
- * flight.
+ * flight or the key is being purged.
  */
 final class Crossings {
     /** Longer than a relay and a push round that overlap. */
@@ -38,6 +39,7 @@ final class Crossings {
     private final Findings findings;
     private final Map<Route, Crossed> crossed = new HashMap<>();
     private final Map<Key, Integer> repeats = new HashMap<>();
+    private final Map<Key, Long> purgedNanos = new HashMap<>();
     private final Set<RequestId> ids = new HashSet<>();
 
     private record Route(Key key, String to) {}
@@ -95,10 +97,13 @@ final class Crossings {
                 findings.problem(relay.key() + " was relayed from region " + from + " to " + to
                         + " again without a new dot, at " + known.dots);
             }
+        } else if (request instanceof PurgeMessage.PurgeApply purge) {
+            purge.items().forEach(item -> purgedNanos.put(item.key(), nowNanos.getAsLong()));
         } else if (request instanceof RoundMessage.RoundRecords round) {
             round.records().stream().filter(pushed -> !pushed.key().isStrong()).forEach(pushed -> {
                 Crossed known = repeated(from, new Route(pushed.key(), to), pushed.record());
-                if (known != null && nowNanos.getAsLong() - known.lastNanos > RACE_NANOS) {
+                long purged = purgedNanos.getOrDefault(pushed.key(), 0L);
+                if (known != null && nowNanos.getAsLong() - Math.max(known.lastNanos, purged) > RACE_NANOS) {
                     findings.problem(pushed.key() + " was pushed from region " + from + " to " + to
                             + ", which has long had " + known.dots);
                 }
