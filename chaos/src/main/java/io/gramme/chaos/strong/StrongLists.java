@@ -127,7 +127,9 @@ final class StrongLists {
         private void noteMoves(@Nullable Ring used, @Nullable Ring newest) {
             if (used != null && newest != null) {
                 expected.keySet().stream()
-                        .filter(key -> !used.atHome().lookup(key).equals(newest.atHome().lookup(key)))
+                        .filter(key -> !used.atHome()
+                                .lookup(key)
+                                .equals(newest.atHome().lookup(key)))
                         .forEach(movedAway::add);
             }
         }
