@@ -52,7 +52,7 @@
     </copy>
     <!-- Keeps the repository's layout, so that relative links work. -->
     <copy todir="${doc}">
-      <fileset dir="${gramme.root}" includes="README.md,ARCHITECTURE.md,HACKING.md,docs/**,docker/helm/gramme/alerts.yaml,docker/monitoring/**"/>
+      <fileset dir="${gramme.root}" includes="README.md,ARCHITECTURE.md,CONTRIBUTING.md,docs/**,docker/helm/gramme/alerts.yaml,docker/monitoring/**"/>
     </copy>
     <concat destfile="${doc}/copyright">
       <string>Copyright 2026 the Gramme authors.

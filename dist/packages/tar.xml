@@ -28,7 +28,7 @@
       <includes>
         <include>README.md</include>
         <include>ARCHITECTURE.md</include>
-        <include>HACKING.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>docs/**</include>
         <include>docker/helm/gramme/alerts.yaml</include>
         <include>docker/monitoring/**</include>

@@ -142,7 +142,7 @@ class DocumentLinksTest {
                 .forEach(path -> types.add(path.replace(".java", "").replace('/', '.')));
         Set<String> missing = new TreeSet<>();
         Matcher matcher = TYPE.matcher(
-                Files.readString(ROOT.resolve("ARCHITECTURE.md")) + Files.readString(ROOT.resolve("HACKING.md")));
+                Files.readString(ROOT.resolve("ARCHITECTURE.md")) + Files.readString(ROOT.resolve("CONTRIBUTING.md")));
         while (matcher.find()) {
             String name = "." + matcher.group(1);
             if (types.stream().noneMatch(type -> type.endsWith(name))) {
