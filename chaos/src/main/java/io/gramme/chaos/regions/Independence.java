@@ -80,7 +80,7 @@ final class Independence {
             findings.count(CoverageEvent.LOCAL_REQUEST_TIMED);
             boolean failed = result instanceof RequestFailure failure
                     && isUnavailable(failure)
-                    && !exceedsLoweredN(failure, before, Objects.requireNonNull(node.ring()));
+                    && !isDueToARingChange(failure, before, Objects.requireNonNull(node.ring()));
             if (nanos > LOCAL_NANOS || failed) {
                 findings.problem("the local " + request + " on " + node.machine() + " at " + began / 1_000_000
                         + " ms took " + nanos / 1_000_000 + " ms without any fault in region " + node.region()
@@ -96,10 +96,13 @@ final class Independence {
         return UNAVAILABLE.contains(failure.reason()) && !queueFull;
     }
 
-    /** A request's own R or W is not lowered if its replica set shrinks while it is in flight. */
-    private static boolean exceedsLoweredN(RequestFailure failure, Ring before, Ring now) {
+    /**
+     * A request's own R or W is not lowered if its replica set shrinks while it is in flight. A coordinator that loses the
+     * partition during a write's quorum read refuses the write without trying any quorum.
+     */
+    private static boolean isDueToARingChange(RequestFailure failure, Ring before, Ring now) {
         return now.epoch().isAfter(before.epoch())
-                && failure.needed() > now.shape().replicas();
+                && (failure.needed() == 0 || failure.needed() > now.shape().replicas());
     }
 
     private boolean isChecked(RunningNode node) {
