@@ -1,7 +1,7 @@
 /*
- * The protocol of strong keys, for one key. docs/explanation/strong-keys.md describes the protocol and the limits of
- * this model. `check` runs the configurations in searches.txt; the names after #ifdef are its mutations. The code is in
- * the node's package replication.strong, and in PartitionTransfer and SwitchRules for moves.
+ * The protocol of strong keys, for one key. docs/explanation/strong-keys.md describes the protocol, and chaos/README.md
+ * the limits of this model. `check` runs the configurations in searches.txt; the names after #ifdef are its mutations.
+ * The code is in the node's package replication.strong, and in PartitionTransfer and SwitchRules for moves.
  *
  * There are no channels. A message can be handled at any time after it was sent, repeatedly or never, so a step that
  * handles one only requires that it was sent. A node learns a newer ring from the first message that names it.

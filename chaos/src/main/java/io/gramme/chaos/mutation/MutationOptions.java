@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the maximum number of seeds per scenario
  * @param results the file that records the verdicts, or {@code null}
  * @param resume whether to skip mutations that already have a verdict for this commit
- * @param table whether to write the table into the documentation instead of running mutations
  * @param names the mutations to test; empty for all
  */
-record MutationOptions(long seeds, @Nullable String results, boolean resume, boolean table, List<String> names) {
+record MutationOptions(long seeds, @Nullable String results, boolean resume, List<String> names) {
     private static final long SEEDS = 1_000;
 
     /** @throws IllegalArgumentException if the arguments are invalid */
@@ -21,22 +20,19 @@ record MutationOptions(long seeds, @Nullable String results, boolean resume, boo
         long seeds = SEEDS;
         String results = null;
         boolean resume = false;
-        boolean table = false;
         List<String> names = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i++) {
             switch (arguments.get(i)) {
                 case "--seeds" -> seeds = Long.parseLong(value(arguments, i++));
                 case "--results" -> results = value(arguments, i++);
                 case "--resume" -> resume = true;
-                case "--table" -> table = true;
                 default -> names.add(name(arguments.get(i)));
             }
         }
-        if (seeds < 1 || (resume && results == null) || (table && arguments.size() > 1)) {
-            throw new IllegalArgumentException(
-                    "--seeds must be at least 1; --resume needs --results; --table takes no other arguments");
+        if (seeds < 1 || (resume && results == null)) {
+            throw new IllegalArgumentException("--seeds must be at least 1; --resume needs --results");
         }
-        return new MutationOptions(seeds, results, resume, table, List.copyOf(names));
+        return new MutationOptions(seeds, results, resume, List.copyOf(names));
     }
 
     private static String name(String argument) {

@@ -3,7 +3,7 @@ package io.gramme.chaos.mutation;
 import java.util.List;
 
 /**
- * The result of one mutation: a line of the results file and of the table in the documentation.
+ * The result of one mutation: a line of the results file.
  *
  * @param patch the fingerprint of the tested patch
  * @param commit the commit that it was tested on

@@ -17,13 +17,11 @@ import java.util.stream.Stream;
  */
 public final class MutationsMain {
     static final String DIRECTORY = "chaos/mutations";
-    static final String RESULTS = DIRECTORY + "/results.tsv";
 
     static final String USAGE = """
             usage: ./chaos/run mutations [--seeds COUNT] [--results FILE [--resume]] [NAME ...]
-                   ./chaos/run mutations --table
             --results records each verdict immediately; --resume skips mutations that already have a verdict for this
-            commit. --table writes the committed verdicts into the docs.""";
+            commit.""";
 
     private static final int OPERATIONS = 500;
     private static final long PATIENCE_MINUTES = 90;
@@ -38,10 +36,6 @@ public final class MutationsMain {
         try {
             MutationOptions options = MutationOptions.parse(arguments);
             List<Mutation> all = Mutation.readAll(Path.of(DIRECTORY));
-            if (options.table()) {
-                writeTable(all);
-                return 0;
-            }
             return huntAll(options, all, choose(all, options.names()), out);
         } catch (DoesNotApply broken) {
             out.println(broken.getMessage());
@@ -51,11 +45,6 @@ public final class MutationsMain {
             out.println(USAGE);
             return 2;
         }
-    }
-
-    private static void writeTable(List<Mutation> all) throws IOException {
-        Path document = Path.of(Table.DOCUMENT);
-        Files.write(document, Table.renew(Files.readAllLines(document), all, Results.open(Path.of(RESULTS))));
     }
 
     private static int huntAll(MutationOptions options, List<Mutation> all, List<Mutation> chosen, PrintStream out)

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the patches in {@code chaos/mutations/} and their documentation still match the sources. */
+/** Checks that the patches in {@code chaos/mutations/} still match the sources and the recorded results. */
 class MutationsTest {
     private static final Path ROOT = Path.of("..");
 
@@ -74,11 +74,21 @@ class MutationsTest {
     }
 
     @Test
-    void theDocumentedTableMatchesTheRecordedResults() throws IOException, DoesNotApply {
-        List<String> document = Files.readAllLines(ROOT.resolve(Table.DOCUMENT));
-        Results results = Results.open(ROOT.resolve(MutationsMain.RESULTS));
-        assertThat(document)
-                .as("to regenerate the table: ./chaos/run mutations --table")
-                .isEqualTo(Table.renew(document, mutations(), results));
+    void everyRecordedMutationWasDetected() throws IOException {
+        assertThat(recordedResults()).isNotEmpty().allMatch(MutationResult::noticed);
+    }
+
+    @Test
+    void everyRecordedResultHasAPatch() throws IOException, DoesNotApply {
+        assertThat(recordedResults())
+                .extracting(MutationResult::name)
+                .isSubsetOf(mutations().stream().map(Mutation::name).toList());
+    }
+
+    private static List<MutationResult> recordedResults() throws IOException {
+        return Files.readAllLines(ROOT.resolve(MutationsMain.DIRECTORY).resolve("results.tsv")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(MutationResult::ofLine)
+                .toList();
     }
 }

@@ -69,41 +69,11 @@ class ResultsTest {
     }
 
     @Test
-    void theTableSaysNothingThatWasNotHunted() throws Exception {
-        Mutation one = mutation("one", "new");
-        Mutation two = mutation("two", "new");
-        Mutation three = mutation("three", "new");
-        Results results = open();
-        results.put(row(one, MutationResult.State.NOTICED));
-        results.put(row(two, MutationResult.State.SURVIVED));
-        results.put(row(mutation("three", "as it was"), MutationResult.State.NOTICED));
-        List<String> document = List.of(
-                "above",
-                "<!-- made by ./chaos/run mutations --table -->",
-                "old",
-                "<!-- end of what is made -->",
-                "below");
-        List<String> renewed = Table.renew(document, List.of(one, two, three), results);
-        assertThat(renewed)
-                .startsWith("above", "<!-- made by ./chaos/run mutations --table -->")
-                .endsWith("<!-- end of what is made -->", "below")
-                .contains(
-                        "3 rules; mutation testing detected the removal of 1.",
-                        "| the rule of one | one |",
-                        "| the rule of two | two: not detected |",
-                        "| the rule of three | three: not tested in its current form |")
-                .doesNotContain("old");
-        assertThat(Table.renew(renewed, List.of(one, two, three), results)).isEqualTo(renewed);
-    }
-
-    @Test
     void theCommandLineMakesSense() {
         assertThat(MutationOptions.parse(List.of("--seeds", "5", "--results", "f", "--resume", "one", "two")))
-                .isEqualTo(new MutationOptions(5, "f", true, false, List.of("one", "two")));
+                .isEqualTo(new MutationOptions(5, "f", true, List.of("one", "two")));
         assertThatThrownBy(() -> MutationOptions.parse(List.of("--resume"))).hasMessageContaining("--results");
         assertThatThrownBy(() -> MutationOptions.parse(List.of("--seeds"))).hasMessageContaining("--seeds");
-        assertThatThrownBy(() -> MutationOptions.parse(List.of("--table", "one")))
-                .hasMessageContaining("--table");
         assertThatThrownBy(() -> MutationOptions.parse(List.of("--sedes"))).hasMessageContaining("--sedes");
     }
 }
