@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** What documents show as Java is text of {@link SdkTour} and the other examples, which compile and run. */
 class SnippetsTest {
     private static final Path DOCS = Path.of("../docs");
+    private static final Path README = Path.of("../README.md");
     private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("spring-boot/src/main/java"));
     private static final Pattern FENCE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final int FEWEST = 7;
@@ -37,8 +38,10 @@ class SnippetsTest {
                 source.append(squeezed(Files.readString(file)));
             }
         }
+        List<Path> pages = new ArrayList<>(files(DOCS, ".md"));
+        pages.add(README);
         List<String> blocks = new ArrayList<>();
-        for (Path page : files(DOCS, ".md")) {
+        for (Path page : pages) {
             Matcher matcher = FENCE.matcher(Files.readString(page));
             while (matcher.find()) {
                 blocks.add(squeezed(matcher.group(1)));
