@@ -1,8 +1,11 @@
 package io.gramme.cli;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,6 +42,8 @@ final class Manual {
             new String[] {"GRAMME_BASE_PORT", "data port of the first node of a new local cluster"},
             new String[] {"GRAMME_LOCK_TOKEN", "set by lock run for its command: the fencing token of the lease"},
             new String[] {"NO_COLOR", "disables coloured output"});
+
+    private static final int MIN_COMMANDS_TO_SHARE = 3;
 
     private Manual() {}
 
@@ -122,6 +127,10 @@ final class Manual {
 
                 """);
         table(out, "option", options(root.getCommandSpec(), false));
+        Map<String, String[]> shared = sharedOptions(root);
+        out.append("\n## Options of several commands\n\n");
+        out.append("An option in a command's synopsis has this meaning, unless the command describes it.\n\n");
+        table(out, "option", List.copyOf(shared.values()));
         out.append("""
 
                 ## Several endpoints
@@ -146,26 +155,43 @@ final class Manual {
                 .append(" [configuration](configuration.md).\n");
         for (CommandSpec spec : commands(root)) {
             if (spec.parent() != null) {
-                command(out, spec);
+                command(out, spec, shared);
             }
         }
         return out.toString();
     }
 
-    private static void command(StringBuilder out, CommandSpec spec) {
+    /** Returns the options that several commands describe in the same words, by name. */
+    private static Map<String, String[]> sharedOptions(CommandLine root) {
+        Map<List<String>, Integer> uses = new HashMap<>();
+        Map<String, String[]> shared = new TreeMap<>();
+        for (CommandSpec spec : commands(root)) {
+            for (String[] option : options(spec, true)) {
+                if (uses.merge(List.of(option), 1, Integer::sum) == MIN_COMMANDS_TO_SHARE) {
+                    shared.putIfAbsent(option[0], option);
+                }
+            }
+        }
+        return shared;
+    }
+
+    private static void command(StringBuilder out, CommandSpec spec, Map<String, String[]> shared) {
         out.append("\n## ")
                 .append(spec.qualifiedName())
                 .append("\n\n`")
                 .append(synopsis(spec))
                 .append("`\n\n");
         out.append(String.join("\n", description(spec))).append('\n');
-        List<String[]> below = subcommands(spec);
+        List<String> below = subcommands(spec).stream()
+                .map(command -> "[`" + command[0] + "`](#" + spec.qualifiedName("-") + "-" + command[0] + ")")
+                .toList();
         if (!below.isEmpty()) {
-            out.append('\n');
-            table(out, "command", below);
+            out.append("\nCommands: ").append(String.join(", ", below)).append(".\n");
         }
         List<String[]> rows = new ArrayList<>(arguments(spec));
-        rows.addAll(options(spec, true));
+        options(spec, true).stream()
+                .filter(option -> !Arrays.equals(option, shared.get(option[0])))
+                .forEach(rows::add);
         if (!rows.isEmpty()) {
             out.append('\n');
             table(out, "argument", rows);

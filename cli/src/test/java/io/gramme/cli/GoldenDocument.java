@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The shapes of what {@code -o json} prints, read off the golden scripts: the reference says no more than tests hold. */
+/** Derives the fields and types of {@code -o json} from the golden scripts, so that the reference lists only what is tested. */
 final class GoldenDocument {
     private static final CommandSpec TREE =
             Commands.all(new CliContext(System.out, System.err)).getCommandSpec();
+    /** A dot before a digit belongs to the name, as in {@code p99.9Millis}. */
+    private static final Pattern NESTED_FIELD = Pattern.compile("(.+)\\.(\\D.*)");
 
     private GoldenDocument() {}
 
@@ -108,19 +114,49 @@ final class GoldenDocument {
 
                 This page is generated from the golden files of the CLI's tests (`GoldenDocument`); do not edit it by hand.
                 A command's fields and types are stable across releases; new fields may be added. `-o yaml` prints the same
-                document in YAML, and `-o ndjson` prints the items of its array, one per line. `a.b` is field b of object a, `a.*` is any field of
-                object a, and `a[]` is an item of array a. The output of commands not listed here is described in the [CLI reference](tool.md).
+                document in YAML, and `-o ndjson` prints the items of its array, one per line. The output of commands not
+                listed here is described in the [CLI reference](tool.md).
+
+                Each line lists the fields of one object. A field is text unless its type follows in parentheses. `a.b` is
+                field b of object a, `*` is any field, and `a[]` is an item of array a.
                 """);
+        Map<String, List<String>> commandsByFields = new LinkedHashMap<>();
         shapes.forEach((command, fields) -> {
             if (!fields.isEmpty()) {
-                out.append("\n## gramme ").append(command).append("\n\n| field | type |\n|---|---|\n");
-                fields.forEach((field, types) -> out.append("| `")
-                        .append(field)
-                        .append("` | ")
-                        .append(String.join(" or ", types))
-                        .append(" |\n"));
+                commandsByFields
+                        .computeIfAbsent(fieldList(fields), any -> new ArrayList<>())
+                        .add("gramme " + command);
             }
         });
+        commandsByFields.forEach((fields, commands) -> {
+            out.append("\n## ").append(commands.get(0)).append("\n\n");
+            if (commands.size() > 1) {
+                out.append("Also `")
+                        .append(String.join("`, `", commands.subList(1, commands.size())))
+                        .append("`.\n\n");
+            }
+            out.append(fields);
+        });
+        return out.toString();
+    }
+
+    /** Renders one list item for each object of a document. */
+    private static String fieldList(Map<String, TreeSet<String>> fields) {
+        Map<String, List<String>> fieldsByObject = new TreeMap<>();
+        fields.forEach((path, types) -> {
+            boolean itemsAreListed = types.equals(Set.of("array"))
+                    && fields.keySet().stream().anyMatch(other -> other.startsWith(path + "[]"));
+            if (!itemsAreListed) {
+                Matcher nested = NESTED_FIELD.matcher(path);
+                String object = nested.matches() ? "in `" + nested.group(1) + "`: " : "";
+                String name = object.isEmpty() ? path : nested.group(2);
+                String type = types.equals(Set.of("text")) ? "" : " (" + String.join(" or ", types) + ")";
+                fieldsByObject.computeIfAbsent(object, any -> new ArrayList<>()).add("`" + name + "`" + type);
+            }
+        });
+        StringBuilder out = new StringBuilder();
+        fieldsByObject.forEach((object, names) ->
+                out.append("- ").append(object).append(String.join(", ", names)).append('\n'));
         return out.toString();
     }
 }

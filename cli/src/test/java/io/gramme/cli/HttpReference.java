@@ -2,22 +2,48 @@ package io.gramme.cli;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The reference of the HTTP interface, made of the node's OpenAPI file, whose examples a test replays. */
+/** Generates the HTTP reference from the node's OpenAPI file. Whatever many routes share is described once. */
 final class HttpReference {
-    private static final List<String> METHODS = List.of("get", "head", "put", "post", "patch", "delete");
+    private static final List<String> METHODS = List.of("get", "put", "post", "patch", "delete");
+    private static final List<String> STANDARD_ERRORS =
+            List.of("Problem", "Unauthorized", "RateLimited", "Unavailable");
+    private static final int MIN_ROUTES_TO_SHARE = 4;
+
+    private record Parameter(String name, String location, String description) {}
+
+    /** One method of a path, except HEAD, which is mentioned with GET. */
+    private record Route(String path, String method, Map<String, Object> item) {
+        Map<String, Object> operation() {
+            return map(item.get(method));
+        }
+
+        String verb() {
+            return method.toUpperCase(Locale.ROOT);
+        }
+
+        String heading() {
+            return verb() + " " + path;
+        }
+
+        Map<String, Object> responses() {
+            return new TreeMap<>(map(operation().get("responses")));
+        }
+    }
 
     private final Map<String, Object> api;
+    private final List<Route> routes = new ArrayList<>();
+    private final Map<String, Parameter> commonParameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, String> commonResponses = new TreeMap<>();
     private final StringBuilder out = new StringBuilder();
 
     private HttpReference(Map<String, Object> api) {
@@ -44,7 +70,7 @@ final class HttpReference {
         return value == null ? "" : value.toString().strip().replace("\n", " ").replace("|", "\\|");
     }
 
-    /** What a reference leads to, or the thing itself. */
+    /** Returns the target of a {@code $ref}, or the value itself if it is not a reference. */
     private Map<String, Object> resolved(@Nullable Object value) {
         Map<String, Object> found = map(value);
         Object address = found.get("$ref");
@@ -59,126 +85,229 @@ final class HttpReference {
     }
 
     private void write() {
-        out.append(
-                "# HTTP API\n\nThis page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. ");
-        out.append(
-                "Each node serves that file at `/openapi.yaml` on its admin port, and a test replays all its examples");
-        out.append(" against a live cluster. Errors are described under [problem types](problems/README.md).\n\n");
-        out.append(map(api.get("info"))
-                        .getOrDefault("description", "")
-                        .toString()
-                        .strip())
+        map(api.get("paths"))
+                .forEach((path, item) -> METHODS.stream()
+                        .filter(map(item)::containsKey)
+                        .forEach(method -> routes.add(new Route(path, method, map(item)))));
+        out.append("""
+                # HTTP API
+
+                This page is generated from `openapi.yaml` (`HttpReference`); do not edit it by hand. Each node serves that
+                file, which also has the schemas of all bodies, at `/openapi.yaml` on its admin port.
+
+                """);
+        out.append(String.valueOf(map(api.get("info")).get("description")).strip())
                 .append('\n');
-        summary();
-        map(api.get("paths"))
-                .forEach((path, item) -> METHODS.forEach(method -> {
-                    if (map(item).containsKey(method)) {
-                        operation(path, method, map(item));
-                    }
-                }));
+        writeIndex();
+        writeCommonParameters();
+        writeCommonResponses();
+        writeResponseHeaders();
+        routes.forEach(this::writeRoute);
     }
 
-    private void summary() {
-        out.append("\n| method and path | port | summary |\n|---|---|---|\n");
-        map(api.get("paths"))
-                .forEach((path, item) -> METHODS.forEach(method -> {
-                    Map<String, Object> operation = map(map(item).get(method));
-                    if (!operation.isEmpty()) {
-                        String heading = method.toUpperCase(Locale.ROOT) + " " + path;
-                        out.append("| [`")
-                                .append(heading)
-                                .append("`](#")
-                                .append(anchor(heading))
-                                .append(") | ");
-                        out.append(port(operation))
-                                .append(" | ")
-                                .append(text(operation.get("summary")))
-                                .append(" |\n");
-                    }
-                }));
+    private void row(String... cells) {
+        out.append("| ").append(String.join(" | ", cells)).append(" |\n");
     }
 
-    private static String anchor(String heading) {
-        return heading.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9 _-]", "").replace(' ', '-');
+    private void tableHeader(String... titles) {
+        out.append('\n');
+        row(titles);
+        out.append("|---".repeat(titles.length)).append("|\n");
     }
 
-    private static String port(Map<String, Object> operation) {
-        List<?> tags = list(operation.get("tags"));
+    private void writeIndex() {
+        out.append("\n## Routes\n");
+        tableHeader("path", "port", "methods");
+        routes.stream()
+                .collect(Collectors.groupingBy(Route::path, LinkedHashMap::new, Collectors.toList()))
+                .forEach((path, methods) -> row(
+                        "`" + path + "`",
+                        port(methods.get(0)),
+                        methods.stream().map(HttpReference::link).collect(Collectors.joining(", "))));
+    }
+
+    private static String link(Route route) {
+        String anchor = route.heading()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("[^a-z0-9 _-]", "")
+                .replace(' ', '-');
+        return "[" + route.verb() + "](#" + anchor + ")";
+    }
+
+    private static String port(Route route) {
+        List<?> tags = list(route.operation().get("tags"));
         return tags.contains("health") || tags.contains("operations") ? "admin" : "data";
     }
 
-    private void operation(String path, String method, Map<String, Object> item) {
-        Map<String, Object> operation = map(item.get(method));
-        out.append("\n## ")
-                .append(method.toUpperCase(Locale.ROOT))
-                .append(' ')
-                .append(path)
-                .append("\n\n");
-        out.append(text(operation.get("summary"))).append('\n');
+    private List<Parameter> parameters(Route route) {
+        List<Object> all = new ArrayList<>(list(route.item().get("parameters")));
+        all.addAll(list(route.operation().get("parameters")));
+        return all.stream().map(this::resolved).map(HttpReference::parameter).toList();
+    }
+
+    private static Parameter parameter(Map<String, Object> definition) {
+        Object values = map(definition.get("schema")).get("enum");
+        String description = text(definition.get("description")) + (values == null ? "" : " One of " + values + ".");
+        return new Parameter(text(definition.get("name")), text(definition.get("in")), description.strip());
+    }
+
+    private void writeCommonParameters() {
+        Map<Parameter, Integer> uses = new LinkedHashMap<>();
+        routes.forEach(route -> parameters(route).forEach(parameter -> uses.merge(parameter, 1, Integer::sum)));
+        uses.forEach((parameter, count) -> {
+            if (count >= MIN_ROUTES_TO_SHARE && !parameter.description().isEmpty()) {
+                commonParameters.putIfAbsent(parameter.name(), parameter);
+            }
+        });
+        out.append("\n## Common parameters\n\nEach route names those that it accepts, or describes its own.\n");
+        writeParameters(List.copyOf(commonParameters.values()));
+    }
+
+    private void writeParameters(List<Parameter> parameters) {
+        if (!parameters.isEmpty()) {
+            tableHeader("parameter", "location", "description");
+            parameters.forEach(each -> row("`" + each.name() + "`", each.location(), each.description()));
+        }
+    }
+
+    /** Returns the name of the component to which a response refers, or an empty string. */
+    private static String componentName(Object response) {
+        return text(map(response).get("$ref")).replaceFirst(".*/", "");
+    }
+
+    private String description(Object response) {
+        Map<String, Object> definition = resolved(response);
+        Map<String, Object> headers = map(definition.get("headers"));
+        return text(definition.get("description"))
+                + (headers.isEmpty() ? "" : " Headers: `" + String.join("`, `", headers.keySet()) + "`.");
+    }
+
+    private void writeCommonResponses() {
+        Map<String, Integer> uses = new TreeMap<>();
+        for (Route route : routes) {
+            for (Object response :
+                    route.responses().values().stream().distinct().toList()) {
+                String name = componentName(response);
+                if (!name.isEmpty() && uses.merge(name, 1, Integer::sum) == MIN_ROUTES_TO_SHARE) {
+                    commonResponses.put(name, description(response));
+                }
+            }
+        }
+        out.append("""
+
+                ## Common responses
+
+                Routes refer to these responses by name. A status under "Errors" is a [problem document](problems/README.md):
+                `Unauthorized` for 401, `RateLimited` for 429, and `Unavailable` or `Problem` for the others.
+                """);
+        tableHeader("response", "description");
+        commonResponses.forEach((name, description) -> row("`" + name + "`", description));
+    }
+
+    private void writeResponseHeaders() {
+        Map<String, String> descriptions = new TreeMap<>();
+        for (Route route : routes) {
+            for (Object response : route.responses().values()) {
+                map(resolved(response).get("headers")).forEach((name, header) -> {
+                    Object description = resolved(header).get("description");
+                    if (map(header).containsKey("$ref") && description != null) {
+                        descriptions.put(name, text(description));
+                    }
+                });
+            }
+        }
+        out.append("\n## Response headers\n");
+        tableHeader("header", "description");
+        descriptions.forEach((name, description) -> row("`" + name + "`", description));
+    }
+
+    private void writeRoute(Route route) {
+        Map<String, Object> operation = route.operation();
+        out.append("\n## ").append(route.heading()).append("\n\n").append(text(operation.get("summary")));
+        out.append(
+                route.method().equals("get") && route.item().containsKey("head") ? " Also supports `HEAD`.\n" : "\n");
         if (operation.containsKey("description")) {
             out.append('\n')
                     .append(operation.get("description").toString().strip())
                     .append('\n');
         }
-        List<Object> parameters = new ArrayList<>(list(item.get("parameters")));
-        parameters.addAll(list(operation.get("parameters")));
-        parameters(parameters);
-        responses(map(operation.get("responses")));
-        examples(method, list(operation.get("x-examples")));
-    }
-
-    private void parameters(List<Object> parameters) {
-        if (parameters.isEmpty()) {
-            return;
-        }
-        out.append("\n| parameter | location | description |\n|---|---|---|\n");
-        for (Object each : parameters) {
-            Map<String, Object> parameter = resolved(each);
-            Map<String, Object> schema = map(parameter.get("schema"));
-            String values = schema.containsKey("enum") ? " One of " + text(schema.get("enum")) + "." : "";
-            out.append("| `").append(text(parameter.get("name"))).append("` | ");
-            out.append(text(parameter.get("in"))).append(" | ");
-            out.append((text(parameter.get("description")) + values).strip()).append(" |\n");
-        }
-    }
-
-    private void responses(Map<String, Object> responses) {
-        Map<String, Set<String>> byMeaning = new LinkedHashMap<>();
-        new TreeMap<>(responses).forEach((status, response) -> {
-            Map<String, Object> found = resolved(response);
-            Set<String> headers = new LinkedHashSet<>(map(found.get("headers")).keySet());
-            String meaning = text(found.get("description"))
-                    + (headers.isEmpty() ? "" : " Headers: `" + String.join("`, `", headers) + "`.");
-            byMeaning.computeIfAbsent(meaning, any -> new LinkedHashSet<>()).add(status);
-        });
-        out.append("\n| status | description |\n|---|---|\n");
-        byMeaning.forEach((meaning, statuses) -> out.append("| ")
-                .append(String.join(", ", statuses))
-                .append(" | ")
-                .append(meaning.equals("A problem document.") ? "A [problem document](problems/README.md)." : meaning)
-                .append(" |\n"));
-    }
-
-    private void examples(String method, List<?> examples) {
-        List<String> lines = new ArrayList<>();
-        for (Object each : examples) {
-            Map<String, Object> example = map(each);
-            String path = text(example.get("path"));
-            if (path.startsWith("/") && !example.containsKey("repeat")) {
-                StringBuilder line = new StringBuilder(method.toUpperCase(Locale.ROOT) + " " + path);
-                map(example.get("headers"))
-                        .forEach((name, value) ->
-                                line.append("  ").append(name).append(": ").append(value));
-                if (example.containsKey("body")) {
-                    line.append("  ").append(text(example.get("body")).replace("\\|", "|"));
-                }
-                line.append("  -> ").append(example.get("status"));
-                line.append(example.containsKey("problem") ? " " + example.get("problem") : "");
-                lines.add(line.toString());
+        List<String> common = new ArrayList<>();
+        List<Parameter> own = new ArrayList<>();
+        for (Parameter parameter : parameters(route)) {
+            if (!parameter.equals(commonParameters.get(parameter.name()))) {
+                own.add(parameter);
+            } else if (!parameter.location().equals("path")) {
+                common.add(parameter.name());
             }
         }
+        if (!common.isEmpty()) {
+            out.append("\n[Common parameters](#common-parameters): `")
+                    .append(String.join("`, `", common))
+                    .append("`.\n");
+        }
+        writeParameters(own);
+        writeResponses(route);
+        writeExamples(route);
+    }
+
+    private void writeResponses(Route route) {
+        Map<String, List<String>> statusesByDescription = new LinkedHashMap<>();
+        List<String> errors = new ArrayList<>();
+        route.responses().forEach((status, response) -> {
+            String name = componentName(response);
+            if (STANDARD_ERRORS.contains(name)) {
+                errors.add(status);
+            } else {
+                String description = commonResponses.containsKey(name)
+                        ? "[`" + name + "`](#common-responses)"
+                        : description(response);
+                statusesByDescription
+                        .computeIfAbsent(description, any -> new ArrayList<>())
+                        .add(status);
+            }
+        });
+        out.append('\n');
+        statusesByDescription.forEach((description, statuses) -> out.append("- ")
+                .append(String.join(", ", statuses))
+                .append(": ")
+                .append(description)
+                .append('\n'));
+        if (!errors.isEmpty()) {
+            out.append("- Errors: ").append(String.join(", ", errors)).append('\n');
+        }
+    }
+
+    private void writeExamples(Route route) {
+        List<String> lines = list(route.operation().get("x-examples")).stream()
+                .map(HttpReference::map)
+                .filter(example -> isInstructive(route, example))
+                .map(example -> route.verb() + " " + exampleLine(example))
+                .toList();
         if (!lines.isEmpty()) {
             out.append("\n```text\n").append(String.join("\n", lines)).append("\n```\n");
         }
+    }
+
+    /** Excludes the examples that only test validation, and those that only repeat the heading. */
+    private static boolean isInstructive(Route route, Map<String, Object> example) {
+        String path = text(example.get("path"));
+        boolean repeatsHeading =
+                path.equals(route.path()) && !example.containsKey("headers") && !example.containsKey("body");
+        return path.startsWith("/")
+                && !example.containsKey("repeat")
+                && !repeatsHeading
+                && !"invalid-parameter".equals(example.get("problem"));
+    }
+
+    private static String exampleLine(Map<String, Object> example) {
+        StringBuilder line = new StringBuilder(text(example.get("path")));
+        map(example.get("headers"))
+                .forEach((name, value) ->
+                        line.append("  ").append(name).append(": ").append(value));
+        if (example.containsKey("body")) {
+            line.append("  ").append(text(example.get("body")).replace("\\|", "|"));
+        }
+        line.append("  -> ").append(example.get("status"));
+        return line + (example.containsKey("problem") ? " " + example.get("problem") : "");
     }
 }

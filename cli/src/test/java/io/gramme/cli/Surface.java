@@ -26,8 +26,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class Surface {
     private static final Path LAUNCHER = Path.of("../dist/src/bin/gramme");
     private static final Path API = Path.of("../node/src/main/resources/io/gramme/node/api/http/openapi.yaml");
-    private static final Path PROBLEMS = Path.of("../docs/reference/problems");
+    private static final Path PROBLEMS = Path.of("../docs/reference/problems/README.md");
     private static final Path ALERTS = Path.of("../docker/helm/gramme/alerts.yaml");
+    private static final Pattern PROBLEM = Pattern.compile("(?m)^### (.+)$");
     private static final Pattern ALERT = Pattern.compile("(?m)^ *- alert: (\\w+)");
     private static final Pattern VARIABLE = Pattern.compile("\\b(GRAMME_[A-Z]+_?[A-Z]+|NO_COLOR|JAVA_HOME)\\b");
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\|");
@@ -83,11 +84,7 @@ final class Surface {
     /** Routes with what they take and answer, and the types of problems. */
     static Set<String> http() throws IOException {
         Set<String> found = HttpSurface.of(Files.readString(API));
-        try (var pages = Files.list(PROBLEMS)) {
-            pages.map(page -> page.getFileName().toString().replace(".md", ""))
-                    .filter(type -> !type.equals("README"))
-                    .forEach(type -> found.add("problem " + type));
-        }
+        PROBLEM.matcher(Files.readString(PROBLEMS)).results().forEach(type -> found.add("problem " + type.group(1)));
         return found;
     }
 

@@ -18,7 +18,7 @@ public final class ConfigReference {
             | environment | `GRAMME_REPLICATION_N=3` |
             | flag | `--replication.n 3` or `--replication.n=3` |
 
-            Durations, sizes and booleans accept the [common notations](units.md), such as `2 h`, `64KB` and `Yes`.
+            Durations, sizes and booleans accept the [common notations](limits.md#durations-sizes-and-booleans), such as `2 h`, `64KB` and `Yes`.
             Keywords are case-insensitive. In environment variables and flags, lists are separated by commas.
 
             A node does not start if its configuration is invalid or has an unknown key. It reports all errors together,

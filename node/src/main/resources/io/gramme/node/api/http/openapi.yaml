@@ -36,8 +36,8 @@ info:
     `Server-Timing` header breaks down the latency by replica. Nodes that export traces honour `traceparent` (W3C Trace
     Context).
 
-    Every error response is a problem document (RFC 9457). Its `type` ends in the name of a page under
-    docs/reference/problems, and its `outcome` states whether a write may have been applied.
+    Every error response is a problem document (RFC 9457). Its `type` ends in the name of a section of
+    `docs/reference/problems/README.md`, and its `outcome` states whether a write may have been applied.
 
     Reads on the data port return `Cache-Control: no-cache`, so a cache may store them but must revalidate with
     `If-None-Match` each time. Change feeds and reads on the admin port return `no-store`. `OPTIONS` returns `Allow`, and for
@@ -242,9 +242,9 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/sibling"
         - $ref: "#/components/parameters/consistent"
-        - {name: Accept, in: header, schema: {type: string}}
-        - {name: If-Match, in: header, schema: {type: string}}
-        - {name: If-None-Match, in: header, schema: {type: string}}
+        - {name: Accept, in: header, schema: {type: string}, description: "The acceptable content types. The read fails with 406 if none is available."}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
         - $ref: "#/components/parameters/readAfter"
       responses:
@@ -301,7 +301,7 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/context"
-        - {name: If-Match, in: header, schema: {type: string}}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
       responses:
         "204": {$ref: "#/components/responses/Written"}
         "400": {$ref: "#/components/responses/Problem"}
@@ -438,9 +438,9 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/sibling"
         - $ref: "#/components/parameters/consistent"
-        - {name: Accept, in: header, schema: {type: string}}
-        - {name: If-Match, in: header, schema: {type: string}}
-        - {name: If-None-Match, in: header, schema: {type: string}}
+        - {name: Accept, in: header, schema: {type: string}, description: "The acceptable content types. The read fails with 406 if none is available."}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
         - $ref: "#/components/parameters/readAfter"
       responses:
@@ -494,7 +494,7 @@ paths:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/force"
         - $ref: "#/components/parameters/context"
-        - {name: If-Match, in: header, schema: {type: string}}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
       responses:
         "204": {$ref: "#/components/responses/Written"}
         "400": {$ref: "#/components/responses/Problem"}
@@ -588,7 +588,7 @@ paths:
         - $ref: "#/components/parameters/regions"
         - $ref: "#/components/parameters/timeout"
         - {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
-        - {name: Idempotency-Key, in: header, schema: {type: string}}
+        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the change across retries."}
       requestBody: {$ref: "#/components/requestBodies/Value"}
       responses:
         "201": {description: Stored., headers: {Location: {schema: {type: string}}, ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}}}
@@ -1004,9 +1004,9 @@ paths:
       parameters:
         - $ref: "#/components/parameters/timeout"
         - {name: settle, in: query, schema: {type: boolean}, description: "Rewrites the key, after which no write that had reached only some owners can appear. Needs write permission, and never waits."}
-        - {name: Accept, in: header, schema: {type: string}}
-        - {name: If-Match, in: header, schema: {type: string}}
-        - {name: If-None-Match, in: header, schema: {type: string}}
+        - {name: Accept, in: header, schema: {type: string}, description: "The acceptable content types. The read fails with 406 if none is available."}
+        - {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
       responses:
         "200":
@@ -1195,7 +1195,7 @@ paths:
         released or expires, or after n seconds.
       parameters:
         - $ref: "#/components/parameters/timeout"
-        - {name: If-None-Match, in: header, schema: {type: string}}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
         - $ref: "#/components/parameters/prefer"
       responses:
         "200": {description: The lock is held., headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Version: {$ref: "#/components/headers/Version"}}, content: {application/json: {schema: {$ref: "#/components/schemas/Lock"}}}}
@@ -1497,7 +1497,7 @@ paths:
         addresses, and the responding node's replication lag towards each. A region that is filling or leaving also
         serves this route.
       parameters:
-        - {name: If-None-Match, in: header, schema: {type: string}}
+        - {name: If-None-Match, in: header, schema: {type: string}, description: "The response is 304 if the ETag is unchanged."}
       responses:
         "200": {description: "The epoch, the partitions, their replica sets, and the members with their addresses and states.", content: {application/json: {schema: {$ref: "#/components/schemas/Ring"}}}}
         "304": {description: Unchanged.}

@@ -11,20 +11,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every problem that a node can answer with has its page: docs/reference/problems/TYPE.md, and a row in the README there. */
+/** Checks that the reference describes exactly the problem types that a node can return. */
 class ProblemPagesTest {
-    private static final Path PAGES = Path.of("..", "docs", "reference", "problems");
-    /** What a plan is refused for beyond the ring's own reasons. */
-    private static final Set<String> PLANS =
+    private static final Path PAGE = Path.of("..", "docs", "reference", "problems", "README.md");
+    /** The reasons for refusing a plan that the ring module does not define. */
+    private static final Set<String> PLAN_REFUSALS =
             Set.of("no-ring", "nodes-down", "older-members", "unknown-node", "unknown-region");
 
-    private static final Pattern MADE =
+    private static final Pattern PROBLEM_IN_SOURCE =
             Pattern.compile("(?:Problem\\.of|new Bad)\\(\\s*[A-Za-z_0-9]+,\\s*\"([a-z-]+)\"");
+    private static final Pattern SECTION = Pattern.compile("(?ms)^### ([^\\n]+)\\n(.*?)(?=^#|\\z)");
 
     private static Set<String> types() throws IOException {
         Set<String> types = new TreeSet<>();
@@ -37,11 +39,11 @@ class ProblemPagesTest {
         for (StrongResult.Refusal refusal : StrongResult.Refusal.values()) {
             types.add(refusal.text());
         }
-        types.addAll(PLANS);
+        types.addAll(PLAN_REFUSALS);
         try (Stream<Path> sources = Files.walk(Path.of("src", "main", "java", "io", "gramme", "node", "api", "http"))) {
             for (Path source :
                     sources.filter(path -> path.toString().endsWith(".java")).toList()) {
-                Matcher matcher = MADE.matcher(Files.readString(source));
+                Matcher matcher = PROBLEM_IN_SOURCE.matcher(Files.readString(source));
                 while (matcher.find()) {
                     types.add(matcher.group(1));
                 }
@@ -50,30 +52,22 @@ class ProblemPagesTest {
         return types;
     }
 
-    @Test
-    void everyTypeHasAPageAndEveryPageAType() throws IOException {
-        Set<String> pages = new TreeSet<>();
-        try (Stream<Path> files = Files.list(PAGES)) {
-            files.map(path -> path.getFileName().toString().replace(".md", ""))
-                    .filter(name -> !name.equals("README"))
-                    .forEach(pages::add);
-        }
-        assertThat(types()).hasSizeGreaterThan(25);
-        assertThat(pages)
-                .as("pages in docs/reference/problems, one for each type of problem")
-                .isEqualTo(types());
+    private static List<MatchResult> sections() throws IOException {
+        return SECTION.matcher(Files.readString(PAGE)).results().toList();
     }
 
     @Test
-    void everyPageSaysTheSameThingsAndStandsInTheTable() throws IOException {
-        String table = Files.readString(PAGES.resolve("README.md"));
-        for (String type : types()) {
-            String page = Files.readString(PAGES.resolve(type + ".md"));
-            assertThat(page).startsWith("# " + type + "\n");
-            for (String part : List.of("Cause.", "Effect on your data.", "Remedy.")) {
-                assertThat(page).as(type).contains("**" + part + "**");
-            }
-            assertThat(table).contains("[" + type + "](" + type + ".md)");
-        }
+    void hasOneSectionForEachProblemType() throws IOException {
+        assertThat(types()).hasSizeGreaterThan(25);
+        assertThat(sections()).map(section -> section.group(1)).containsExactlyInAnyOrderElementsOf(types());
+    }
+
+    @Test
+    void everySectionGivesTheStatusTheCauseAndTheRemedy() throws IOException {
+        assertThat(sections())
+                .isNotEmpty()
+                .allSatisfy(section -> assertThat(section.group(2))
+                        .as(section.group(1))
+                        .matches("(?s)\\n\\*\\*[45]\\d\\d[^*]*\\*\\* \\S.+\\*\\*Remedy:\\*\\* \\S.+"));
     }
 }
