@@ -487,6 +487,9 @@
               <excludes>
                 <!-- Boot creates this class from properties, which ReleasedPropertiesTest checks. -->
                 <exclude>io.gramme.spring.boot.GrammeProperties</exclude>
+                <!-- Public only for the CLI. -->
+                <exclude>io.gramme.client.RetryRules</exclude>
+                <exclude>io.gramme.client.RetryRules$Next</exclude>
               </excludes>
               <onlyModified>true</onlyModified>
               <ignoreMissingClasses>true</ignoreMissingClasses>

@@ -20,6 +20,8 @@ public record Call(
         Map<String, String> headers,
         byte[] body,
         @Nullable Key key) {
+    static final String REPEAT = "Gramme-Repeat";
+
     /** The longest timeout that a node accepts. */
     private static final long MOST_MILLIS = 60_000;
 
@@ -44,7 +46,7 @@ public record Call(
     /** Returns a copy with a {@code Gramme-Repeat} header. */
     Call repeated(String mark) {
         Map<String, String> marked = new HashMap<>(headers);
-        marked.put("Gramme-Repeat", mark);
+        marked.put(REPEAT, mark);
         return new Call(method, path, query, marked, body, key);
     }
 

@@ -38,10 +38,11 @@ final class Problems {
 
     /** Like {@link #isAway(RawAnswer)}, for a parsed failure. */
     static boolean isAway(Failure failure) {
-        return failure.outcome() == Outcome.NONE
-                && (failure.type().equals("draining")
-                        || failure.type().equals("starting")
-                        || failure.type().equals(REGION_NOT_SERVING));
+        return failure.outcome() == Outcome.NONE && isNotServing(failure.type());
+    }
+
+    static boolean isNotServing(String type) {
+        return type.equals("draining") || type.equals("starting") || type.equals(REGION_NOT_SERVING);
     }
 
     /**

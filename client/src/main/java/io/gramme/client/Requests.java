@@ -105,7 +105,7 @@ final class Requests {
 
     /** Returns the {@code Gramme-Repeat} for an attempt, now, of a write that was first sent at the given time. */
     String repeatMark(long firstSentNanos) {
-        return wire.nanos() - firstSentNanos > Senders.RETRY_WINDOW.toNanos() ? "late" : "true";
+        return Senders.repeatMark(wire.nanos() - firstSentNanos);
     }
 
     /** Returns a future that completes after a delay, or when the client closes. Completing it cancels the timer. */

@@ -35,6 +35,11 @@ final class Senders {
         }
     }
 
+    /** Returns the {@code Gramme-Repeat} for an attempt that follows a write's first by the given time. */
+    static String repeatMark(long elapsedNanos) {
+        return elapsedNanos > RETRY_WINDOW.toNanos() ? "late" : "true";
+    }
+
     /** Returns a sender, with its next number, for the exclusive use of one patch. */
     Sender take(Key key) {
         return stripes[key.hashCode() & (STRIPES - 1)].take();

@@ -1,12 +1,13 @@
 package io.gramme.client;
 
 import io.gramme.ring.Key;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of one change of a strong key, and what the responses so far prove about it. Single requests and batches
- * share these rules. Used by one thread at a time.
+ * The identity of one change of a strong key, and what the responses so far prove about it. Single requests, batches
+ * and the CLI share these rules. Used by one thread at a time.
  *
  * <ul>
  *   <li>Every attempt has the same request id and, while any attempt may have had an effect, the same {@code since}.
@@ -44,6 +45,21 @@ final class StrongChange {
         this.claim = requestId == null ? null : versions.claim(key, requestId);
         this.since = claim == null ? versions.recent() : claim.since();
         noteOtherCalls();
+    }
+
+    /** @param newId a request id that has never been used */
+    StrongChange(SinceVersions versions, String newId) {
+        this.versions = versions;
+        this.id = newId;
+        this.claim = null;
+        this.since = versions.recent();
+    }
+
+    /** Returns the headers that identify an attempt. */
+    Map<String, String> headers(boolean asRepeat) {
+        return asRepeat
+                ? Map.of("Idempotency-Key", id, "Gramme-Since", Long.toString(since), Call.REPEAT, "true")
+                : Map.of("Idempotency-Key", id, "Gramme-Since", Long.toString(since));
     }
 
     String id() {

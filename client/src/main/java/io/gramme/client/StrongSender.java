@@ -50,11 +50,7 @@ final class StrongSender {
 
     private Call form(boolean isRepeat) {
         Map<String, String> headers = new HashMap<>(call.headers());
-        headers.put("Idempotency-Key", change.id());
-        headers.put("Gramme-Since", Long.toString(change.since()));
-        if (isRepeat) {
-            headers.put("Gramme-Repeat", "true");
-        }
+        headers.putAll(change.headers(isRepeat));
         return new Call(call.method(), call.path(), call.query(), headers, call.body(), call.key());
     }
 }

@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
+import io.gramme.client.RetryRules;
+import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record CliResponse(URI from, int status, Map<String, String> headers, byte[] body) {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
+    private static final int RATE_LIMITED = 429;
     private static final String CERTIFICATE_REQUIRED = "client-certificate-required";
     private static final String NO_MAJORITY = "no-majority";
     private static final String NO_VOTER_MAJORITY = "no-voter-majority";
@@ -58,25 +62,39 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** The problem type of an error response, or an empty string. */
     public String problem() {
-        String address = problemField("type");
-        return address.substring(address.lastIndexOf('/') + 1);
-    }
-
-    /** Whether a failed write had no effect. A server error without an outcome, such as a proxy's, reveals nothing. */
-    boolean isNotApplied() {
-        String outcome = problemField("outcome");
-        return outcome.equals("none") || (outcome.isEmpty() && status < 500);
-    }
-
-    private String problemField(String name) {
         if (isGood()) {
             return "";
         }
         try {
-            return Json.read(body).path(name).asText();
+            String address = Json.read(body).path("type").asText();
+            return address.substring(address.lastIndexOf('/') + 1);
         } catch (IOException | IllegalArgumentException notProblem) {
             return "";
         }
+    }
+
+    /** Whether a retry, possibly on another node, may succeed. */
+    public boolean isRetryable() {
+        return RetryRules.isRetryable(raw());
+    }
+
+    public boolean isRateLimited() {
+        return status == RATE_LIMITED;
+    }
+
+    /** Whether the node rejected a request that another node can serve. */
+    boolean isNotServing() {
+        return !isGood() && RetryRules.isNotServing(problem());
+    }
+
+    /** The pause that the node asks for before a retry, or the given default. */
+    public Duration retryAfter(Duration usual) {
+        String seconds = header("Retry-After");
+        return seconds != null && seconds.matches("[0-9]{1,3}") ? Duration.ofSeconds(Long.parseLong(seconds)) : usual;
+    }
+
+    RawAnswer raw() {
+        return new RawAnswer(status, headers, body);
     }
 
     /** Returns this response if it is successful; otherwise throws its failure. */
@@ -92,14 +110,9 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         return failure(true, false);
     }
 
-    /** The failure of one attempt of a patch. The caller reports the outcome, which depends on all attempts. */
-    CommandFailure attemptFailure() {
-        return failure(false, false);
-    }
-
-    /** The failure of one attempt on a strong key. The caller reports the outcome, which depends on all attempts. */
-    CommandFailure strongFailure() {
-        return failure(false, true);
+    /** The failure of one attempt. The caller reports the outcome, which depends on all attempts. */
+    CommandFailure attemptFailure(boolean strong) {
+        return failure(false, strong);
     }
 
     private CommandFailure failure(boolean withOutcome, boolean strong) {

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognizes merge buckets, and explains why a cluster or a bucket does not serve documents. */
 public final class DocumentSupport {
+    public static final String PATCH_TYPE = "application/vnd.gramme.patch+json";
+
     /** The value of the bucket setting {@code siblings} that makes the bucket's values documents. */
     public static final String MERGE = "merge";
 

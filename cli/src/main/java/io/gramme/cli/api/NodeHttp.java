@@ -23,10 +23,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * A minimal HTTP client with raw paths and headers. A GET is sent to the next address after any failure. Other requests
  * are sent there only if the previous node certainly did not execute them, so they are never executed twice.
  *
- * <p>In a process that sends one request, {@code HttpURLConnection} needs a third of the CPU time of the JDK's newer
- * client or the SDK (docs/adr/0018). Commands that send many requests use the SDK.
+ * <p>The SDK's client routes by the ring and starts more slowly, so only commands that send many requests use it
+ * (docs/adr/0018).
  */
 public final class NodeHttp {
     /** Added to the node's deadline, so that its more informative timeout response arrives first. */
@@ -53,9 +53,6 @@ public final class NodeHttp {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final CliRequest PROBE = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
     private static final byte[] NOTHING = new byte[0];
-
-    /** The problem types with which a node rejects a request that another node can serve. */
-    private static final Set<String> NOT_SERVING = Set.of("draining", "starting", "region-not-serving");
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE = "node=";
@@ -101,6 +98,17 @@ public final class NodeHttp {
         public static CliRequest json(String method, String path, Object document) {
             byte[] body = document.toString().getBytes(StandardCharsets.UTF_8);
             return new CliRequest(method, path, Map.of("Content-Type", "application/json"), body);
+        }
+
+        /** Returns a copy with additional headers. */
+        public CliRequest withHeaders(Map<String, String> added) {
+            Map<String, String> all = new LinkedHashMap<>(headers);
+            all.putAll(added);
+            return new CliRequest(method, path, all, body);
+        }
+
+        boolean isPatch() {
+            return method.equals("PATCH");
         }
 
         /** Whether the request changes nothing, and can therefore be repeated. */
@@ -154,9 +162,9 @@ public final class NodeHttp {
                 continue;
             }
             try {
-                CliResponse answer = ask.method().equals("PATCH") ? patched(base, ask) : sent(base, ask);
+                CliResponse answer = ask.isPatch() ? patched(base, ask) : sent(base, ask);
                 order.responded(base);
-                if (!isNotServing(answer)) {
+                if (!answer.isNotServing()) {
                     order.region().onServed(ask, answer);
                     return answer;
                 }
@@ -203,8 +211,8 @@ public final class NodeHttp {
         return order.region().chosen();
     }
 
-    static boolean isNotServing(CliResponse response) {
-        return NOT_SERVING.contains(response.problem());
+    Duration timeout() {
+        return timeout;
     }
 
     /** The addresses in the order in which to try them, with those that are found to hang last. */

@@ -70,7 +70,7 @@ public final class ClearCommand implements Callable<Integer> {
     public Integer call() {
         Selection selection = Selection.of(target, bounds);
         bounds.given().forEach(ClearCommand::requireNotEmpty);
-        StepSender steps = new StepSender(tool);
+        Steps steps = new Steps(tool);
         ConfirmationPrompt.get(
                 tool,
                 "this permanently deletes " + selection.description() + " from the cluster at " + steps.node(),
@@ -80,7 +80,7 @@ public final class ClearCommand implements Callable<Integer> {
             clear(selection, steps);
         } catch (CommandFailure failure) {
             tool.console().fail(failure);
-            if (!Objects.equals(cursor, givenCursor) || StepSender.isTransient(failure)) {
+            if (!Objects.equals(cursor, givenCursor) || Steps.isTransient(failure)) {
                 reportIncomplete();
             }
             return failure.exitCode();
@@ -102,7 +102,7 @@ public final class ClearCommand implements Callable<Integer> {
         }
     }
 
-    private void clear(Selection selection, StepSender steps) {
+    private void clear(Selection selection, Steps steps) {
         cursor = givenCursor;
         ProgressBar bar = new ProgressBar(tool.console(), "clear " + selection, "keys");
         ShutdownHook interrupted = new ShutdownHook("report-clear", () -> {
@@ -122,7 +122,7 @@ public final class ClearCommand implements Callable<Integer> {
                         steps.send(new CliRequest("POST", "/v1/clear/" + selection.path() + query, Map.of(), null));
                 deleted.addAndGet(step.path("deleted").asLong());
                 hasUnconfirmed |= step.has("unconfirmed");
-                cursor = StepSender.next(step);
+                cursor = Steps.next(step);
                 bar.show(deleted.get(), 0);
             } while (cursor != null);
         }

@@ -44,7 +44,7 @@ public final class CountCommand implements Runnable {
     @Override
     public void run() {
         Selection selection = Selection.of(target, bounds);
-        StepSender steps = new StepSender(tool);
+        Steps steps = new Steps(tool);
         try (ProgressBar bar = new ProgressBar(tool.console(), "count " + selection, "keys")) {
             String cursor = null;
             do {
@@ -54,7 +54,7 @@ public final class CountCommand implements Runnable {
                 keys += step.path("keys").asLong();
                 items += step.path("items").asLong();
                 bytes += step.path("bytes").asLong();
-                cursor = StepSender.next(step);
+                cursor = Steps.next(step);
                 bar.show(keys + items, 0);
             } while (cursor != null);
         }

@@ -7,7 +7,7 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.api.StrongSender;
+import io.gramme.cli.api.Retries;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
@@ -86,7 +86,7 @@ public final class GetCommand implements Callable<Integer> {
         }
         CliRequest ask = new CliRequest("GET", name.valuePath() + query, headers, null);
         if (name.strong()) {
-            return showStrong(StrongSender.read(tool, ask));
+            return showStrong(Retries.strongRead(tool, ask));
         }
         CliResponse answer = name.checked(tool.http().send(tool.bases(), ask));
         tool.console().detail("context " + answer.header("Gramme-Context"));

@@ -11,6 +11,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Console;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.RetryRules;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.client.transport.StoredJson;
@@ -283,7 +284,7 @@ final class ImportWrites {
         URI node = nodes.get((int) (turn.getAndIncrement() % nodes.size()));
         return client.exchange(node, request, timeout)
                 .handle((answer, failure) -> {
-                    boolean mayPass = failure != null || answer.status() >= 503;
+                    boolean mayPass = failure != null || RetryRules.isRetryable(answer);
                     return mayPass && number < TRIES
                             ? later(name, request, number)
                             : given(name, node, request, answer, failure);

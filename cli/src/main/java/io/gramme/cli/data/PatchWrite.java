@@ -5,8 +5,8 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.PatchSender;
 import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.api.Retries;
 import io.gramme.cli.command.AmountConverters;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class PatchWrite {
         WriteOptions write = new WriteOptions();
         write.context = context;
         Map<String, String> headers = write.headers(tool);
-        headers.put("Content-Type", PatchSender.CONTENT_TYPE);
+        headers.put("Content-Type", DocumentSupport.PATCH_TYPE);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("returnbody", returnBody ? "true" : null)
                 .add("w", w)
@@ -77,6 +77,6 @@ final class PatchWrite {
                 .add("timeout", tool.timeout);
         CliRequest request =
                 new CliRequest("PATCH", name.valuePath() + query, headers, patch.getBytes(StandardCharsets.UTF_8));
-        return PatchSender.send(tool.http(), tool.bases(), name, request);
+        return Retries.patch(tool.http(), tool.bases(), name, request);
     }
 }

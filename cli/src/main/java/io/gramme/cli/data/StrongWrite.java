@@ -5,7 +5,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.StrongSender;
+import io.gramme.cli.api.Retries;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -40,7 +40,7 @@ final class StrongWrite {
 
     /** Sends a change with the conditions, and returns the response if it was applied. */
     CliResponse send(CliContext tool, KeyName name, CliRequest change) {
-        Map<String, String> headers = new LinkedHashMap<>(change.headers());
+        Map<String, String> headers = new LinkedHashMap<>();
         if (ifMatch != null) {
             // An unset variable in a script must not turn a conditional write into an unconditional one.
             if (ifMatch.isBlank()) {
@@ -58,8 +58,8 @@ final class StrongWrite {
         if (tool.verbose) {
             headers.put(Timing.ASKS, "1");
         }
-        CliRequest request = new CliRequest(change.method(), change.path(), headers, change.body());
-        CliResponse response = StrongSender.change(tool, request, "gramme get " + name.arguments() + " --settle");
+        String check = "gramme get " + name.arguments() + " --settle";
+        CliResponse response = Retries.strongChange(tool, change.withHeaders(headers), check);
         Timing.tell(tool.console(), response);
         return response.orFail();
     }

@@ -1,9 +1,10 @@
 package io.gramme.cli.local;
 
+import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.PatchSender;
+import io.gramme.cli.api.Retries;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
@@ -64,7 +65,7 @@ final class TourCounter {
                     // However fast the clients are, some increments follow the kill.
                     killed.join();
                 }
-                PatchSender.send(http, nodes, KEY, request()).orFail();
+                Retries.patch(http, nodes, KEY, request()).orFail();
                 if (i == BEFORE_THE_KILL) {
                     underWay.complete(null);
                 }
@@ -77,7 +78,7 @@ final class TourCounter {
     private static CliRequest request() {
         Map<String, String> headers = Map.of(
                 "Content-Type",
-                PatchSender.CONTENT_TYPE,
+                DocumentSupport.PATCH_TYPE,
                 "Idempotency-Key",
                 UUID.randomUUID().toString());
         return new CliRequest("PATCH", KEY.valuePath(), headers, "{\"inc\":{\"\":1}}".getBytes(StandardCharsets.UTF_8));

@@ -10,7 +10,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
-import io.gramme.cli.api.StrongSender;
+import io.gramme.cli.api.Retries;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -54,7 +54,7 @@ public final class LockCommand {
 
     private JsonNode holder(KeyName name) {
         CliRequest read = CliRequest.get(LOCKS + name.path() + new QueryStringBuilder().add("timeout", tool.timeout));
-        CliResponse response = StrongSender.read(tool, read);
+        CliResponse response = Retries.strongRead(tool, read);
         if (response.problem().equals("key-not-found")) {
             throw new CommandFailure(ExitCodes.NOT_FOUND, "the lock " + name + " is not held");
         }
@@ -125,7 +125,7 @@ public final class LockCommand {
         QueryStringBuilder query = new QueryStringBuilder().add("token", token).add("timeout", tool.timeout);
         CliRequest release = new CliRequest("DELETE", LOCKS + name.path() + query, Map.of(), null);
         String show = "gramme lock show " + name.arguments();
-        CliResponse response = StrongSender.change(tool, release, show);
+        CliResponse response = Retries.strongChange(tool, release, show);
         if (response.problem().equals("lock-lost")) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT, "nothing was changed: the lock " + name + " is no longer " + lease, show);

@@ -73,7 +73,6 @@ class CommandRegionIT {
         refuse(0, "PATCH /v1/kv/b/k", "quorum-failed");
         CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[] {1});
 
-        assertThat(PatchSender.send(http, bases, KeyName.of("b/k"), patch).from())
-                .isEqualTo(bases.get(2));
+        assertThat(Retries.patch(http, bases, KeyName.of("b/k"), patch).from()).isEqualTo(bases.get(2));
     }
 }

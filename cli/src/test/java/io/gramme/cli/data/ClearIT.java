@@ -153,7 +153,7 @@ class ClearIT {
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.out()).isEmpty();
         assertThat(ran.err()).contains("at least 5 deleted").endsWith("--cursor " + cursor + "\n");
-        assertThat(steps(node)).hasSize(1 + StepSender.MAX_ATTEMPTS);
+        assertThat(steps(node)).hasSize(1 + Steps.MAX_ATTEMPTS);
 
         node.requests.clear();
         node.on(CLEAR, 200, Map.of(), COMPLETE);

@@ -275,6 +275,6 @@ class ItemsIT {
         node.requests.clear();
         node.on(PROBE, 409, Map.of(), LOWER_LEVEL).afterwards(PROBE, status, atOnce, "{}");
         assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(requests(PROBE)).hasSize(1 + StepSender.MAX_ATTEMPTS);
+        assertThat(requests(PROBE)).hasSize(1 + Steps.MAX_ATTEMPTS);
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retries of a patch, and the exit codes that report its outcome. */
-class PatchSenderIT {
+class PatchRetriesIT {
     private static final String PATCH = "PATCH /v1/kv/b/k";
 
     private FakeNode first;
@@ -78,6 +78,8 @@ class PatchSenderIT {
         "504 unknown, 409 none, 6, 2",
         "503 none,    409 none, 4, 2",
         "504 none,    504 none, 5, 3",
+        "429 none,    429 none, 1, 3",
+        "500 unknown, 503 none, 6, 1",
         "400 none,    503 none, 1, 1"
     })
     void exitsWithSixExactlyIfAnAttemptMayHaveBeenApplied(String atFirst, String atSecond, int code, int attempts) {
@@ -92,12 +94,11 @@ class PatchSenderIT {
     @Test
     void doesNotRepeatAfterTheRetryWindow() {
         fail(first, "504 unknown");
-        PatchSender sender = new PatchSender(
-                new NodeHttp(Duration.ofMinutes(1)),
-                List.of(URI.create("http://" + first.address())),
-                new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[0]),
-                Duration.ZERO);
-        assertThatThrownBy(() -> sender.send(KeyName.of("b/k"))).hasMessageContaining("the outcome is unknown");
+        NodeHttp http = new NodeHttp(Duration.ofMinutes(1));
+        List<URI> bases = List.of(URI.create("http://" + first.address()));
+        CliRequest patch = new CliRequest("PATCH", "/v1/kv/b/k", Map.of(), new byte[0]);
+        assertThatThrownBy(() -> Retries.patch(http, bases, KeyName.of("b/k"), patch, Duration.ZERO))
+                .hasMessageContaining("the outcome is unknown");
         assertThat(keys(first)).hasSize(1);
     }
 }

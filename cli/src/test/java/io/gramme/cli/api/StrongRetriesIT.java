@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The retries of a change to a strong key: it is applied at most once, and its outcome is reported honestly. */
-class StrongSenderIT {
+class StrongRetriesIT {
     private static final String ADD = "POST /v1/strong/b/k";
     private static final Map<String, String> VERSION = Map.of("Gramme-Version", "77");
 
@@ -68,6 +68,7 @@ class StrongSenderIT {
         "504, quorum-timeout, none, -",
         "503, draining, unknown, true",
         "503, draining, none, -",
+        "429, rate-limited, none, -",
         "502, bad-gateway, , true"
     })
     void marksARepeatUnlessTheEarlierOutcomeWasNone(int status, String type, String outcome, String repeat) {
@@ -83,6 +84,7 @@ class StrongSenderIT {
     @CsvSource({
         "412, precondition-failed, none, 4",
         "409, not-a-number, none, 4",
+        "409, conflict, unknown, 6",
         "409, too-late, unknown, 6",
         "409, too-late, none, 6",
         "409, strong-disabled, none, 6",
@@ -125,13 +127,22 @@ class StrongSenderIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"504, quorum-timeout, 3", "503, draining, 4", "409, too-late, 9"})
+    @CsvSource({"504, quorum-timeout, 3", "503, draining, 4", "409, too-late, 33"})
     void givesUpAndReportsThatNothingWasChanged(int status, String type, int attempts) {
         first.on(ADD, status, VERSION, problem(type, "none"));
         second.on(ADD, status, VERSION, problem(type, "none"));
         Ran ran = add();
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.err()).contains("nothing was changed: " + type);
+        assertThat(sent("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 3", "600, 2"})
+    void waitsForARateLimitOnlyIfItEndsWithinTheTimeout(String retryAfter, int attempts) {
+        first.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
+        second.on(ADD, 429, Map.of("Retry-After", retryAfter), problem("rate-limited", "none"));
+        assertThat(add()).isEqualTo(new Ran(ExitCodes.ERROR, "", "gramme: rate-limited: failed (429)\n"));
         assertThat(sent("Gramme-Repeat")).hasSize(attempts).containsOnly("-");
     }
 

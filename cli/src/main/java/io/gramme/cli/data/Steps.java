@@ -14,6 +14,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Sends the steps of a clear or a count. Any node can perform any step, and a step can be repeated, so a step that
  * fails is sent to another node: an endpoint, or a member of the ring.
  */
-final class StepSender {
+final class Steps {
     static final int MAX_ATTEMPTS = 6;
-    static final int RATE_LIMITED = 429;
 
     private static final CliRequest RING = CliRequest.get("/v1/ring");
     private static final int MAX_OTHER_NODES = 8;
@@ -37,7 +39,7 @@ final class StepSender {
     private boolean retried;
 
     /** Connects to the first endpoint that responds. */
-    StepSender(CliContext tool) {
+    Steps(CliContext tool) {
         this.tool = tool;
         this.http = tool.http(Listing.TIMEOUT);
         CliResponse response = tool.http().send(tool.bases(), RING).orFail();
@@ -65,22 +67,40 @@ final class StepSender {
 
     /** Returns the step's result, or throws the failure of the last attempt. */
     JsonNode send(CliRequest step) {
+        CliResponse response = repeat(() -> http.send(node, step), CliResponse::isRetryable, failure -> {
+            retried = true;
+            switchNode();
+            tool.console().note("retrying at " + node + " after: " + failure.getMessage());
+        });
+        return CollectionSupport.require(response).orFail().json();
+    }
+
+    /**
+     * Repeats an idempotent request with growing pauses, and returns its last response.
+     *
+     * @param beforeRetry receives each failure that is retried, unless it is a rate limit
+     */
+    static CliResponse repeat(
+            Supplier<CliResponse> send, Predicate<CliResponse> needsRetry, Consumer<CommandFailure> beforeRetry) {
         for (int attempt = 1; ; attempt++) {
-            CliResponse response = null;
+            Duration pause = Duration.ofMillis(FIRST_PAUSE_MILLIS << (attempt - 1));
+            CommandFailure failure;
             try {
-                response = http.send(node, step);
-                return CollectionSupport.require(response).orFail().json();
-            } catch (CommandFailure failure) {
-                boolean rateLimited = response != null && response.status() == RATE_LIMITED;
-                if (attempt == MAX_ATTEMPTS || !(rateLimited || isTransient(failure))) {
-                    throw failure;
+                CliResponse response = send.get();
+                if (attempt == MAX_ATTEMPTS || !needsRetry.test(response)) {
+                    return response;
                 }
-                Await.pause(pause(attempt, response));
-                if (!rateLimited) {
-                    retried = true;
-                    switchNode();
-                    tool.console().note("retrying at " + node + " after: " + failure.getMessage());
+                pause = response.retryAfter(pause);
+                failure = response.isRateLimited() ? null : response.failure();
+            } catch (CommandFailure noResponse) {
+                if (attempt == MAX_ATTEMPTS || !isTransient(noResponse)) {
+                    throw noResponse;
                 }
+                failure = noResponse;
+            }
+            Await.pause(pause);
+            if (failure != null) {
+                beforeRetry.accept(failure);
             }
         }
     }
@@ -88,14 +108,6 @@ final class StepSender {
     /** Whether the same request may succeed later. */
     static boolean isTransient(CommandFailure failure) {
         return failure.exitCode() == ExitCodes.UNAVAILABLE || failure.exitCode() == ExitCodes.TIMEOUT;
-    }
-
-    /** The time to wait after a failed attempt, counted from 1. */
-    static Duration pause(int attempt, @Nullable CliResponse response) {
-        String seconds = response == null ? null : response.header("Retry-After");
-        return seconds != null && seconds.matches("[0-9]{1,3}")
-                ? Duration.ofSeconds(Long.parseLong(seconds))
-                : Duration.ofMillis(FIRST_PAUSE_MILLIS << (attempt - 1));
     }
 
     /** Moves to the next node that responds, or stays if there is none. */

@@ -1,0 +1,179 @@
+package io.gramme.cli.api;
+
+import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
+import io.gramme.client.RetryRules;
+import io.gramme.client.RetryRules.Next;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a patch, or a request for a strong key or a lock, to one endpoint after another. The SDK's {@link RetryRules}
+ * decide which failure is retried, which headers an attempt has and what the outcome is. A failed change has exit code
+ * 6 exactly if it may have been applied. One instance serves one request.
+ */
+public final class Retries {
+    /** The most attempts that may fail slowly. Unreachable, starting and drained nodes do not count. */
+    private static final int MAX_FAILURES = 3;
+
+    /** Nodes recognize a repeated patch within 60 s of its first attempt; the rest is for connecting. */
+    private static final Duration PATCH_WINDOW = Duration.ofSeconds(40);
+
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    private final NodeHttp http;
+    private final List<URI> nodes;
+    private final CliRequest request;
+    private final RetryRules rules;
+    private final long startNanos;
+    private int failures;
+    private @Nullable URI firstServing;
+    /** The response to the last attempt that reached a node, if it got one. */
+    private @Nullable CliResponse response;
+
+    private @Nullable CommandFailure failure;
+
+    private Retries(NodeHttp http, List<URI> bases, CliRequest request, RetryRules rules) {
+        this.http = http;
+        this.nodes = http.responsiveFirst(bases);
+        this.request = request;
+        this.rules = rules;
+        this.startNanos = System.nanoTime();
+    }
+
+    /** Returns the response to a read, which may be a refusal such as 404. */
+    public static CliResponse strongRead(CliContext tool, CliRequest request) {
+        Retries retries = new Retries(tool.http(), tool.bases(), request, RetryRules.forRead());
+        return StrongSupport.require(retries.send(null, "the read", null));
+    }
+
+    /**
+     * Returns the response to a change, which is a success or a definite refusal.
+     *
+     * @param check the command that shows the result if the outcome is unknown
+     */
+    public static CliResponse strongChange(CliContext tool, CliRequest request, String check) {
+        RetryRules rules = RetryRules.forStrongChange(UUID.randomUUID().toString(), System.currentTimeMillis());
+        return StrongSupport.require(new Retries(tool.http(), tool.bases(), request, rules)
+                .send(null, "the change", "before you repeat it, check the result with " + check));
+    }
+
+    /** Returns the response to a patch with an {@code Idempotency-Key}, which is a success or a definite refusal. */
+    public static CliResponse patch(NodeHttp http, List<URI> bases, KeyName name, CliRequest request) {
+        return patch(http, bases, name, request, PATCH_WINDOW);
+    }
+
+    static CliResponse patch(NodeHttp http, List<URI> bases, KeyName name, CliRequest request, Duration window) {
+        String remedy = "running the command again may apply it twice; first check with gramme get " + name.arguments();
+        return new Retries(http, bases, request, RetryRules.forPatch()).send(window, "the patch", remedy);
+    }
+
+    /**
+     * @param window how long nodes recognize a repeat of the request, or {@code null} if there is no limit
+     * @param remedy the next step after an unknown outcome
+     */
+    private CliResponse send(@Nullable Duration window, String subject, @Nullable String remedy) {
+        for (int i = 0; i < nodes.size() + MAX_FAILURES - 1 && failures < MAX_FAILURES; i++) {
+            if (i >= nodes.size() && failure != null && !pause()) {
+                break;
+            }
+            boolean tooLate = window != null && rules.mayHaveBeenApplied() && elapsedNanos() >= window.toNanos();
+            if (tooLate || attempt(nodes.get(i % nodes.size())) == Next.STOP) {
+                break;
+            }
+        }
+        if (response != null && (response.status() < 300 || isDefiniteRefusal(response))) {
+            return response;
+        }
+        throw failure(subject, remedy);
+    }
+
+    /** Waits before returning to an endpoint. Returns false at once if a rate limit outlasts the command's timeout. */
+    private boolean pause() {
+        Duration asked =
+                response != null && response.isRateLimited() ? response.retryAfter(Duration.ZERO) : Duration.ZERO;
+        if (asked.compareTo(http.timeout()) > 0) {
+            return false;
+        }
+        Await.pause(PAUSE.plus(asked));
+        return true;
+    }
+
+    private Next attempt(URI node) {
+        if (request.isPatch() && firstServing != null && !firstServing.equals(node)) {
+            // A retry stays in the region of the first node that responded, whose failure may not have named it.
+            http.region(List.of(firstServing, node));
+        }
+        try {
+            Next next;
+            do {
+                next = onResponse(node, http.send(node, request.withHeaders(rules.headers(elapsedNanos()))));
+            } while (next == Next.RESTART);
+            return next;
+        } catch (NodeHttp.NoNodeReachable notSent) {
+            return Next.RETRY;
+        } catch (CommandFailure failed) {
+            if (failed.exitCode() == ExitCodes.USAGE) {
+                throw failed;
+            }
+            // NodeHttp uses this code for every failure after it has sent a change.
+            if (failed.exitCode() == ExitCodes.TIMEOUT) {
+                rules.onResponseLost();
+            }
+            response = null;
+            failure = failed;
+            failures++;
+            return Next.RETRY;
+        }
+    }
+
+    private Next onResponse(URI node, CliResponse received) {
+        Next next = rules.onResponse(node, received.raw());
+        response = received;
+        failure = received.status() < 300 ? null : received.attemptFailure(!request.isPatch());
+        if (next == Next.RETRY && !received.isNotServing()) {
+            firstServing = firstServing == null ? node : firstServing;
+            failures++;
+        }
+        return next;
+    }
+
+    private long elapsedNanos() {
+        return System.nanoTime() - startNanos;
+    }
+
+    private boolean isDefiniteRefusal(CliResponse refusal) {
+        return refusal.status() < 500
+                && !rules.mayHaveBeenApplied()
+                && !refusal.problem().equals("too-late");
+    }
+
+    private CommandFailure failure(String subject, @Nullable String remedy) {
+        CommandFailure last = failure;
+        if (last == null) {
+            return new NodeHttp.NoNodeReachable(
+                    nodes.stream().map(NodeHttp::trimmed).collect(Collectors.joining(", ")));
+        }
+        if (request.isSafe()) {
+            return last;
+        }
+        if (rules.mayHaveBeenApplied()) {
+            return new CommandFailure(
+                    ExitCodes.TIMEOUT,
+                    "the outcome is unknown: " + subject + " may have been applied, or may still be\n  "
+                            + last.getMessage(),
+                    remedy);
+        }
+        // These codes would suggest an unknown outcome or a failed condition.
+        boolean misleading = last.exitCode() == ExitCodes.TIMEOUT || last.exitCode() == ExitCodes.CONFLICT;
+        return new CommandFailure(
+                misleading ? ExitCodes.UNAVAILABLE : last.exitCode(),
+                "nothing was changed: " + last.getMessage(),
+                last.next());
+    }
+}
