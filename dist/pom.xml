@@ -14,6 +14,8 @@
   <properties>
     <gramme.home>${project.build.directory}/gramme</gramme.home>
     <gramme.archive>true</gramme.archive>
+    <!-- The launcher sets this to none, because only a distribution that is passed on needs the libraries' licences. -->
+    <gramme.licenses.phase>package</gramme.licenses.phase>
   </properties>
 
   <dependencies>
@@ -29,6 +31,8 @@
   </dependencies>
 
   <build>
+    <!-- Also with -Dquick: this module compiles nothing, and scripts expect one path. -->
+    <directory>${project.basedir}/target</directory>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -50,7 +54,7 @@
           <execution>
             <!-- Extracts the licence files from the libraries' jars. -->
             <id>licenses</id>
-            <phase>package</phase>
+            <phase>${gramme.licenses.phase}</phase>
             <goals>
               <goal>unpack-dependencies</goal>
             </goals>
@@ -75,7 +79,7 @@
         <executions>
           <execution>
             <id>third-party</id>
-            <phase>package</phase>
+            <phase>${gramme.licenses.phase}</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
@@ -134,7 +138,7 @@
             <configuration>
               <target xmlns:if="ant:if">
                 <delete includeemptydirs="true">
-                  <fileset dir="${gramme.home}/licenses">
+                  <fileset dir="${gramme.home}/licenses" erroronmissingdir="false">
                     <or>
                       <filename name="done/**"/>
                       <and>

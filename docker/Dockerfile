@@ -12,7 +12,7 @@ ARG COMMIT=unknown
 RUN --mount=type=cache,target=/root/.m2/repository \
     --mount=type=secret,id=maven,target=/root/.m2/settings.xml \
     ./mvnw -B -ntp -q -pl dist -am package -Dgramme.home=/opt/gramme -Dgramme.archive=false -Dgramme.commit=${COMMIT} \
-      -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcheckstyle.skip=true -Dforbiddenapis.skip=true -Derrorprone.skip
+      -Dmaven.test.skip=true -Dquick
 
 FROM ${JRE}
 RUN echo 'gramme:x:10001:10001:Gramme:/home/gramme:/bin/sh' >>/etc/passwd \
