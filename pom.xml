@@ -16,9 +16,9 @@
   </licenses>
 
   <!-- Allowed module dependencies: cli -> client -> ring (node in tests); node -> ring, gossip; chaos -> node, client,
-       ring, gossip; bench -> node, client; testkit -> node, client; examples -> client (testkit in tests);
+       ring, gossip; testkit -> node, client; bench and chaos/system -> testkit; examples -> client (testkit in tests);
        client/spring-boot-starter and client/kafka-connect -> client. dist has no code and assembles the node and cli
-       jars. docker and chaos/system have only tests and depend on node and testkit respectively.
+       jars. docker has only tests and depends on node.
        build has no code and checks sizes and names in all sources. -->
   <modules>
     <module>common</module>
@@ -94,7 +94,6 @@
     <jna.version>5.19.1</jna.version>
     <helm.version>0.0.21</helm.version>
     <kubernetes.version>7.9.0</kubernetes.version>
-    <jmh.version>1.37</jmh.version>
     <ycsb.version>0.17.0</ycsb.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -320,16 +319,6 @@
         <groupId>io.fabric8</groupId>
         <artifactId>openshift-model-monitoring</artifactId>
         <version>${kubernetes.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-generator-annprocess</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -573,6 +562,9 @@
         <version>3.11.0</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>${palantir.version}</version>
             </palantirJavaFormat>
@@ -644,6 +636,7 @@
             <exclude>io/gramme/testkit/**</exclude>
             <exclude>io/gramme/examples/**</exclude>
             <exclude>io/gramme/bench/**</exclude>
+            <exclude>io/gramme/chaos/system/**</exclude>
           </excludes>
         </configuration>
         <executions>

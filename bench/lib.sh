@@ -1,14 +1,16 @@
+# shellcheck shell=bash
 # Shared by the benchmark scripts: paths, the machine description, and starting and stopping the measured systems.
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 work=${WORK:-$root/bench/target/run}
 gramme=$root/gramme
+classes=$root/bench/target/quick/classes
 port=${PORT:-7070} # the local cluster and the other stores use the 400 ports from this one
 
 # Compiles the benchmarks and prints their class path.
 bench_classpath() {
-  (cd "$root" && ./mvnw -q test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/bench.cp \
-    -Dspotless.check.skip -Dcheckstyle.skip -DskipTests >&2) || return
-  printf '%s:%s' "$root/bench/target/classes" "$(cat "$root/bench/target/bench.cp")"
+  (cd "$root" && ./mvnw -q -Dquick test-compile dependency:build-classpath -pl bench -am -Dmdep.outputFile=target/quick/classpath >&2) ||
+    return
+  printf '%s:%s' "$classes" "$(cat "$root/bench/target/quick/classpath")"
 }
 
 machine() {
@@ -17,7 +19,7 @@ machine() {
   echo "commit $(git -C "$root" rev-parse --short HEAD), $(nproc) cores ($cpu), $(($(sed -n 's/^MemTotal: *\([0-9]*\).*/\1/p' /proc/meminfo) / 1048576)) GiB, $(uname -sr), $(java -version 2>&1 | head -n 1), load average $(cut -d' ' -f1-3 /proc/loadavg)"
 }
 
-# JVM options for the Gramme and skeleton nodes. Cassandra's nodes get the same heap size.
+# JVM options for Gramme's nodes. Cassandra's nodes get the same heap size.
 node_opts=${NODE_OPTS:--Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20}
 
 start_gramme() { # NODES: starts a fresh local cluster
@@ -54,24 +56,6 @@ stop_gramme_tls() {
     [ -d "$work/tls/$i" ] && GRAMME_DIR=$work/tls/$i "$gramme" node stop >&2 || true
   done
   rm -rf "$work/tls"
-}
-
-start_skeleton() { # class path
-  mkdir -p "$work/skeleton"
-  for i in 0 1 2; do
-    # shellcheck disable=SC2086 # several options
-    setsid java $node_opts -cp "$1" io.gramme.bench.yardstick.Skeleton $i "$work/skeleton" \
-      >"$work/skeleton/$i.out" 2>&1 </dev/null &
-    echo $! >"$work/skeleton/$i.pid"
-  done
-  sleep 4 # the skeleton connects to its peers once, two seconds after its start
-}
-
-stop_skeleton() {
-  for pid in "$work"/skeleton/*.pid; do
-    [ -f "$pid" ] && kill "$(cat "$pid")" 2>/dev/null || true
-  done
-  rm -rf "$work/skeleton"
 }
 
 need() { # program, conda-forge package: exits with instructions if the program is not on the PATH
@@ -126,7 +110,7 @@ fetch_driver() { # another store: downloads its client library once
 # Starts member 1, 2 or 3 on its existing data, if any. etcd keeps every overwritten value until it is compacted, which by default
 # is never.
 start_etcd_member() {
-  local i members= server=$work/etcd/n$1 client=http://127.0.0.1:$((port + 310 + $1)) peer=http://127.0.0.1:$((port + 320 + $1))
+  local i members='' server=$work/etcd/n$1 client=http://127.0.0.1:$((port + 310 + $1)) peer=http://127.0.0.1:$((port + 320 + $1))
   for i in 1 2 3; do members+=${members:+,}n$i=http://127.0.0.1:$((port + 320 + i)); done
   mkdir -p "$server"
   setsid etcd --name "n$1" --data-dir "$server/data" --listen-client-urls "$client" --advertise-client-urls "$client" \

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>gramme-bench</artifactId>
   <name>Gramme bench</name>
-  <description>Benchmarks: JMH, YCSB bindings and side-by-side comparisons with other stores. Not shipped.</description>
+  <description>Benchmarks: YCSB bindings and side-by-side comparisons with other stores. Not shipped.</description>
 
   <dependencies>
     <dependency>
@@ -20,55 +20,19 @@
       <artifactId>gramme-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>site.ycsb</groupId>
       <artifactId>core</artifactId>
       <version>${ycsb.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-generator-annprocess</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <!-- The scenes of bench/scale are test sources, because they use the fixtures of testkit's tests. -->
-    <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <!-- Adds JMH's generator to the checkers on the parent's annotation processor path. -->
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -15,25 +15,25 @@
     <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.gramme</groupId>
       <artifactId>gramme-testkit</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Only the client. The broker and the Connect worker are in chaos/kafka/pom.xml. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
     </dependency>
   </dependencies>
 </project>

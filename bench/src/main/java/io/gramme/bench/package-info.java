@@ -1,4 +1,4 @@
-/** Benchmarks: JMH, YCSB bindings and side-by-side comparisons with other stores. Not shipped. */
+/** Benchmarks: YCSB bindings and side-by-side comparisons with other stores. Not shipped. */
 @NullMarked
 package io.gramme.bench;
 

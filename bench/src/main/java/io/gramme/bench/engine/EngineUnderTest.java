@@ -1,5 +1,6 @@
 package io.gramme.bench.engine;
 
+import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.base.runtime.nio.NioFiles;
@@ -36,7 +37,6 @@ final class EngineUnderTest implements AutoCloseable {
     final Engine engine;
     final int shards;
     final List<ThreadExecutor> loops = new ArrayList<>();
-    final BackgroundWorkCounter backgroundDone = new BackgroundWorkCounter();
     private final ThreadExecutor writer = executor("log-writer");
     private final ThreadExecutor background = executor("background");
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -46,11 +46,7 @@ final class EngineUnderTest implements AutoCloseable {
     });
 
     EngineUnderTest(Path directory, int shards) throws IOException {
-        this(directory, settings(shards));
-    }
-
-    EngineUnderTest(Path directory, EngineSettings settings) throws IOException {
-        this.shards = settings.shards();
+        this.shards = shards;
         NioFiles files = new NioFiles(directory);
         List<SerialExecutor> shardLoops = new ArrayList<>();
         for (int i = 0; i < shards; i++) {
@@ -74,14 +70,9 @@ final class EngineUnderTest implements AutoCloseable {
                     cause.printStackTrace();
                     Runtime.getRuntime().halt(1);
                 },
-                new EngineMeter(new SystemClock(), () -> backgroundDone),
+                new EngineMeter(new SystemClock(), () -> StorageMetrics.NONE),
                 Runnable::run);
-        engine = Engine.open(settings, ports);
-    }
-
-    /** Returns the settings that a production node uses. */
-    static EngineSettings settings(int shards) {
-        return EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards);
+        engine = Engine.open(EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards), ports);
     }
 
     private static ThreadExecutor executor(String name) {

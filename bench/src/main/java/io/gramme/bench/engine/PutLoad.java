@@ -5,26 +5,18 @@ import io.gramme.node.store.storage.Space;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.LongUnaryOperator;
 import org.HdrHistogram.Histogram;
 
 /** A closed loop of durable puts: each acknowledgement triggers the next put, so the number in flight is constant. */
 final class PutLoad {
     private final EngineUnderTest node;
     private final int valueBytes;
-    private final LongUnaryOperator keyNumber;
     private final CountDownLatch done;
     private final Histogram latency = new Histogram(3);
 
     PutLoad(EngineUnderTest node, int valueBytes) {
-        this(node, valueBytes, LongUnaryOperator.identity());
-    }
-
-    /** @param keyNumber maps the number of a put to the number of its key */
-    PutLoad(EngineUnderTest node, int valueBytes, LongUnaryOperator keyNumber) {
         this.node = node;
         this.valueBytes = valueBytes;
-        this.keyNumber = keyNumber;
         this.done = new CountDownLatch(node.shards);
     }
 
@@ -70,7 +62,7 @@ final class PutLoad {
         }
 
         private Key nextKey() {
-            return EngineUnderTest.key(keyNumber.applyAsLong(next++));
+            return EngineUnderTest.key(next++);
         }
 
         private void send() {

@@ -17,10 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * What writing and deleting many keys leaves on the disks of three whole nodes, step by step. As a program it prints the
- * table: {@code ./chaos/run residue [KEYS VALUE_BYTES]}.
- */
+/** Measures, step by step, the data that writing and deleting many keys leaves on the disks of three simulated nodes. */
 final class PurgeResidue {
     private static final int AT_ONCE = 256;
     private static final int FEW = 64;
@@ -166,37 +163,5 @@ final class PurgeResidue {
             }
         }
         return bytes;
-    }
-
-    public static void main(String[] args) throws Exception {
-        boolean right = args.length == 0
-                || (args.length == 2 && args[0].matches("[1-9][0-9]{0,8}") && args[1].matches("[1-9][0-9]{0,6}"));
-        if (!right) {
-            System.err.println("usage: ./chaos/run residue [KEYS VALUE_BYTES]; without them 1000000 keys of 100 bytes");
-            System.exit(2);
-        }
-        int keys = args.length > 0 ? Integer.parseInt(args[0]) : 1_000_000;
-        int valueBytes = args.length > 1 ? Integer.parseInt(args[1]) : 100;
-        List<Left> steps = new PurgeResidue(keys, valueBytes).run();
-        List<String> names =
-                List.of("after a few", "after the puts", "after the deletes", "after the purge", "at the end");
-        System.out.println("three nodes, " + keys + " keys of " + valueBytes + " bytes; sums of all nodes");
-        for (int i = 0; i < names.size(); i++) {
-            Left left = steps.get(i);
-            System.out.printf(
-                    "%-18s live keys %9d  ledger %9d  log %7.1f MiB  index %7.2f MiB, %9d entries  trees %5.2f MiB  heap %7.1f MiB%n",
-                    names.get(i),
-                    left.live(),
-                    left.ledger(),
-                    mebi(left.log()),
-                    mebi(left.index()),
-                    left.entries(),
-                    mebi(left.trees()),
-                    mebi(left.heap()));
-        }
-    }
-
-    private static double mebi(long bytes) {
-        return bytes / 1_048_576.0;
     }
 }

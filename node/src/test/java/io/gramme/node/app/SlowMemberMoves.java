@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 
 /**
  * A simulated cluster that changes its ring while one member needs 1.2 s for every round trip, and counts the messages
- * between nodes. {@code ./chaos/run large-moves [NODES]} runs it.
+ * between nodes.
  */
-public final class SlowMemberMoves {
+final class SlowMemberMoves {
     private static final Duration ONE_WAY = Duration.ofMillis(600);
     private static final int KEYS = 300;
 
@@ -65,14 +65,6 @@ public final class SlowMemberMoves {
         keys().forEach(key -> RingMoves.put(cluster, first(), key, "value", 3));
     }
 
-    public static void main(String[] arguments) throws IOException {
-        SlowMemberMoves scene = new SlowMemberMoves(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100, 256);
-        System.out.println("no move:     " + scene.measure(() -> scene.cluster.run(Duration.ofSeconds(20))));
-        System.out.println("join:        " + scene.join());
-        System.out.println("replacement: " + scene.replace());
-        System.out.println("stalled:     " + scene.stall(Duration.ofSeconds(120)));
-    }
-
     private static List<Key> keys() {
         return IntStream.range(0, KEYS).mapToObj(i -> Key.of("b", "key" + i)).toList();
     }
@@ -101,6 +93,10 @@ public final class SlowMemberMoves {
         return node;
     }
 
+    Traffic idle(Duration duration) {
+        return measure(() -> cluster.run(duration));
+    }
+
     Traffic join() throws IOException {
         return move(RingMoves.join(newcomer()), Set.of());
     }
@@ -119,7 +115,7 @@ public final class SlowMemberMoves {
         nodes.remove(node);
         node.kill();
         RingMoves.commit(cluster, first(), RingMoves.join(node));
-        return measure(() -> cluster.run(duration));
+        return idle(duration);
     }
 
     private Traffic move(PlanRequest plan, Set<Integer> dead) {

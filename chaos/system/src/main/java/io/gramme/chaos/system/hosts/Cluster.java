@@ -1,0 +1,275 @@
+package io.gramme.chaos.system.hosts;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.tls.ClientTls;
+import io.gramme.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+
+/**
+ * One node per host, set up like a real deployment: {@code gramme init} on the first host and the printed join commands
+ * on the others.
+ */
+final class Cluster {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final String JVM = "GRAMME_NODE_OPTS=-Xms48m -Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+
+    /** The CLI's exit code when a partition lacks a quorum. */
+    private static final int UNHEALTHY = 10;
+
+    private final List<Host> hosts;
+    private final String gramme;
+    private final String founding;
+    private final Map<Host, HttpClient> clients = new HashMap<>();
+
+    /**
+     * Creates the cluster without starting it.
+     *
+     * @param gramme the executable of an unpacked distribution
+     * @param founding the name of this cluster's directory on each host
+     */
+    Cluster(List<Host> hosts, String gramme, String founding) {
+        this.hosts = new ArrayList<>(hosts);
+        this.gramme = gramme;
+        this.founding = founding;
+    }
+
+    List<Host> hosts() {
+        return List.copyOf(hosts);
+    }
+
+    /**
+     * Bootstraps the cluster and returns the time until every node was ready.
+     *
+     * @param secretsMade called after the secrets are generated and before they leave the first host
+     */
+    Duration found(Runnable secretsMade) throws IOException {
+        return found(List.of(), secretsMade);
+    }
+
+    /** @param options further options of {@code gramme init} */
+    Duration found(List<String> options, Runnable secretsMade) throws IOException {
+        long begun = System.nanoTime();
+        List<String> init = new ArrayList<>(List.of("init"));
+        hosts.forEach(host -> init.add(host.name));
+        init.addAll(options);
+        init.addAll(List.of("-o", "json"));
+        JsonNode invited = JSON.readTree(type(hosts.get(0), init)).path("machines");
+        secretsMade.run();
+        for (int i = 1; i < hosts.size(); i++) {
+            type(hosts.get(i), List.of("join", invited.path(i - 1).path("code").asText()));
+        }
+        SSLContext tls = tls();
+        hosts.forEach(host -> clients.put(host, host.client(tls)));
+        hosts.forEach(this::awaitReady);
+        return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    /** Sets up and starts a node on another host. It owns no partitions until it {@linkplain #join joins}. */
+    void add(Host host) throws IOException {
+        add(host, List.of());
+    }
+
+    /** @param options further options of {@code gramme init --add} */
+    void add(Host host, List<String> options) throws IOException {
+        List<String> init = new ArrayList<>(List.of("init", "--add", host.name, "-o", "json"));
+        init.addAll(options);
+        JsonNode invited = JSON.readTree(type(hosts.get(0), init));
+        hosts.add(host);
+        clients.put(host, host.client(tls()));
+        type(host, List.of("join", invited.path("machines").path(0).path("code").asText()));
+    }
+
+    /** Stops using hosts whose nodes are gone for good. */
+    void forget(List<Host> gone) {
+        hosts.removeAll(gone);
+    }
+
+    /** Makes an added node a member, and waits until its partitions have moved. */
+    void join(Host host) {
+        Host first = hosts.get(0);
+        type(first, List.of("plan", "join", host.name));
+        type(first, List.of("plan", "commit", "--yes"));
+        first.type(
+                environment(first),
+                List.of(gramme, "cluster", "wait", "--for", "no-transfers", "--timeout", "80s"),
+                Set.of(0));
+    }
+
+    /** Runs a CLI command on a host and returns its output. */
+    String type(Host host, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(gramme));
+        command.addAll(arguments);
+        return host.type(environment(host), command, Set.of(0));
+    }
+
+    private List<String> environment(Host host) {
+        return List.of("GRAMME_DIR=" + home(host), JVM);
+    }
+
+    private Path home(Host host) {
+        return host.directory().resolve(founding);
+    }
+
+    /** A file that {@code init} or {@code join} has written on a host. */
+    Path file(Host host, String name) {
+        return home(host).resolve("node").resolve(name);
+    }
+
+    private String read(Host host, String name) {
+        try {
+            return Files.readString(file(host, name)).strip();
+        } catch (IOException fault) {
+            throw new UncheckedIOException(fault);
+        }
+    }
+
+    String token() {
+        return read(hosts.get(0), "admin.token");
+    }
+
+    String secret() {
+        return read(hosts.get(0), "secret");
+    }
+
+    Path authority() {
+        return file(hosts.get(0), "ca.crt");
+    }
+
+    SSLContext tls() {
+        try {
+            return ClientTls.USUAL.trusting(authority()).context();
+        } catch (IOException | GeneralSecurityException fault) {
+            throw new IllegalStateException("cannot load the CA certificate", fault);
+        }
+    }
+
+    /** Returns an SDK builder with the endpoints, the certificate authority and the admin token. */
+    GrammeClient.Builder clientBuilder() {
+        GrammeClient.Builder builder = GrammeClient.builder();
+        hosts.forEach(host -> builder.endpoint(data(host).toString()));
+        return builder.trust(authority()).token(token());
+    }
+
+    void start(Host host) {
+        type(host, List.of("node", "start"));
+        awaitReady(host);
+    }
+
+    void awaitReady(Host host) {
+        Await.until(
+                host + " is not ready",
+                PATIENCE,
+                100,
+                () -> answer(host, "/health/ready")
+                                .path("status")
+                                .asText("silent")
+                                .equals("ready")
+                        ? ""
+                        : "not yet");
+    }
+
+    /** Waits until every node reports a healthy cluster. */
+    void awaitHealthy() {
+        awaitHealth(health -> health.path("status").asText().equals("healthy"));
+    }
+
+    /** Waits until every node sees all owners up. After repeated faults, the cluster still reports a flapping node. */
+    void awaitAllOwners() {
+        awaitHealth(health -> health.at("/partitions/degraded").asInt(1) == 0
+                && health.at("/partitions/withoutQuorum").asInt(1) == 0);
+    }
+
+    private void awaitHealth(Predicate<JsonNode> good) {
+        Await.until("the cluster is not healthy", PATIENCE, 250, () -> {
+            for (Host host : hosts) {
+                JsonNode health = answer(host, "/health/cluster");
+                if (!good.test(health)) {
+                    return host + " reports " + health;
+                }
+            }
+            return "";
+        });
+    }
+
+    /** Returns the output of {@code gramme cluster status} on a host, even if partitions lack a quorum. */
+    String status(Host host) {
+        return host.type(environment(host), List.of(gramme, "cluster", "status"), Set.of(0, UNHEALTHY));
+    }
+
+    /** Stops the node with SIGTERM, so that it drains and notifies its peers. */
+    void stop(Host host) {
+        type(host, List.of("node", "stop"));
+    }
+
+    /** Kills the node with SIGKILL if it is running. */
+    void kill(Host host) {
+        if (Files.exists(file(host, "pid"))) {
+            ProcessHandle.of(pid(host)).ifPresent(node -> {
+                node.destroyForcibly();
+                node.onExit().join();
+            });
+        }
+    }
+
+    /** Sends a signal, such as {@code -STOP}, to the node's process. */
+    void signal(Host host, String signal) {
+        host.type(List.of(), List.of("kill", signal, Long.toString(pid(host))), Set.of(0));
+    }
+
+    private long pid(Host host) {
+        return Long.parseLong(read(host, "pid").split(" ", -1)[0]);
+    }
+
+    void killAll() {
+        hosts.forEach(this::kill);
+    }
+
+    static URI data(Host host) {
+        return URI.create("https://" + host.name + ":7070");
+    }
+
+    /** Queries the admin port from the node's own host. Returns a missing JSON node if the request fails. */
+    JsonNode answer(Host host, String path) {
+        try {
+            return ask(host, path).join();
+        } catch (CompletionException silent) {
+            return JSON.missingNode();
+        }
+    }
+
+    CompletableFuture<JsonNode> ask(Host host, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + host.name + ":7071" + path))
+                .timeout(Duration.ofSeconds(10))
+                .header("Authorization", "Bearer " + token())
+                .build();
+        HttpClient client = clients.get(host);
+        return client.sendAsync(request, BodyHandlers.ofByteArray()).thenApply(answer -> {
+            try {
+                return JSON.readTree(answer.body());
+            } catch (IOException broken) {
+                throw new IllegalStateException("invalid JSON from " + host, broken);
+            }
+        });
+    }
+}

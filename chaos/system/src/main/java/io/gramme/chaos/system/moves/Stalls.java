@@ -1,0 +1,122 @@
+package io.gramme.chaos.system.moves;
+
+import io.gramme.testkit.load.Phase;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Detects stalls of the whole machine, which no process can prevent. A thread runs a short fixed task every few
+ * milliseconds and measures its <em>CPU</em> time. Scheduling delays, garbage collection and other threads do not
+ * increase that time, but a hypervisor that deschedules the virtual machine does, often without reporting it as
+ * {@code steal}.
+ */
+final class Stalls implements AutoCloseable {
+    /** The sampling interval: at most a third of a relevant stall, and long enough for negligible overhead. */
+    private static final long PAUSE_NANOS = 16_000_000;
+
+    private static final int STEPS = 60_000;
+    private static final int LEARNT_FROM = 200;
+    /** Hyperthreading and cold caches alone can make the task two or three times slower. */
+    private static final int TIMES_USUAL = 4;
+    /** Slow samples closer together than this count as one stall. */
+    private static final long NEAR_NANOS = 30_000_000;
+
+    /** A stall also delays the sampling thread, so it is detected late. */
+    private static final long BEFORE_NANOS = 40_000_000;
+
+    private static final long AFTER_NANOS = 50_000_000;
+
+    private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    private final Thread thread = new Thread(this::run, "machine");
+    private final List<long[]> stalls = new ArrayList<>();
+    private volatile boolean ended;
+    private volatile int sink;
+
+    Stalls() {
+        thread.setDaemon(true);
+    }
+
+    /** Calibrates the task's usual duration, then starts monitoring. */
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        long usual = usualNanos();
+        while (!ended) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+            long begun = System.nanoTime();
+            if (pieceNanos() > TIMES_USUAL * usual) {
+                add(begun, System.nanoTime());
+            }
+        }
+    }
+
+    private long usualNanos() {
+        long[] pieces = new long[LEARNT_FROM];
+        for (int i = 0; i < LEARNT_FROM && !ended; i++) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+            pieces[i] = pieceNanos();
+        }
+        Arrays.sort(pieces);
+        return pieces[LEARNT_FROM / 2];
+    }
+
+    private long pieceNanos() {
+        long before = threads.getCurrentThreadCpuTime();
+        int mixed = sink;
+        for (int i = 0; i < STEPS; i++) {
+            mixed = mixed * 31 + (mixed >>> 7) + i;
+        }
+        sink = mixed;
+        return threads.getCurrentThreadCpuTime() - before;
+    }
+
+    private synchronized void add(long from, long to) {
+        long[] last = stalls.isEmpty() ? null : stalls.get(stalls.size() - 1);
+        if (last != null && from - last[1] < NEAR_NANOS) {
+            last[1] = to;
+        } else {
+            stalls.add(new long[] {from, to});
+        }
+    }
+
+    /** Returns the stalls that affected an interval of {@link System#nanoTime()}. */
+    synchronized List<Stall> between(long fromNanos, long toNanos) {
+        return stalls.stream()
+                .map(stall -> new Stall(stall[0], stall[1]))
+                .filter(stall -> stall.isFeltBetween(fromNanos, toNanos))
+                .toList();
+    }
+
+    /** Returns a phase's p99 in milliseconds, without the requests that these stalls affected. */
+    static double p99Without(List<Stall> stalls, Phase phase) {
+        return phase.p99Excluding((due, end) -> stalls.stream().anyMatch(stall -> stall.isFeltBetween(due, end)));
+    }
+
+    /** A stall, on the clock of {@link System#nanoTime()}. */
+    record Stall(long fromNanos, long toNanos) {
+        /** Includes a margin after the stall, during which the backlog is cleared. */
+        boolean isFeltBetween(long from, long to) {
+            return fromNanos - BEFORE_NANOS - to <= 0 && toNanos + AFTER_NANOS - from >= 0;
+        }
+
+        long nanos() {
+            return toNanos - fromNanos;
+        }
+    }
+
+    @Override
+    public void close() {
+        ended = true;
+        try {
+            thread.join();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package io.gramme.node.app;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** {@code ./chaos/run large-moves [NODES]}: prints the traffic of ring changes in a cluster with one slow member. */
+public final class LargeMoveFigures {
+    private LargeMoveFigures() {}
+
+    public static void main(String[] arguments) throws IOException {
+        SlowMemberMoves scene = new SlowMemberMoves(arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100, 256);
+        System.out.println("no move:     " + scene.idle(Duration.ofSeconds(20)));
+        System.out.println("join:        " + scene.join());
+        System.out.println("replacement: " + scene.replace());
+        System.out.println("stalled:     " + scene.stall(Duration.ofSeconds(120)));
+    }
+}
