@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # Builds images without a registry. Shared by docker/try and docker/kubernetes/image, which set $work to a temporary
 # directory and call stop_daemon and unmount on exit.
 

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # Starts a one-node Kubernetes with pod networking, Services and cluster DNS. The caller must be the first process of new
 # network, mount, PID and UTS namespaces. No network device leads out of them, and everything stops when the caller exits.
 

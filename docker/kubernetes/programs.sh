@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # Downloads the programs of a Kubernetes cluster into $cache, from conda-forge and Debian. Only common tools that are
 # missing, such as iptables and curl, are installed on the host.
 

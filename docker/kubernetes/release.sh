@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # Installs and operates the release "shop", and runs the applications that put it under load.
 
 readonly CHART=docker/helm/gramme SERVICE=https://shop-gramme.shop.svc:7070

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # the calling script sets the shared variables
 # The scenes of the Kubernetes check, which follow docs/how-to/run-on-kubernetes.md. Each scene leaves a healthy release
 # of three pods, so they can run in any order.
 
@@ -95,7 +95,7 @@ scene_rotation() {
 }
 
 commit_plan() {
-  quietly gramme plan commit "$@"
+  quietly gramme plan commit
   quietly gramme cluster wait --for no-transfers --timeout 15m
 }
 members() { [ "$(fetch "$SERVICE/v1/ring" | python3 -c 'import json, sys; print(len(json.load(sys.stdin)["members"]))')" = "$1" ]; }
