@@ -8,17 +8,14 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.io.Serial;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +23,14 @@ import org.jspecify.annotations.Nullable;
  * meant for another node. An address alone does not identify a node: every machine may advertise
  * {@code 127.0.0.1:7071}. Each request therefore names its target node, and each response names its sender.
  *
- * @param admin the node's admin address, or another node's address plus the id of the node to forward to
- * @param doors the cluster's admin addresses, in the order to try them
+ * @param address the node's admin address, or another node's address plus the id of the node to forward to
+ * @param clusterAddresses the cluster's admin addresses, in the order to try them
  */
-public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
+public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses) {
     /** The header that names the responding node. Releases without admin forwarding do not send it. */
     static final String ANSWERED_BY = "Gramme-Node";
 
-    private static final int AT_ONCE = 8;
-    private static final int HINTS_MILLIS = 1_000;
+    private static final Duration HINTS_TIMEOUT = Duration.ofSeconds(1);
     private static final String OLDER_RELEASE = "older-release";
     private static final String UNREACHABLE = "node-unreachable";
 
@@ -83,179 +79,186 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
     private static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node, List<URI> bases) {
         URI given = tool.target().admin();
         if (given != null) {
-            AdminClient peek = new AdminClient(http, given, List.of(given));
-            return node == null ? peek : peek.to(peek.named(node));
+            AdminClient first = new AdminClient(http, given, List.of(given));
+            return node == null ? first : first.to(first.lookUp(node));
         }
-        CliResponse answer = http.send(bases, CliRequest.get("/v1/ring")).orFail();
-        JsonNode members = answer.json().path("members");
-        JsonNode answering = answering(members, answer);
-        List<URI> doors = doors(members, answering, answer.from());
-        AdminClient peek = new AdminClient(http, doors.get(0), doors);
-        JsonNode activeInRing = node == null ? answering : find(members, node);
-        return peek.to(activeInRing == null ? peek.to(answering).named(String.valueOf(node)) : activeInRing);
+        CliResponse ring = http.send(bases, CliRequest.get("/v1/ring")).orFail();
+        List<Member> members = Json.list(ring.json().path("members"), Member::of);
+        Member responder = responder(members, ring);
+        List<URI> addresses = adminAddresses(members, responder, ring.from());
+        AdminClient first = new AdminClient(http, addresses.get(0), addresses);
+        Member target = node == null ? responder : find(members, node);
+        return first.to(target == null ? first.to(responder).lookUp(String.valueOf(node)) : target);
     }
 
     /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */
     public static JsonNode ring(CliContext tool, NodeHttp http) {
         URI admin =
                 tool.admin != null && tool.endpoints.isEmpty() ? tool.target().admin() : null;
-        CliResponse answer = admin == null
+        CliResponse response = admin == null
                 ? http.send(tool.bases(), CliRequest.get("/v1/ring"))
                 : http.send(admin, CliRequest.get("/v1/admin/ring"));
-        return answer.orFail().json();
+        return response.orFail().json();
     }
 
     /** Returns a client for the same node that uses another HTTP client, typically with a different timeout. */
     public AdminClient with(NodeHttp other) {
-        return new AdminClient(other, admin, doors);
+        return new AdminClient(other, address, clusterAddresses);
     }
 
-    private static JsonNode answering(JsonNode members, CliResponse answer) {
-        String name = answer.header(ANSWERED_BY);
-        JsonNode chosen = null;
-        for (JsonNode member : members) {
-            boolean answers = name == null
-                    ? member.path("data").asText().equals(answer.from().getAuthority())
-                    : member.path("name").asText().equals(name);
-            if (answers) {
+    /** The member that sent a response, or else the first live one. */
+    private static Member responder(List<Member> members, CliResponse response) {
+        String name = response.header(ANSWERED_BY);
+        Member firstAlive = null;
+        for (Member member : members) {
+            if (name == null
+                    ? member.data().equals(response.from().getAuthority())
+                    : member.name().equals(name)) {
                 return member;
             }
-            boolean alive = member.path("state").asText().equals("alive");
-            chosen = chosen == null && alive ? member : chosen;
+            firstAlive = firstAlive == null && member.isAlive() ? member : firstAlive;
         }
-        if (chosen == null) {
+        if (firstAlive == null) {
             throw new CommandFailure(ExitCodes.UNAVAILABLE, "the ring has no live node");
         }
-        return chosen;
+        return firstAlive;
     }
 
-    private static List<URI> doors(JsonNode members, JsonNode first, URI by) {
-        Set<URI> doors = new LinkedHashSet<>();
-        doors.add(TargetCluster.learnt(first.path("admin").asText(), by));
-        for (JsonNode member : members) {
-            if (member.path("state").asText().equals("alive")) {
-                doors.add(TargetCluster.learnt(member.path("admin").asText(), by));
+    private static List<URI> adminAddresses(List<Member> members, Member first, URI source) {
+        Set<URI> addresses = new LinkedHashSet<>();
+        addresses.add(TargetCluster.learnt(first.admin(), source));
+        for (Member member : members) {
+            if (member.isAlive()) {
+                addresses.add(TargetCluster.learnt(member.admin(), source));
             }
         }
-        return List.copyOf(doors);
+        return List.copyOf(addresses);
     }
 
-    private static @Nullable JsonNode find(JsonNode members, String name) {
-        for (JsonNode member : members) {
-            if (member.path("name").asText().equals(name)) {
-                return member;
-            }
-        }
-        return null;
+    private static @Nullable Member find(List<Member> members, String name) {
+        return members.stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Finds a node by name, including nodes that have not joined the ring. */
-    private JsonNode named(String name) {
-        JsonNode known =
-                http.send(admin, CliRequest.get("/v1/admin/members")).orFail().json();
-        List<String> names = new ArrayList<>();
-        for (String seats : List.of("members", "withoutSeat")) {
-            JsonNode found = find(known.path(seats), name);
-            if (found != null) {
-                return found;
-            }
-            known.path(seats).forEach(member -> names.add(member.path("name").asText()));
+    private Member lookUp(String name) {
+        Membership membership = Membership.of(fetch(Membership.ROUTE));
+        List<Member> known = new ArrayList<>(membership.members());
+        known.addAll(membership.unjoined());
+        Member found = find(known, name);
+        if (found == null) {
+            List<String> names = known.stream().map(Member::name).sorted().toList();
+            throw new CommandFailure(
+                    ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
         }
-        Collections.sort(names);
-        throw new CommandFailure(
-                ExitCodes.USAGE, "there is no node " + name + "; known nodes: " + String.join(", ", names));
+        return found;
     }
 
     /**
      * Connects to a member's admin API through the first reachable address, or directly if the cluster does not forward
      * requests to that member.
      *
-     * @param member the member's id, name and admin address, as listed by a node
      * @throws CommandFailure if neither route reaches that member
      */
-    public AdminClient to(JsonNode member) {
-        String id = member.path("id").asText();
-        CliResponse answer = reached(CliRequest.get("/version?" + NodeHttp.NODE + id));
-        String problem = answer.problem();
-        boolean passes = answer.header(ANSWERED_BY) != null && !problem.equals(OLDER_RELEASE);
-        if (passes && !problem.equals(UNREACHABLE)) {
+    public AdminClient to(Member member) {
+        String id = member.id();
+        CliResponse response = sendToAnyAddress(CliRequest.get("/version?" + NodeHttp.NODE + id));
+        String problem = response.problem();
+        boolean forwards = response.header(ANSWERED_BY) != null && !problem.equals(OLDER_RELEASE);
+        if (forwards && !problem.equals(UNREACHABLE)) {
             if (problem.equals("no-such-member")) {
                 throw new CommandFailure(
                         ExitCodes.UNAVAILABLE,
-                        answer.from() + " is the admin address of a different cluster on this machine",
+                        response.from() + " is the admin address of a different cluster on this machine",
                         "run the CLI on a node's machine, or pass its admin address with --admin");
             }
-            return new AdminClient(http, URI.create(answer.from() + "?" + NodeHttp.NODE + id), doors);
+            return new AdminClient(http, URI.create(response.from() + "?" + NodeHttp.NODE + id), clusterAddresses);
         }
-        URI own = TargetCluster.learnt(member.path("admin").asText(), admin);
-        String name = member.path("name").asText();
-        String there = nameAt(own);
-        if (there.equals(name)) {
-            return new AdminClient(http, own, doors);
+        URI direct = TargetCluster.learnt(member.admin(), address);
+        String name = member.name();
+        String respondingNode = nameAt(direct);
+        if (respondingNode.equals(name)) {
+            return new AdminClient(http, direct, clusterAddresses);
         }
-        if (passes) {
-            throw answer.failure();
+        if (forwards) {
+            throw response.failure();
         }
         throw new CommandFailure(
                 ExitCodes.UNAVAILABLE,
                 name + " is not reachable from here: a node runs an older release that does not forward requests, and "
-                        + (there.isEmpty() ? "nothing responds" : there + " responds") + " at its admin address "
-                        + own.getAuthority(),
+                        + (respondingNode.isEmpty() ? "nothing responds" : respondingNode + " responds")
+                        + " at its admin address " + direct.getAuthority(),
                 "run the CLI on the machine of " + name);
     }
 
-    private CliResponse reached(CliRequest ask) {
+    private CliResponse sendToAnyAddress(CliRequest request) {
         try {
-            return http.send(doors, ask);
+            return http.send(clusterAddresses, request);
         } catch (NodeHttp.NoNodeReachable unreachable) {
             StringJoiner all = new StringJoiner(", ");
-            doors.forEach(door -> all.add(door.getAuthority()));
+            clusterAddresses.forEach(each -> all.add(each.getAuthority()));
             throw new AdminUnreachable(all.toString());
         }
     }
 
     /** The name of the node that responds at an admin address, or an empty string. */
-    private String nameAt(URI address) {
+    private String nameAt(URI admin) {
         try {
-            CliResponse answer = http.send(address, CliRequest.get("/v1/admin/cluster"));
-            return answer.isGood() ? answer.json().path("node").asText() : "";
-        } catch (CommandFailure silent) {
+            return new AdminClient(http, admin, clusterAddresses).cluster().node();
+        } catch (CommandFailure unavailable) {
             return "";
         }
     }
 
+    public CliResponse send(CliRequest request) {
+        return http.send(address, request);
+    }
+
+    public CliResponse get(String path) {
+        return send(CliRequest.get(path));
+    }
+
+    public CliResponse post(String path, ObjectNode body) {
+        return send(CliRequest.json("POST", path, body));
+    }
+
+    /** Returns the document at a path, or throws the node's error. */
+    public JsonNode fetch(String path) {
+        return get(path).orFail().json();
+    }
+
     /** This node's view of the cluster. */
-    public JsonNode cluster() {
-        return http.send(admin, CliRequest.get("/v1/admin/cluster")).orFail().json();
+    public ClusterStatus cluster() {
+        return ClusterStatus.of(fetch(ClusterStatus.ROUTE));
+    }
+
+    public Metrics metrics() {
+        return Metrics.parse(new String(get("/metrics").orFail().body(), StandardCharsets.UTF_8));
     }
 
     /** Starts a document with the name of the responding node. */
-    public static ObjectNode signed(CliResponse answer) {
-        return Json.object().put("node", answerer(answer));
+    public static ObjectNode documentWithResponder(CliResponse response) {
+        return Json.object().put("node", responderName(response));
     }
 
     /** The name of the responding node, or its address if the response has no name. */
-    public static String answerer(CliResponse answer) {
-        String name = answer.header(ANSWERED_BY);
-        return name == null ? answer.from().getAuthority() : name;
+    public static String responderName(CliResponse response) {
+        String name = response.header(ANSWERED_BY);
+        return name == null ? response.from().getAuthority() : name;
     }
 
     /** Describes the conditions that keep a node from being ready. */
     public static String waitingFor(CliResponse ready) {
-        StringJoiner all = new StringJoiner(", ");
         JsonNode document = ready.json();
-        document.path("waitingFor").forEach(one -> all.add(one.asText()));
-        return all.length() == 0 ? document.path("detail").asText() : all.toString();
+        String conditions = String.join(", ", Json.strings(document.path("waitingFor")));
+        return conditions.isEmpty() ? document.path("detail").asText() : conditions;
     }
 
     /** Whether a readiness response lists one of these conditions. Releases up to 0.3.0 send no codes. */
     public static boolean waitsFor(CliResponse ready, String... codes) {
-        for (JsonNode code : ready.json().path("codes")) {
-            if (List.of(codes).contains(code.asText())) {
-                return true;
-            }
-        }
-        return false;
+        return !Collections.disjoint(Json.strings(ready.json().path("codes")), List.of(codes));
     }
 
     /** Whether a node runs, but is not ready until an operator acts or its partitions have been transferred. */
@@ -271,33 +274,26 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
      * @return whether every queried member responded
      */
     public boolean addHints(JsonNode members) {
-        ExecutorService askers = Executors.newFixedThreadPool(AT_ONCE, task -> {
-            Thread thread = new Thread(task, "hints");
-            thread.setDaemon(true);
-            return thread;
-        });
-        IdentityHashMap<ObjectNode, CompletableFuture<Long>> counts = new IdentityHashMap<>();
-        for (JsonNode member : members) {
-            boolean reachable = member.path("reachable").asBoolean(true);
-            if (reachable && member.path("state").asText().equals("alive")) {
-                JsonNode asked = member.deepCopy();
-                counts.put(
-                        (ObjectNode) member,
-                        CompletableFuture.supplyAsync(() -> hintsOf(asked), askers)
-                                .completeOnTimeout(-1L, HINTS_MILLIS, TimeUnit.MILLISECONDS));
+        List<ObjectNode> queried = new ArrayList<>();
+        for (JsonNode entry : members) {
+            ((ObjectNode) entry).put("hints", -1);
+            if (entry.path("reachable").asBoolean(true) && Member.of(entry).isAlive()) {
+                queried.add((ObjectNode) entry);
             }
-            ((ObjectNode) member).put("hints", -1);
         }
-        counts.forEach((member, count) -> member.put("hints", count.join()));
-        askers.shutdownNow();
-        return counts.values().stream().allMatch(count -> count.join() >= 0);
+        List<Member> targets = queried.stream().map(Member::of).toList();
+        List<Long> counts = ConcurrentQueries.ask(targets, HINTS_TIMEOUT, this::hintsOf, member -> -1L);
+        for (int i = 0; i < counts.size(); i++) {
+            queried.get(i).put("hints", counts.get(i));
+        }
+        return !counts.contains(-1L);
     }
 
     /** The number of hints pending on a member, or -1 if it does not respond. */
-    private long hintsOf(JsonNode member) {
+    private long hintsOf(Member member) {
         try {
-            return hintsAt(http, to(member).admin());
-        } catch (CommandFailure silent) {
+            return hintsAt(http, to(member).address());
+        } catch (CommandFailure unavailable) {
             return -1;
         }
     }
@@ -305,9 +301,9 @@ public record AdminClient(NodeHttp http, URI admin, List<URI> doors) {
     /** The number of hints pending on the node at an admin address, or -1 if it does not respond. */
     public static long hintsAt(NodeHttp http, URI admin) {
         try {
-            CliResponse answer = http.send(admin, CliRequest.get("/v1/admin/hints"));
-            return answer.isGood() ? answer.json().path("pending").asLong() : -1;
-        } catch (CommandFailure silent) {
+            CliResponse response = http.send(admin, CliRequest.get("/v1/admin/hints"));
+            return response.isGood() ? response.json().path("pending").asLong() : -1;
+        } catch (CommandFailure unavailable) {
             return -1;
         }
     }

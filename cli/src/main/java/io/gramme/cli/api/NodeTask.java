@@ -1,120 +1,118 @@
 package io.gramme.cli.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
-import java.net.URI;
 import java.time.Duration;
 
 /** Polls an asynchronous admin task (a 202 response with the task's address) until it finishes. */
 public final class NodeTask {
     private static final int ACCEPTED = 202;
     /** How long polling tolerates an overloaded or disconnected node before it gives up. */
-    private static final Duration SILENCE = Duration.ofSeconds(20);
+    private static final Duration UNRESPONSIVE_TIMEOUT = Duration.ofSeconds(20);
 
     private final CliContext tool;
-    private final NodeHttp http;
-    private final URI admin;
-    private final String address;
-    private final long begun = System.nanoTime();
-    private long heard = begun;
-    private String waitsFor = "";
+    private final AdminClient admin;
+    private final String location;
+    private final long startNanos = System.nanoTime();
+    private long lastResponseNanos = startNanos;
+    private String shownDetail = "";
 
-    private NodeTask(CliContext tool, NodeHttp http, URI admin, String address) {
+    private NodeTask(CliContext tool, AdminClient admin, String location) {
         this.tool = tool;
-        this.http = http;
         this.admin = admin;
-        this.address = address;
+        this.location = location;
+    }
+
+    /** Starts a task with a POST request, and {@link #follow follows} it. */
+    public static Task run(CliContext tool, AdminClient admin, String path, ObjectNode body) {
+        return follow(tool, admin, admin.post(path, body).orFail());
     }
 
     /**
      * Waits for the task to finish, showing a progress bar and the task's status messages.
      *
-     * @return the task's final document, or the response body if the node did not create a task
+     * @return the task's final state, or the response body if the node did not create a task
      * @throws CommandFailure if the task fails, is cancelled or exceeds {@code --timeout}, or if the node stops responding
      */
-    public static JsonNode follow(CliContext tool, NodeHttp http, URI admin, CliResponse accepted) {
-        String address = accepted.header("Location");
-        if (accepted.status() != ACCEPTED || address == null) {
-            return accepted.body().length == 0 ? Json.object() : accepted.json();
+    public static Task follow(CliContext tool, AdminClient admin, CliResponse accepted) {
+        Task task = Task.of(
+                AdminClient.responderName(accepted), accepted.body().length == 0 ? Json.object() : accepted.json());
+        String location = accepted.header("Location");
+        if (accepted.status() != ACCEPTED || location == null) {
+            return task;
         }
-        JsonNode begun = accepted.json();
         try (ProgressBar bar = new ProgressBar(
-                tool.console(),
-                begun.path("kind").asText("task"),
-                begun.path("unit").asText("steps"))) {
-            return new NodeTask(tool, http, admin, address).followed(begun, bar);
+                tool.console(), task.kind(), task.json().path("unit").asText("steps"))) {
+            return new NodeTask(tool, admin, location).awaitEnd(task, bar);
         }
     }
 
-    private JsonNode followed(JsonNode accepted, ProgressBar bar) {
-        JsonNode last = accepted;
+    private Task awaitEnd(Task accepted, ProgressBar bar) {
+        Task last = accepted;
         while (true) {
-            last = asked(last);
-            String state = last.path("state").asText();
-            bar.show(last.path("done").asLong(), last.path("total").asLong());
+            last = poll(last);
+            String state = last.state();
+            bar.show(last.done(), last.total());
             if (state.equals("failed") || state.equals("cancelled")) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
-                        last.path("kind").asText() + " " + state + ": "
-                                + last.path("detail").asText("see the node's log for the reason"));
+                        last.kind() + " " + state + ": " + last.detailOr("see the node's log for the reason"));
             }
             if (!state.equals("running") && !state.equals("cancelling")) {
                 return last;
             }
-            say(last.path("detail").asText());
-            if (tool.timeout != null && since(begun).compareTo(tool.timeoutOr(SILENCE)) > 0) {
+            showDetail(last.detailOr(""));
+            if (tool.timeout != null && since(startNanos).compareTo(tool.timeoutOr(UNRESPONSIVE_TIMEOUT)) > 0) {
                 throw unfinished(last, "has not finished after " + tool.timeout + " and is still running", "");
             }
             Await.pause();
         }
     }
 
-    private void say(String detail) {
-        if (!detail.isEmpty() && !detail.equals(waitsFor)) {
-            waitsFor = detail;
+    private void showDetail(String detail) {
+        if (!detail.isEmpty() && !detail.equals(shownDetail)) {
+            shownDetail = detail;
             tool.console().note(detail);
         }
     }
 
     /** Fetches the task's state; returns the previous state if the node does not respond. */
-    private JsonNode asked(JsonNode last) {
+    private Task poll(Task last) {
         try {
-            CliResponse answer = http.send(admin, CliRequest.get(address));
-            if (answer.isGood()) {
-                heard = System.nanoTime();
-                return answer.json();
-            } else if (answer.status() == ExitCodes.HTTP_NOT_FOUND) {
+            CliResponse response = admin.get(location);
+            if (response.isGood()) {
+                lastResponseNanos = System.nanoTime();
+                return Task.of(last.node(), response.json());
+            } else if (response.status() == ExitCodes.HTTP_NOT_FOUND) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
-                        last.path("kind").asText("task") + " did not finish because its node restarted",
+                        last.kind() + " did not finish because its node restarted",
                         "run the command again");
-            } else if (answer.status() < 500) {
-                throw answer.failure();
+            } else if (response.status() < 500) {
+                throw response.failure();
             }
-            return silent(last, String.valueOf(answer.failure().getMessage()));
-        } catch (CommandFailure unanswered) {
-            if (unanswered.exitCode() != ExitCodes.UNAVAILABLE && unanswered.exitCode() != ExitCodes.TIMEOUT) {
-                throw unanswered;
+            return tolerateFailure(last, String.valueOf(response.failure().getMessage()));
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() != ExitCodes.UNAVAILABLE && failure.exitCode() != ExitCodes.TIMEOUT) {
+                throw failure;
             }
-            return silent(last, String.valueOf(unanswered.getMessage()));
+            return tolerateFailure(last, String.valueOf(failure.getMessage()));
         }
     }
 
-    private JsonNode silent(JsonNode last, String why) {
-        if (since(heard).compareTo(SILENCE) > 0) {
-            throw unfinished(last, "may still be running, but its node no longer responds", ": " + why);
+    private Task tolerateFailure(Task last, String reason) {
+        if (since(lastResponseNanos).compareTo(UNRESPONSIVE_TIMEOUT) > 0) {
+            throw unfinished(last, "may still be running, but its node no longer responds", ": " + reason);
         }
         return last;
     }
 
-    private CommandFailure unfinished(JsonNode task, String how, String why) {
-        String kind = task.path("kind").asText("task");
+    private CommandFailure unfinished(Task task, String problem, String reason) {
         return new CommandFailure(
-                ExitCodes.TIMEOUT, kind + " " + task.path("id").asText() + " " + how + why, "gramme cluster status");
+                ExitCodes.TIMEOUT, task.kind() + " " + task.id() + " " + problem + reason, "gramme cluster status");
     }
 
     private static Duration since(long nanos) {

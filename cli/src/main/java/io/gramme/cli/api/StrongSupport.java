@@ -1,6 +1,5 @@
 package io.gramme.cli.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -48,11 +47,11 @@ public final class StrongSupport {
     }
 
     /** Throws unless the cluster that this status document describes can enable strong keys. */
-    public static void requireLevel(JsonNode cluster) {
-        if (!cluster.has(ENABLED)) {
+    public static void requireLevel(ClusterStatus cluster) {
+        if (cluster.strongKeys() == null) {
             throw olderNode();
         }
-        if (cluster.path("level").asInt() < LEVEL) {
+        if (cluster.level() < LEVEL) {
             throw lowerLevel();
         }
     }
@@ -81,11 +80,11 @@ public final class StrongSupport {
      */
     public static boolean enable(AdminClient node) {
         CliRequest request = new CliRequest("POST", "/v1/admin/cluster/strong", Map.of(), new byte[0]);
-        require(node.http().send(node.admin(), request)).orFail();
+        require(node.send(request)).orFail();
         long deadline = System.nanoTime() + SPREADING.toNanos();
         try {
-            for (JsonNode member : node.cluster().path("members")) {
-                if (member.path("state").asText().equals("alive") && !awaitEnabled(node.to(member), deadline)) {
+            for (Member member : node.cluster().members()) {
+                if (member.isAlive() && !awaitEnabled(node.to(member), deadline)) {
                     return false;
                 }
             }
@@ -96,7 +95,7 @@ public final class StrongSupport {
     }
 
     private static boolean awaitEnabled(AdminClient member, long deadlineNanos) {
-        while (!member.cluster().path(ENABLED).asBoolean()) {
+        while (!member.cluster().hasStrongKeys()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 return false;
             }

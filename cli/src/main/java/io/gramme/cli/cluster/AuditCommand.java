@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -42,11 +41,11 @@ public final class AuditCommand implements Callable<Integer> {
     public Integer call() {
         List<JsonNode> events = new ArrayList<>();
         for (LiveMember member : LiveMember.all(tool, node)) {
-            CliResponse answer = tool.http().send(member.admin(), CliRequest.get("/v1/admin/audit?since=" + since));
-            if (answer.problem().equals("no-such-route")) {
+            CliResponse response = member.admin().get("/v1/admin/audit?since=" + since);
+            if (response.problem().equals("no-such-route")) {
                 tool.console().warn(member.name() + " runs an older release that has no audit log");
             } else {
-                answer.orFail().json().path("events").forEach(events::add);
+                response.orFail().json().path("events").forEach(events::add);
             }
         }
         events.sort(Comparator.comparing(event -> Instant.parse(event.path("at").asText())));

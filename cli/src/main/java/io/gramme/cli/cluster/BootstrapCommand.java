@@ -30,11 +30,11 @@ final class BootstrapCommand implements Runnable {
                     "name the node with --admin URL",
                     "gramme cluster status prints the complete command if the node is waiting for it");
         }
-        JsonNode answer = tool.http()
+        JsonNode response = tool.http()
                 .send(admin, CliRequest.json("POST", "/v1/admin/bootstrap", Json.object()))
                 .orFail()
                 .json();
-        tool.console().document(answer, () -> "the node at " + admin + " may bootstrap a new cluster\n");
+        tool.console().document(response, () -> "the node at " + admin + " may bootstrap a new cluster\n");
         tool.console().next("gramme cluster wait --for ready");
     }
 }

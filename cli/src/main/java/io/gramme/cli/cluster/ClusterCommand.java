@@ -1,12 +1,14 @@
 package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.api.ClusterStatus;
+import io.gramme.cli.api.ClusterStatus.Trouble;
+import io.gramme.cli.api.Member;
+import io.gramme.cli.api.Membership;
+import io.gramme.cli.api.Region;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.LocalCluster;
@@ -16,10 +18,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -54,125 +56,97 @@ public final class ClusterCommand {
             name = "status",
             description = "Shows health, quorum and nodes. Exits with 10 if a partition lacks a quorum.")
     int status() {
-        AdminClient peek = AdminClient.of(tool);
-        ObjectNode cluster = (ObjectNode) peek.cluster();
-        boolean complete = peek.addHints(cluster.path("members"));
-        tool.console().document(cluster, () -> summary(cluster) + membersTable(cluster));
-        advise(cluster);
-        if (complete) {
-            adviseLevel(peek, cluster);
+        AdminClient admin = AdminClient.of(tool);
+        JsonNode document = admin.fetch(ClusterStatus.ROUTE);
+        boolean complete = admin.addHints(document.path("members"));
+        ClusterStatus cluster = ClusterStatus.of(document);
+        tool.console().document(document, () -> summary(cluster, document) + membersTable(cluster.membership()));
+        advise(cluster, document.has("reasons"));
+        if (complete && cluster.level() > 0) {
+            adviseUpgrade(admin, cluster.level());
         }
-        return cluster.path("partitions").path("withoutQuorum").asInt() > 0 ? ExitCodes.UNHEALTHY : ExitCodes.OK;
+        return cluster.lacksQuorum() ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
 
-    private String summary(JsonNode cluster) {
-        JsonNode partitions = cluster.path("partitions");
-        String health = cluster.path("healthy").asBoolean()
+    private String summary(ClusterStatus cluster, JsonNode document) {
+        ClusterStatus.Partitions partitions = cluster.partitions();
+        String health = cluster.healthy()
                 ? tool.console().good("healthy")
                 : tool.console().bold("degraded");
-        String name = cluster.path("clusterName").asText();
-        String node = cluster.path("node").asText();
-        return "cluster " + (name.isEmpty() ? "" : name + "  ")
-                + cluster.path("cluster").asText() + "  epoch "
-                + cluster.path("epoch").asText() + level(cluster) + "  N="
-                + cluster.path("n").asText() + " R="
-                + cluster.path("r").asText() + " W=" + cluster.path("w").asText() + "  " + health + "\npartitions: "
-                + partitions.path("ok").asText() + " healthy, "
-                + partitions.path("degraded").asText() + " degraded, "
-                + partitions.path("withoutQuorum").asText() + " without quorum"
-                + (node.isEmpty() ? "" : "; reported by " + node) + "\n" + strongKeys(cluster) + regions(cluster);
+        String strongKeys = cluster.hasStrongKeys() ? "enabled" : "not enabled";
+        return "cluster " + (cluster.clusterName().isEmpty() ? "" : cluster.clusterName() + "  ")
+                + document.path("cluster").asText()
+                + "  epoch " + document.path("epoch").asText()
+                + (cluster.level() > 0 ? "  level " + cluster.level() : "")
+                + "  N=" + cluster.n()
+                + " R=" + document.path("r").asText()
+                + " W=" + document.path("w").asText()
+                + "  " + health
+                + "\npartitions: " + partitions.ok() + " healthy, "
+                + partitions.degraded() + " degraded, "
+                + partitions.withoutQuorum() + " without quorum"
+                + (cluster.node().isEmpty() ? "" : "; reported by " + cluster.node()) + "\n"
+                + (cluster.strongKeys() == null ? "" : "strong keys: " + strongKeys + "\n")
+                + regionLines(cluster.membership().regions());
     }
 
-    /** The quorums and partitions of the summary are those of the reporting node's region. */
-    private static String regions(JsonNode cluster) {
+    private static String regionLines(List<Region> regions) {
         StringBuilder lines = new StringBuilder();
-        for (JsonNode region : cluster.path("regions")) {
-            int moving = region.path("moving").asInt();
-            boolean several = cluster.path("regions").size() > 1;
-            lines.append("region " + region.path("name").asText() + ": ")
-                    .append(region.path("state").asText() + ", N="
-                            + region.path("n").asText())
-                    .append(several && region.path("home").asBoolean() ? ", home" : "")
-                    .append(moving > 0 ? ", " + moving + " partitions moving" : "")
+        for (Region region : regions) {
+            lines.append("region " + region.name() + ": " + region.state() + ", N=" + region.n())
+                    .append(regions.size() > 1 && region.home() ? ", home" : "")
+                    .append(region.moving() > 0 ? ", " + region.moving() + " partitions moving" : "")
                     .append('\n');
         }
         return lines.toString();
     }
 
-    /** Nodes of older releases do not report strong keys. */
-    private static String strongKeys(JsonNode cluster) {
-        JsonNode enabled = cluster.path(StrongSupport.ENABLED);
-        return enabled.isMissingNode()
-                ? ""
-                : "strong keys: " + (enabled.asBoolean() ? "enabled" : "not enabled") + "\n";
-    }
-
-    /** Nodes of the first release do not report a feature level. */
-    private static String level(JsonNode cluster) {
-        return cluster.has("level") ? "  level " + cluster.path("level").asText() : "";
-    }
-
-    private void adviseLevel(AdminClient peek, JsonNode cluster) {
-        if (cluster.has("level")) {
-            CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UpgradeCommand.UPGRADE));
-            if (answer.isGood()
-                    && answer.json().path("possible").asInt()
-                            > cluster.path("level").asInt()) {
-                tool.console()
-                        .next("gramme cluster upgrade, once you no longer need to roll back to the older release");
-            }
+    private void adviseUpgrade(AdminClient admin, int level) {
+        CliResponse response = admin.get(FeatureLevel.ROUTE);
+        if (response.isGood() && FeatureLevel.of(response.json()).possible() > level) {
+            tool.console().next("gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
     }
 
-    private void advise(JsonNode cluster) {
-        if (cluster.has("troubles")) {
-            adviseTroubles(tool, cluster);
-        } else {
-            cluster.path("reasons").forEach(reason -> tool.console().warn(reason.asText()));
-        }
-        for (JsonNode member : cluster.path("members")) {
-            String state = member.path("state").asText();
-            // Nodes of the first release do not report reasons.
-            if (state.equals("suspect") || (state.equals("dead") && !cluster.has("reasons"))) {
-                tool.console()
-                        .warn(member.path("name").asText() + " is " + state
-                                + ": its writes are stored as hints until it returns");
-            } else if (says(member, "draining")) {
-                String name = member.path("name").asText();
+    /** @param reportsDeadMembers false for a node of the first release, which reports no problems */
+    private void advise(ClusterStatus cluster, boolean reportsDeadMembers) {
+        adviseTroubles(tool, cluster);
+        cluster.reasons().forEach(tool.console()::warn);
+        for (Member member : cluster.members()) {
+            String name = member.name();
+            String state = member.state();
+            if (state.equals("suspect") || (state.equals("dead") && !reportsDeadMembers)) {
+                tool.console().warn(name + " is " + state + ": its writes are stored as hints until it returns");
+            } else if (member.isDraining()) {
                 tool.console().next("gramme node undrain " + name + ", if " + name + " should serve clients again");
             }
         }
-        adviseUnjoinedNodes(cluster);
+        adviseUnjoinedNodes(cluster.membership());
     }
 
     /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
-    private static boolean isAddressTaken(JsonNode cluster, JsonNode trouble) {
-        if (!ABSENT.contains(trouble.path("reason").asText())) {
-            return false;
-        }
-        JsonNode name = trouble.path("member");
-        for (JsonNode other : cluster.path("troubles")) {
-            if (other.path("member").equals(name)
-                    && other.path("reason").asText().equals("other-cluster")) {
+    private static boolean isAddressTaken(ClusterStatus cluster, String name) {
+        for (Trouble trouble : cluster.troubles()) {
+            if (trouble.member().equals(name) && trouble.reason().equals("other-cluster")) {
                 return true;
             }
         }
-        List<JsonNode> unjoined = cluster.path("withoutSeat").findValues("peer");
-        for (JsonNode member : cluster.path("members")) {
-            if (member.path("name").equals(name) && unjoined.contains(member.path("peer"))) {
-                return true;
-            }
-        }
-        return false;
+        List<String> taken = cluster.unjoined().stream()
+                .map(Member::peer)
+                .filter(peer -> !peer.isEmpty())
+                .toList();
+        return cluster.members().stream()
+                .anyMatch(member -> member.name().equals(name) && taken.contains(member.peer()));
     }
 
     /** Prints the problems that a node reports, each with its remedy. */
-    static void adviseTroubles(CliContext tool, JsonNode cluster) {
-        for (JsonNode trouble : cluster.path("troubles")) {
-            String since = trouble.path("since").asText();
-            tool.console().warn(trouble.path("text").asText() + " (since " + since + ")");
-            if (!isAddressTaken(cluster, trouble)) {
-                tool.console().next(next(cluster, trouble));
+    static void adviseTroubles(CliContext tool, ClusterStatus cluster) {
+        for (Trouble trouble : cluster.troubles()) {
+            tool.console().warn(trouble.text() + " (since " + trouble.since() + ")");
+            if (!ABSENT.contains(trouble.reason())) {
+                tool.console().next(trouble.next());
+            } else if (!isAddressTaken(cluster, trouble.member())) {
+                tool.console().next(remedyForAbsence(cluster, trouble));
             }
         }
     }
@@ -181,48 +155,38 @@ public final class ClusterCommand {
      * The remedy that the node suggests. For a node of the local cluster, it names the command that starts it, and
      * nothing else unless the node is being removed or a quorum is lost.
      */
-    private static String next(JsonNode cluster, JsonNode trouble) {
-        String name = trouble.path("member").asText();
-        List<LocalNode> own = ABSENT.contains(trouble.path("reason").asText())
-                ? LocalCluster.open(CliDirectory.local())
-                        .map(LocalCluster::nodes)
-                        .orElse(List.of())
-                : List.of();
-        for (JsonNode member : cluster.path("members")) {
-            String data = member.path("data").asText();
-            if (member.path("name").asText().equals(name)
-                    && own.stream().anyMatch(node -> node.data().getAuthority().equals(data))) {
-                String start = "gramme local start " + name;
-                boolean needsMore = member.has("removal")
-                        || isInLeavingRegion(cluster, member)
-                        || cluster.path("partitions").path("withoutQuorum").asInt() > 0;
-                return needsMore ? trouble.path("next").asText().replace("gramme node start", start) : start;
+    private static String remedyForAbsence(ClusterStatus cluster, Trouble trouble) {
+        List<LocalNode> localNodes =
+                LocalCluster.open(CliDirectory.local()).map(LocalCluster::nodes).orElse(List.of());
+        for (Member member : cluster.members()) {
+            if (member.name().equals(trouble.member())
+                    && localNodes.stream()
+                            .anyMatch(node -> node.data().getAuthority().equals(member.data()))) {
+                String start = "gramme local start " + member.name();
+                boolean needsMore = member.isBeingRemoved()
+                        || Region.isLeaving(cluster.membership().regions(), member.region())
+                        || cluster.lacksQuorum();
+                return needsMore ? trouble.next().replace("gramme node start", start) : start;
             }
         }
-        return trouble.path("next").asText();
-    }
-
-    private static boolean isInLeavingRegion(JsonNode cluster, JsonNode member) {
-        return cluster.path("regions")
-                .valueStream()
-                .anyMatch(region -> region.path("name").equals(member.path("region"))
-                        && region.path("state").asText().equals("leaving"));
+        return trouble.next();
     }
 
     /** Suggests a plan for each node that has not joined. A node named NAME~suffix may be a replacement for NAME. */
-    private void adviseUnjoinedNodes(JsonNode cluster) {
-        List<String> known =
-                cluster.has("regions") ? cluster.path("regions").findValuesAsText("name") : List.of("default");
+    private void adviseUnjoinedNodes(Membership membership) {
+        List<String> known = membership.regions().isEmpty()
+                ? List.of("default")
+                : membership.regions().stream().map(Region::name).toList();
         Set<String> newRegions = new HashSet<>();
-        for (JsonNode waiting : cluster.path("withoutSeat")) {
-            String region = waiting.path("region").asText();
+        for (Member waiting : membership.unjoined()) {
+            String region = waiting.region();
             if (!region.isEmpty() && !known.contains(region)) {
                 if (newRegions.add(region)) {
                     tool.console().next("gramme plan region add " + region + ", once all its nodes are listed");
                 }
                 continue;
             }
-            String name = waiting.path("name").asText();
+            String name = waiting.name();
             int mark = name.indexOf('~');
             tool.console()
                     .next(
@@ -233,99 +197,62 @@ public final class ClusterCommand {
         }
     }
 
-    /** @param cluster a document that lists the ring members and the nodes that have not joined */
-    static String membersTable(JsonNode cluster) {
-        JsonNode members = cluster.path("members");
-        boolean regions = cluster.path("regions").size() > 1
-                || cluster.path("withoutSeat").findValue("region") != null;
+    private static String membersTable(Membership membership) {
+        boolean regions = membership.regions().size() > 1
+                || membership.unjoined().stream()
+                        .anyMatch(node -> !node.region().isEmpty());
         List<String> titles =
                 new ArrayList<>(List.of("NODE", "STATE", "DATA", "ADMIN", "ZONE", "WEIGHT", "PARTITIONS", "HINTS"));
         if (regions) {
             titles.add(REGION_COLUMN, "REGION");
         }
         TextTable table = new TextTable(titles.toArray(String[]::new));
-        List<JsonNode> sorted = byName(members);
-        sorted.sort(Comparator.comparing(member -> member.path("region").asText()));
-        for (JsonNode member : sorted) {
-            long hints = member.path("hints").asLong(-1);
-            List<String> row = memberRow(
-                    member, state(member), regions ? member.path("region").asText("default") : null);
-            row.add(member.path("partitions").asText());
-            row.add(hints < 0 ? "-" : Long.toString(hints));
-            table.row(row.toArray());
+        List<Member> members = new ArrayList<>(membership.members());
+        members.sort(Comparator.comparing(Member::region).thenComparing(Member::name));
+        for (Member member : members) {
+            table.row(memberRow(member, state(member), regions ? "default" : null));
         }
-        for (JsonNode waiting : byName(cluster.path("withoutSeat"))) {
-            List<String> row = memberRow(
-                    waiting, "not joined", regions ? waiting.path("region").asText("-") : null);
-            row.addAll(List.of("0", "-"));
-            table.row(row.toArray());
+        for (Member waiting : Member.byName(membership.unjoined())) {
+            table.row(memberRow(waiting, "not joined", regions ? "-" : null));
         }
         return table.text();
     }
 
-    /** @param region {@code null} if the table has no such column */
-    private static List<String> memberRow(JsonNode node, String state, @Nullable String region) {
-        List<String> row = new ArrayList<>(List.of(node.path("name").asText(), state));
-        Stream.of("data", "admin", "zone", "weight")
-                .forEach(field -> row.add(node.path(field).asText()));
-        if (region != null) {
-            row.add(REGION_COLUMN, region);
+    /** @param defaultRegion the region of a node that reports none; {@code null} if the table has no such column */
+    private static Object[] memberRow(Member node, String state, @Nullable String defaultRegion) {
+        String hints = node.hints() < 0 ? "-" : Long.toString(node.hints());
+        List<Object> row = new ArrayList<>(List.of(
+                node.name(), state, node.data(), node.admin(), node.zone(), node.weight(), node.partitions(), hints));
+        if (defaultRegion != null) {
+            row.add(REGION_COLUMN, node.region().isEmpty() ? defaultRegion : node.region());
         }
-        return row;
-    }
-
-    private static boolean says(JsonNode member, String condition) {
-        for (JsonNode one : member.path("conditions")) {
-            if (one.asText().equals(condition)) {
-                return true;
-            }
-        }
-        return false;
+        return row.toArray();
     }
 
     /** The member's liveness, followed by the conditions that it reports. */
-    private static String state(JsonNode member) {
-        StringBuilder state = new StringBuilder(member.path("state").asText());
-        member.path("conditions").forEach(condition -> state.append(", ").append(condition.asText()));
-        return state.toString();
-    }
-
-    /** Sorts by name for display, because the order of node indexes is decided at bootstrap. */
-    public static List<JsonNode> byName(JsonNode members) {
-        return byName(members, "name");
-    }
-
-    /** Sorts documents by the node name in the given field. */
-    static List<JsonNode> byName(JsonNode documents, String field) {
-        List<JsonNode> sorted = new ArrayList<>();
-        documents.forEach(sorted::add);
-        sorted.sort(Comparator.comparing(one -> one.path(field).asText()));
-        return sorted;
+    private static String state(Member member) {
+        return member.state() + (member.conditions().isEmpty() ? "" : ", " + String.join(", ", member.conditions()));
     }
 
     @Command(
             name = "health",
             description = "Prints the cluster's health as one word. Exits with 10 if a partition lacks a quorum.")
     int health() {
-        AdminClient peek = AdminClient.of(tool);
-        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get("/health/cluster"));
-        JsonNode document = answer.json();
+        CliResponse response = AdminClient.of(tool).get("/health/cluster");
+        JsonNode document = response.json();
         if (!document.has("partitions")) {
-            answer.orFail();
+            response.orFail();
         }
         tool.console().document(document, () -> document.path("status").asText() + "\n");
-        return answer.isGood() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+        return response.isGood() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
     @Command(name = "members", description = "Lists the nodes with their addresses and states.")
     int members() {
-        AdminClient peek = AdminClient.of(tool);
-        JsonNode document = peek.http()
-                .send(peek.admin(), CliRequest.get("/v1/admin/members"))
-                .orFail()
-                .json();
-        tool.console().document(document, () -> membersTable(document));
-        adviseUnjoinedNodes(document);
+        JsonNode document = AdminClient.of(tool).fetch(Membership.ROUTE);
+        Membership membership = Membership.of(document);
+        tool.console().document(document, () -> membersTable(membership));
+        adviseUnjoinedNodes(membership);
         return ExitCodes.OK;
     }
 
@@ -338,30 +265,24 @@ public final class ClusterCommand {
         return ExitCodes.OK;
     }
 
-    private static String ringText(JsonNode ring) {
+    private static String ringText(JsonNode document) {
+        Ring ring = Ring.of(document);
         Map<Integer, Integer> owned = new TreeMap<>();
-        ring.path("rows").forEach(row -> row.forEach(owner -> owned.merge(owner.asInt(), 1, Integer::sum)));
-        long moving = 0;
-        for (JsonNode target : ring.path("targets")) {
-            moving += target.isEmpty() ? 0 : 1;
-        }
+        ring.rows().forEach(row -> row.forEach(owner -> owned.merge(owner, 1, Integer::sum)));
         TextTable table = new TextTable("INDEX", "NODE", "ZONE", "STATE", "PARTITIONS", "SHARE");
         double slots = owned.values().stream().mapToInt(Integer::intValue).sum();
-        for (JsonNode member : byName(ring.path("members"))) {
-            int count = owned.getOrDefault(member.path("index").asInt(), 0);
+        for (Member member : Member.byName(ring.members())) {
+            int count = owned.getOrDefault(member.index(), 0);
             table.row(
-                    member.path("index").asText(),
-                    member.path("name").asText(),
-                    member.path("zone").asText(),
+                    member.index(),
+                    member.name(),
+                    member.zone(),
                     state(member),
                     count,
-                    String.format(java.util.Locale.ROOT, "%.1f%%", slots == 0 ? 0 : 100 * count / slots));
+                    String.format(Locale.ROOT, "%.1f%%", slots == 0 ? 0 : 100 * count / slots));
         }
-        String region = ring.path("regions").size() > 1
-                ? "region " + ring.path("region").asText() + "  "
-                : "";
-        return region + "epoch " + ring.path("epoch").asText() + "  "
-                + ring.path("partitions").asText() + " partitions  N="
-                + ring.path("n").asText() + "  " + moving + " moving\n" + table.text();
+        return (ring.regions().size() > 1 ? "region " + ring.region() + "  " : "")
+                + "epoch " + ring.epoch() + "  " + document.path("partitions").asText() + " partitions  N="
+                + document.path("n").asText() + "  " + ring.moving() + " moving\n" + table.text();
     }
 }

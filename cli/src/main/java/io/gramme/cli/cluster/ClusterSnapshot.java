@@ -6,13 +6,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.Task;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,18 +38,19 @@ final class ClusterSnapshot {
         final String region;
 
         @Nullable
-        URI admin;
+        AdminClient admin;
 
         @Nullable
         CliResponse accepted;
 
-        ObjectNode task = Json.object();
+        Task task;
         String epoch = "";
         String problem = "";
 
         Part(String node, String region) {
             this.node = node;
             this.region = region;
+            this.task = Task.of(node, Json.object());
         }
     }
 
@@ -65,40 +67,39 @@ final class ClusterSnapshot {
      */
     static ClusterSnapshot take(CliContext tool, String name, @Nullable String region) {
         ClusterSnapshot snapshot = new ClusterSnapshot(tool, name);
-        AdminClient peek = AdminClient.of(tool);
-        List<JsonNode> members = ClusterCommand.byName(peek.cluster().path("members"));
+        AdminClient admin = AdminClient.of(tool);
+        List<Member> members = Member.byName(admin.cluster().members());
         if (region != null) {
             checkRegion(members, region);
         }
-        for (JsonNode member : members) {
-            if (!hasDeparted(member) && (region == null || region.equals(regionOf(member)))) {
-                snapshot.begin(peek, member);
+        for (Member member : members) {
+            if (!hasDeparted(member) && (region == null || region.equals(member.region()))) {
+                snapshot.begin(admin, member);
             }
         }
         snapshot.parts.forEach(snapshot::follow);
-        snapshot.compare();
-        snapshot.describe();
+        snapshot.checkEpochs();
+        snapshot.writeManifests();
         return snapshot;
     }
 
-    /** Empty if the cluster has only one region. */
-    private static String regionOf(JsonNode member) {
-        return member.path("region").asText();
+    /** Lists the snapshot parts on a node's disk. */
+    static JsonNode listParts(AdminClient node) {
+        return node.fetch(ROUTE).path("snapshots");
     }
 
-    private static void checkRegion(List<JsonNode> members, String region) {
-        List<String> known = members.stream()
-                .map(ClusterSnapshot::regionOf)
-                .distinct()
-                .sorted()
-                .toList();
+    private static void checkRegion(List<Member> members, String region) {
+        List<String> known =
+                members.stream().map(Member::region).distinct().sorted().toList();
         if (known.contains("")) {
             throw new CommandFailure(ExitCodes.USAGE, "the cluster has only one region", "omit --region");
         } else if (!known.contains(region)) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "there is no region " + region + "; known regions: " + String.join(", ", known));
         }
-        if (members.stream().anyMatch(member -> regionOf(member).equals(region) && member.has("regionState"))) {
+        if (members.stream()
+                .anyMatch(member ->
+                        member.region().equals(region) && !member.regionState().isEmpty())) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "region " + region + " is not serving, so it may lack data",
@@ -107,26 +108,21 @@ final class ClusterSnapshot {
     }
 
     /** Whether a removed member has handed over its partitions and stopped. The ring lists it for up to a minute. */
-    private static boolean hasDeparted(JsonNode member) {
-        return member.has("removal")
-                && member.path("partitions").asInt() == 0
-                && !member.path("state").asText().equals("alive");
+    private static boolean hasDeparted(Member member) {
+        return member.isBeingRemoved() && member.partitions() == 0 && !member.isAlive();
     }
 
-    private void begin(AdminClient peek, JsonNode member) {
-        Part part = new Part(member.path("name").asText(), regionOf(member));
+    private void begin(AdminClient admin, Member member) {
+        Part part = new Part(member.name(), member.region());
         parts.add(part);
-        String state = member.path("state").asText();
-        if (!state.equals("alive")) {
-            part.problem = "the node is " + (state.equals("left") ? "stopped" : state);
+        if (!member.isAlive()) {
+            part.problem = "the node is " + (member.state().equals("left") ? "stopped" : member.state());
             return;
         }
         attempt(part, () -> {
-            URI admin = peek.to(member).admin();
-            part.admin = admin;
-            part.accepted = tool.http()
-                    .send(admin, CliRequest.json("POST", ROUTE, Json.object().put("name", name)))
-                    .orFail();
+            AdminClient node = admin.to(member);
+            part.admin = node;
+            part.accepted = node.post(ROUTE, Json.object().put("name", name)).orFail();
         });
     }
 
@@ -139,20 +135,16 @@ final class ClusterSnapshot {
     }
 
     private void follow(Part part) {
-        URI admin = part.admin;
+        AdminClient admin = part.admin;
         CliResponse accepted = part.accepted;
         if (admin == null || accepted == null) {
             return;
         }
         attempt(part, () -> {
-            part.task = (ObjectNode) NodeTask.follow(tool, tool.http(), admin, accepted);
-            for (JsonNode one : tool.http()
-                    .send(admin, CliRequest.get(ROUTE))
-                    .orFail()
-                    .json()
-                    .path("snapshots")) {
-                if (one.path("name").asText().equals(name)) {
-                    part.epoch = one.path("epoch").asText();
+            part.task = NodeTask.follow(tool, admin, accepted);
+            for (JsonNode entry : listParts(admin)) {
+                if (entry.path("name").asText().equals(name)) {
+                    part.epoch = entry.path("epoch").asText();
                 }
             }
             if (part.epoch.isEmpty()) {
@@ -162,7 +154,7 @@ final class ClusterSnapshot {
     }
 
     /** Rejects parts taken under different ring versions: a partition that moved may be in none of them. */
-    private void compare() {
+    private void checkEpochs() {
         List<Part> taken = parts.stream().filter(part -> part.problem.isEmpty()).toList();
         if (taken.stream().map(part -> part.epoch).distinct().count() > 1) {
             taken.forEach(part -> part.problem = "the part was taken at ring epoch " + part.epoch
@@ -170,27 +162,24 @@ final class ClusterSnapshot {
         }
     }
 
-    private void describe() {
-        List<Part> there = parts.stream().filter(part -> !part.task.isEmpty()).toList();
-        if (there.isEmpty()) {
+    private void writeManifests() {
+        List<Part> written =
+                parts.stream().filter(part -> !part.task.json().isEmpty()).toList();
+        if (written.isEmpty()) {
             throw new CommandFailure(ExitCodes.ERROR, parts.get(0).problem);
         }
         // A task id identifies one task of one process.
-        JsonNode first = there.get(0).task;
+        Task first = written.get(0).task;
         ObjectNode manifest = Json.object()
-                .put(
-                        "id",
-                        name + "/" + first.path("startedAt").asText() + "/"
-                                + first.path("id").asText());
+                .put("id", name + "/" + first.json().path("startedAt").asText() + "/" + first.id());
         ArrayNode all = manifest.putArray("parts");
         parts.forEach(part -> all.addObject().put("node", part.node).put("problem", part.problem));
-        for (Part part : there) {
-            URI admin = part.admin;
+        for (Part part : written) {
+            AdminClient admin = part.admin;
             if (admin != null && !part.epoch.isEmpty()) {
                 attempt(
                         part,
-                        () -> tool.http()
-                                .send(admin, CliRequest.json("PUT", ROUTE + "/" + name, manifest))
+                        () -> admin.send(CliRequest.json("PUT", ROUTE + "/" + name, manifest))
                                 .orFail());
             }
         }
@@ -222,10 +211,10 @@ final class ClusterSnapshot {
         ObjectNode document = Json.object().put("name", name).put("complete", isComplete());
         ArrayNode all = document.putArray("snapshots");
         for (Part part : parts) {
-            ObjectNode one = all.addObject().put("node", part.node).put("complete", part.problem.isEmpty());
-            one.setAll(part.task);
+            ObjectNode entry = all.addObject().put("node", part.node).put("complete", part.problem.isEmpty());
+            entry.setAll((ObjectNode) part.task.json());
             if (!part.problem.isEmpty()) {
-                one.put("problem", part.problem);
+                entry.put("problem", part.problem);
             }
         }
         return document;
@@ -234,15 +223,15 @@ final class ClusterSnapshot {
     String table() {
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
         for (Part part : parts) {
-            boolean good = part.problem.isEmpty();
-            table.row(part.node, good ? "done" : "missing", good ? place(part.task) : part.problem);
+            boolean complete = part.problem.isEmpty();
+            table.row(part.node, complete ? "done" : "missing", complete ? location(part.task) : part.problem);
         }
         return table.text();
     }
 
     /** The location of the part that a task wrote. */
-    static String place(JsonNode task) {
-        String detail = task.path("detail").asText();
-        return detail.isEmpty() ? task.path("subject").asText("-") : detail;
+    static String location(Task task) {
+        String detail = task.detailOr("");
+        return detail.isEmpty() ? task.json().path("subject").asText("-") : detail;
     }
 }

@@ -6,13 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -47,8 +47,8 @@ final class ClusterSnapshotDeletion {
     int run(@Nullable String node) {
         AdminClient client = AdminClient.of(tool, node);
         List<Outcome> outcomes = new ArrayList<>();
-        for (JsonNode member : ClusterCommand.byName(client.cluster().path("members"))) {
-            if (node == null || node.equals(member.path("name").asText())) {
+        for (Member member : Member.byName(client.cluster().members())) {
+            if (node == null || node.equals(member.name())) {
                 outcomes.add(deleteAt(client, member));
             }
         }
@@ -61,20 +61,15 @@ final class ClusterSnapshotDeletion {
         return report(outcomes);
     }
 
-    private Outcome deleteAt(AdminClient client, JsonNode member) {
-        String node = member.path("name").asText();
-        String state = member.path("state").asText();
-        if (!state.equals("alive")) {
-            return new Outcome(node, State.FAILED, "the node is " + state);
+    private Outcome deleteAt(AdminClient client, Member member) {
+        String node = member.name();
+        if (!member.isAlive()) {
+            return new Outcome(node, State.FAILED, "the node is " + member.state());
         }
         try {
-            URI admin = client.to(member).admin();
+            AdminClient admin = client.to(member);
             // Every release can list its parts, so an older one is reported only if it has this part.
-            JsonNode listed = tool.http()
-                    .send(admin, CliRequest.get(ClusterSnapshot.ROUTE))
-                    .orFail()
-                    .json();
-            for (JsonNode part : listed.path("snapshots")) {
+            for (JsonNode part : ClusterSnapshot.listParts(admin)) {
                 if (part.path("name").asText().equals(name)) {
                     return delete(node, admin, part.path("path").asText());
                 }
@@ -85,9 +80,8 @@ final class ClusterSnapshotDeletion {
         }
     }
 
-    private Outcome delete(String node, URI admin, String path) {
-        CliResponse accepted =
-                tool.http().send(admin, new CliRequest("DELETE", ClusterSnapshot.ROUTE + "/" + name, Map.of(), null));
+    private Outcome delete(String node, AdminClient admin, String path) {
+        CliResponse accepted = admin.send(new CliRequest("DELETE", ClusterSnapshot.ROUTE + "/" + name, Map.of(), null));
         if (accepted.status() == METHOD_NOT_ALLOWED) {
             return new Outcome(
                     node, State.FAILED, "its release cannot delete snapshots; remove " + path + " on that machine");
@@ -95,7 +89,7 @@ final class ClusterSnapshotDeletion {
         if (accepted.problem().equals("no-such-snapshot")) {
             return new Outcome(node, State.ABSENT, "");
         }
-        NodeTask.follow(tool, tool.http(), admin, accepted.orFail());
+        NodeTask.follow(tool, admin, accepted.orFail());
         return new Outcome(node, State.DELETED, path);
     }
 

@@ -1,6 +1,6 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
@@ -19,56 +19,58 @@ import java.util.regex.Pattern;
 
 /** A user-supplied shell command that is run for each node, with placeholders for the node's details. */
 record CommandTemplate(String text) {
-    static final String PLACES = "{host}, {node}, {id}, {data}, {admin}";
+    static final String PLACEHOLDERS = "{host}, {node}, {id}, {data}, {admin}";
 
     /** Matches a placeholder, but not a shell variable ({@code ${x}}) or a brace expansion ({@code {a,b}}). */
-    private static final Pattern PLACE = Pattern.compile("(?<!\\$)\\{([A-Za-z]+)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\$)\\{([A-Za-z]+)}");
 
     /** @throws CommandFailure if the command is empty or has an unknown placeholder */
     CommandTemplate {
         if (text.isBlank()) {
             throw new CommandFailure(ExitCodes.USAGE, "--command is empty; pass a command that restarts a node");
         }
-        Matcher places = PLACE.matcher(text);
-        while (places.find()) {
-            if (!PLACES.contains(places.group())) {
+        Matcher placeholders = PLACEHOLDER.matcher(text);
+        while (placeholders.find()) {
+            if (!PLACEHOLDERS.contains(placeholders.group())) {
                 throw new CommandFailure(
                         ExitCodes.USAGE,
-                        "--command: unknown placeholder " + places.group() + "; available placeholders: " + PLACES);
+                        "--command: unknown placeholder " + placeholders.group() + "; available placeholders: "
+                                + PLACEHOLDERS);
             }
         }
     }
 
-    /** Fills in the placeholders from the member's entry in the cluster document. */
-    String of(JsonNode member) {
-        String data = member.path("data").asText();
+    /** Fills in the placeholders for a member. */
+    String of(Member member) {
+        String data = member.data();
         Map<String, String> values = new LinkedHashMap<>();
         values.put("host", data.substring(0, Math.max(0, data.lastIndexOf(':'))).replaceAll("[\\[\\]]", ""));
-        values.put("node", member.path("name").asText());
-        values.put("id", member.path("id").asText());
+        values.put("node", member.name());
+        values.put("id", member.id());
         values.put("data", data);
-        values.put("admin", member.path("admin").asText());
-        return PLACE.matcher(text)
-                .replaceAll(place ->
-                        Matcher.quoteReplacement(ShellQuoting.quoted(values.getOrDefault(place.group(1), ""))));
+        values.put("admin", member.admin());
+        return PLACEHOLDER
+                .matcher(text)
+                .replaceAll(placeholder ->
+                        Matcher.quoteReplacement(ShellQuoting.quoted(values.getOrDefault(placeholder.group(1), ""))));
     }
 
     /**
      * Runs a command to completion, with an empty stdin.
      *
-     * @param hears receives each line of output
-     * @return the exit code, or -1 if the command was terminated for exceeding {@code patience}
+     * @param output receives each line of output
+     * @return the exit code, or -1 if the command was terminated for exceeding {@code timeout}
      */
-    static int run(String command, Duration patience, Consumer<String> hears) {
+    static int run(String command, Duration timeout, Consumer<String> output) {
         try {
             Process process = new ProcessBuilder("sh", "-c", command)
                     .redirectErrorStream(true)
                     .start();
             process.getOutputStream().close();
-            Thread reader = new Thread(() -> read(process, hears), "command");
+            Thread reader = new Thread(() -> read(process, output), "command");
             reader.setDaemon(true);
             reader.start();
-            if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 // Killing only the shell could leave a hung ssh that restarts the node unexpectedly later.
                 process.descendants().forEach(ProcessHandle::destroy);
                 process.destroy();
@@ -85,11 +87,11 @@ record CommandTemplate(String text) {
         }
     }
 
-    private static void read(Process process, Consumer<String> hears) {
+    private static void read(Process process, Consumer<String> output) {
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), Charset.defaultCharset()))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                hears.accept(line);
+                output.accept(line);
             }
         } catch (IOException gone) {
             // The process was terminated.

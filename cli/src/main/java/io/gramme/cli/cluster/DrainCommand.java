@@ -1,11 +1,9 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.Task;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.util.concurrent.Callable;
@@ -18,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "drain")
 final class DrainCommand implements Callable<Integer> {
     private final CliContext tool;
-    private final String what;
+    private final String action;
 
     @Parameters(
             arity = "0..1",
@@ -27,9 +25,9 @@ final class DrainCommand implements Callable<Integer> {
     @Nullable
     String node;
 
-    private DrainCommand(CliContext tool, String what) {
+    private DrainCommand(CliContext tool, String action) {
         this.tool = tool;
-        this.what = what;
+        this.action = action;
     }
 
     /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
@@ -46,25 +44,16 @@ final class DrainCommand implements Callable<Integer> {
         return line(tool, "undrain", "Lets a drained node serve clients again.");
     }
 
-    private static CommandLine line(CliContext tool, String what, String description) {
-        CommandLine line = new CommandLine(new DrainCommand(tool, what));
-        line.getCommandSpec().name(what).usageMessage().description(description);
+    private static CommandLine line(CliContext tool, String action, String description) {
+        CommandLine line = new CommandLine(new DrainCommand(tool, action));
+        line.getCommandSpec().name(action).usageMessage().description(description);
         return line;
     }
 
     @Override
     public Integer call() {
-        AdminClient peek = AdminClient.ofExactly(tool, node);
-        CliResponse accepted = peek.http()
-                .send(peek.admin(), CliRequest.json("POST", "/v1/admin/" + what, Json.object()))
-                .orFail();
-        ObjectNode document = AdminClient.signed(accepted);
-        document.setAll((ObjectNode) NodeTask.follow(tool, peek.http(), peek.admin(), accepted));
-        tool.console()
-                .document(
-                        document,
-                        () -> document.path("node").asText() + ": "
-                                + document.path("detail").asText(what + " is done") + "\n");
+        Task task = NodeTask.run(tool, AdminClient.ofExactly(tool, node), "/v1/admin/" + action, Json.object());
+        tool.console().document(task.document(), () -> task.node() + ": " + task.detailOr(action + " is done") + "\n");
         return ExitCodes.OK;
     }
 }

@@ -1,8 +1,8 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.output.Json;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(name = "enable", description = "Enables an optional feature of the cluster.")
 final class EnableCommand {
     /** The ring change may conflict with concurrent changes and be retried. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final CliContext tool;
 
@@ -29,10 +29,10 @@ final class EnableCommand {
                         + " of its owners is up."
             })
     void strong() {
-        AdminClient node = AdminClient.of(tool).with(tool.http(PATIENCE));
-        JsonNode cluster = node.cluster();
+        AdminClient node = AdminClient.of(tool).with(tool.http(TIMEOUT));
+        ClusterStatus cluster = node.cluster();
         StrongSupport.requireLevel(cluster);
-        boolean already = cluster.path(StrongSupport.ENABLED).asBoolean();
+        boolean already = cluster.hasStrongKeys();
         if (!already) {
             ConfirmationPrompt.get(
                     tool,

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ExitCodes;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -35,14 +34,11 @@ final class EventsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AdminClient peek = AdminClient.of(tool, node);
+        AdminClient admin = AdminClient.of(tool, node);
         long after = 0;
         long begun = System.nanoTime();
         while (true) {
-            JsonNode document = peek.http()
-                    .send(peek.admin(), CliRequest.get("/v1/admin/events" + (after == 0 ? "" : "?after=" + after)))
-                    .orFail()
-                    .json();
+            JsonNode document = admin.fetch("/v1/admin/events" + (after == 0 ? "" : "?after=" + after));
             for (JsonNode event : document.path("events")) {
                 after = event.path("sequence").asLong();
                 if (!alarms || event.path("alarm").asBoolean()) {

@@ -6,12 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -35,16 +36,16 @@ public final class HintsCommand {
             description = "Lists the hints on every live node: target, count, age and estimated delivery time,"
                     + " based on a short sample. Exits with 5 if a live node does not report.")
     int list() {
-        AdminClient peek = AdminClient.of(tool);
-        JsonNode members = peek.cluster().path("members");
-        ArrayNode hints = gather(peek, members);
+        AdminClient admin = AdminClient.of(tool);
+        List<Member> members = admin.cluster().members();
+        ArrayNode hints = gather(admin, members);
         if (!hints.isEmpty()) {
             Map<String, Long> before = new HashMap<>();
-            hints.forEach(hint -> before.put(lane(hint), hint.path("bytes").asLong()));
-            long began = System.nanoTime();
+            hints.forEach(hint -> before.put(queueName(hint), hint.path("bytes").asLong()));
+            long startNanos = System.nanoTime();
             Await.pause();
-            hints = gather(peek, members);
-            putEta(hints, before, (System.nanoTime() - began) / 1e9);
+            hints = gather(admin, members);
+            putEta(hints, before, (System.nanoTime() - startNanos) / 1e9);
         }
         ObjectNode document = Json.object();
         document.set("hints", hints);
@@ -53,15 +54,14 @@ public final class HintsCommand {
         return complete ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private ArrayNode gather(AdminClient peek, JsonNode members) {
+    private ArrayNode gather(AdminClient admin, List<Member> members) {
         ArrayNode all = Json.object().putArray("hints");
-        for (JsonNode member : members) {
-            if (!member.path("state").asText().equals("alive")) {
+        for (Member member : members) {
+            if (!member.isAlive()) {
                 continue;
             }
-            JsonNode kept = kept(peek, member);
-            for (JsonNode target : kept) {
-                ObjectNode row = Json.object().put("keeper", member.path("name").asText());
+            for (JsonNode target : fetchTargets(admin, member)) {
+                ObjectNode row = Json.object().put("keeper", member.name());
                 row.put("for", target.path("node").asText());
                 row.put("pending", target.path("pending").asLong());
                 row.put("bytes", target.path("bytes").asLong());
@@ -73,28 +73,24 @@ public final class HintsCommand {
     }
 
     /** Fetches a node's hints. Warns on failure, so that it is not mistaken for an empty list. */
-    private JsonNode kept(AdminClient peek, JsonNode member) {
+    private JsonNode fetchTargets(AdminClient admin, Member member) {
         try {
-            return peek.http()
-                    .send(peek.to(member).admin(), CliRequest.get("/v1/admin/hints"))
-                    .orFail()
-                    .json()
-                    .path("targets");
-        } catch (CommandFailure silent) {
+            return admin.to(member).fetch("/v1/admin/hints").path("targets");
+        } catch (CommandFailure failure) {
             complete = false;
-            tool.console().warn(member.path("name").asText() + " did not report its hints: " + silent.getMessage());
+            tool.console().warn(member.name() + " did not report its hints: " + failure.getMessage());
             return Json.object();
         }
     }
 
-    private static String lane(JsonNode hint) {
+    private static String queueName(JsonNode hint) {
         return hint.path("keeper").asText() + ' ' + hint.path("for").asText();
     }
 
     private static void putEta(ArrayNode hints, Map<String, Long> before, double seconds) {
         for (JsonNode hint : hints) {
             long bytes = hint.path("bytes").asLong();
-            long delivered = before.getOrDefault(lane(hint), bytes) - bytes;
+            long delivered = before.getOrDefault(queueName(hint), bytes) - bytes;
             if (delivered > 0) {
                 ((ObjectNode) hint).put("etaSeconds", (long) Math.ceil(bytes * seconds / delivered));
             }

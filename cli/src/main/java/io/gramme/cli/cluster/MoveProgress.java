@@ -2,13 +2,13 @@ package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Member;
+import io.gramme.cli.api.Region;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Combines the transfer reports of the nodes that are receiving partitions into one line of text. */
 final class MoveProgress {
@@ -18,67 +18,58 @@ final class MoveProgress {
     private final Map<Integer, JsonNode> reports = new HashMap<>();
 
     /** Describes the moves, or else a region that is filling or leaving. Empty if there is nothing to report. */
-    String fetch(AdminClient admin, JsonNode ring) {
-        if (ring.has("targets")) {
+    String fetch(AdminClient admin, Ring ring) {
+        if (!ring.targets().isEmpty()) {
             return ofReceivers(admin, ring);
         }
-        for (JsonNode region : ring.path("regions")) {
-            if (region.path("moving").asInt() > 0) {
-                return ofOtherRegion(admin, ring, region.path("name"));
+        for (Region region : ring.regions()) {
+            if (region.moving() > 0) {
+                return ofOtherRegion(admin, ring, region.name());
             }
         }
-        return ring.path("regions").size() > 1 ? ofRegionChange(admin) : "";
+        return ring.regions().size() > 1 ? ofRegionChange(admin) : "";
     }
 
     /** A ring document has only the replica sets of its own region. */
-    private String ofOtherRegion(AdminClient admin, JsonNode ring, JsonNode region) {
-        for (JsonNode member : ring.path("remoteMembers")) {
-            if (member.path("region").equals(region)
-                    && member.path("state").asText().equals("alive")) {
-                return ofReceivers(admin, get(admin.to(member), "/v1/admin/ring"));
+    private String ofOtherRegion(AdminClient admin, Ring ring, String region) {
+        for (Member member : ring.remoteMembers()) {
+            if (member.region().equals(region) && member.isAlive()) {
+                return ofReceivers(admin, Ring.of(admin.to(member).fetch("/v1/admin/ring")));
             }
         }
         return "";
     }
 
     private static String ofRegionChange(AdminClient admin) {
-        for (JsonNode region : get(admin, "/v1/admin/regions").path("regions")) {
-            long total = region.path("progress").path("total").asLong();
-            if (total > 0) {
-                long done = region.path("progress").path("done").asLong();
-                String blockers = region.path("progress")
-                        .path("waitingFor")
-                        .valueStream()
-                        .map(JsonNode::asText)
-                        .collect(Collectors.joining(", "));
-                return 100 * done / total + "% done" + (blockers.isEmpty() ? "" : ", waiting for " + blockers);
+        for (RegionStatus region : RegionStatus.listOf(admin.fetch(RegionStatus.ROUTE))) {
+            RegionStatus.Progress progress = region.progress();
+            if (progress != null && progress.total() > 0) {
+                String blockers = String.join(", ", progress.waitingFor());
+                return 100 * progress.done() / progress.total() + "% done"
+                        + (blockers.isEmpty() ? "" : ", waiting for " + blockers);
             }
         }
         return "";
     }
 
-    private static JsonNode get(AdminClient node, String path) {
-        return node.http().send(node.admin(), CliRequest.get(path)).orFail().json();
-    }
-
-    private String ofReceivers(AdminClient admin, JsonNode ring) {
+    private String ofReceivers(AdminClient admin, Ring ring) {
         Set<Integer> receivers = receivers(ring);
         Map<Integer, JsonNode> current = new HashMap<>();
-        for (JsonNode member : ring.path("members")) {
-            int index = member.path("index").asInt();
-            if (receivers.contains(index) && member.path("state").asText().equals("alive")) {
-                current.put(index, get(admin.to(member), "/v1/admin/transfers"));
+        for (Member member : ring.members()) {
+            if (receivers.contains(member.index()) && member.isAlive()) {
+                current.put(member.index(), admin.to(member).fetch("/v1/admin/transfers"));
             }
         }
         return current.size() < receivers.size() ? "" : describe(current);
     }
 
-    private static Set<Integer> receivers(JsonNode ring) {
+    private static Set<Integer> receivers(Ring ring) {
         Set<Integer> receivers = new HashSet<>();
-        for (int partition = 0; partition < ring.path("targets").size(); partition++) {
-            Set<Integer> added = new HashSet<>();
-            ring.path("targets").path(partition).forEach(node -> added.add(node.asInt()));
-            ring.path("rows").path(partition).forEach(node -> added.remove(node.asInt()));
+        for (int partition = 0; partition < ring.targets().size(); partition++) {
+            Set<Integer> added = new HashSet<>(ring.targets().get(partition));
+            if (partition < ring.rows().size()) {
+                ring.rows().get(partition).forEach(added::remove);
+            }
             receivers.addAll(added);
         }
         return receivers;

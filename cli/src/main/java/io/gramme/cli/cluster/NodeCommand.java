@@ -8,8 +8,8 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.Metrics;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.Task;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
@@ -44,15 +44,15 @@ public final class NodeCommand {
 
     @Command(name = "info", description = "Shows the name, addresses, version, health, disk usage and load of a node.")
     int info(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        AdminClient peek = AdminClient.of(tool, node);
-        String name = peek.cluster().path("node").asText();
-        ObjectNode document = (ObjectNode) get(peek, "/v1/admin/members/" + KeyName.escaped(name));
-        JsonNode version = get(peek, "/version");
+        AdminClient admin = AdminClient.of(tool, node);
+        String name = admin.cluster().node();
+        ObjectNode document = (ObjectNode) admin.fetch("/v1/admin/members/" + KeyName.escaped(name));
+        JsonNode version = admin.fetch("/version");
         document.put("version", version.path("version").asText());
         document.put("java", version.path("java").asText());
-        CliResponse ready = peek.http().send(peek.admin(), CliRequest.get("/health/ready"));
+        CliResponse ready = admin.get("/health/ready");
         document.put("ready", ready.isGood());
-        Metrics metrics = Metrics.parse(new String(answer(peek, "/metrics").body(), StandardCharsets.UTF_8));
+        Metrics metrics = admin.metrics();
         put(document, "keys", metrics, "gramme_storage_keys");
         if (metrics.has(STORAGE)) {
             // The same metric reports both free and used space.
@@ -82,9 +82,9 @@ public final class NodeCommand {
                             description = "Shows only metrics whose name contains this text.")
                     @Nullable
                     String match) {
-        CliResponse answer = answer(AdminClient.of(tool, node), "/metrics");
-        Metrics metrics = Metrics.parse(new String(answer.body(), StandardCharsets.UTF_8));
-        ObjectNode document = AdminClient.signed(answer);
+        CliResponse response = AdminClient.of(tool, node).get("/metrics").orFail();
+        Metrics metrics = Metrics.parse(new String(response.body(), StandardCharsets.UTF_8));
+        ObjectNode document = AdminClient.documentWithResponder(response);
         ArrayNode all = document.putArray("metrics");
         TextTable table = new TextTable("METRIC", "LABELS", "VALUE");
         for (Metrics.DisplayedMetric shown : metrics.shown()) {
@@ -94,22 +94,23 @@ public final class NodeCommand {
             }
         }
         tool.console().document(document, table::text);
-        sayWho(node, document);
+        noteResponder(node, document);
         return ExitCodes.OK;
     }
 
     /** Names the responding node if the user did not choose one. */
-    private void sayWho(@Nullable String asked, JsonNode document) {
-        if (asked == null && tool.console().isTable()) {
+    private void noteResponder(@Nullable String requestedNode, JsonNode document) {
+        if (requestedNode == null && tool.console().isTable()) {
             tool.console().note("reported by " + document.path("node").asText());
         }
     }
 
     @Command(name = "config", description = "Shows a node's effective configuration, without secrets.")
     int config(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        CliResponse answer = answer(AdminClient.of(tool, node), "/v1/admin/config");
-        ObjectNode document = AdminClient.signed(answer);
-        document.setAll((ObjectNode) answer.json());
+        CliResponse response =
+                AdminClient.of(tool, node).get("/v1/admin/config").orFail();
+        ObjectNode document = AdminClient.documentWithResponder(response);
+        document.setAll((ObjectNode) response.json());
         tool.console().document(document, () -> {
             TextTable table = new TextTable("SETTING", "VALUE", "FROM");
             document.path("settings")
@@ -119,29 +120,15 @@ public final class NodeCommand {
                             setting.path("origin").asText()));
             return table.text();
         });
-        sayWho(node, document);
+        noteResponder(node, document);
         return ExitCodes.OK;
     }
 
     @Command(name = "compact", description = "Flushes a node's index and reclaims dead space in its value log.")
     int compact(@Parameters(arity = "0..1", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        AdminClient peek = AdminClient.of(tool, node);
-        JsonNode task = task(peek, "/v1/admin/compact", Json.object());
-        tool.console()
-                .document(
-                        task,
-                        () -> task.path("node").asText() + ": "
-                                + task.path("detail").asText("compaction is done") + "\n");
+        Task task = NodeTask.run(tool, AdminClient.of(tool, node), "/v1/admin/compact", Json.object());
+        tool.console().document(task.document(), () -> task.node() + ": " + task.detailOr("compaction is done") + "\n");
         return ExitCodes.OK;
-    }
-
-    private JsonNode task(AdminClient peek, String path, ObjectNode body) {
-        CliResponse accepted = peek.http()
-                .send(peek.admin(), CliRequest.json("POST", path, body))
-                .orFail();
-        ObjectNode document = AdminClient.signed(accepted);
-        document.setAll((ObjectNode) NodeTask.follow(tool, peek.http(), peek.admin(), accepted));
-        return document;
     }
 
     @Command(name = "loglevel", description = "Changes a node's log level until its next restart.")
@@ -155,21 +142,12 @@ public final class NodeCommand {
             @Parameters(index = "1", paramLabel = "LEVEL", description = "error, warn, info, debug or trace.")
                     String level,
             @Option(names = "--node", paramLabel = "NODE", description = NODE) @Nullable String node) {
-        JsonNode task = task(
+        Task task = NodeTask.run(
+                tool,
                 AdminClient.of(tool, node),
                 "/v1/admin/loglevel",
                 Json.object().put("logger", logger).put("level", level));
-        tool.console()
-                .done("set the log level of " + logger + " to " + level + " on "
-                        + task.path("node").asText());
+        tool.console().done("set the log level of " + logger + " to " + level + " on " + task.node());
         return ExitCodes.OK;
-    }
-
-    private static CliResponse answer(AdminClient peek, String path) {
-        return peek.http().send(peek.admin(), CliRequest.get(path)).orFail();
-    }
-
-    private static JsonNode get(AdminClient peek, String path) {
-        return answer(peek, path).json();
     }
 }

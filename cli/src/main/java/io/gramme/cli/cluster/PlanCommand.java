@@ -12,6 +12,9 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class PlanCommand {
     private static final String PLAN = "/v1/admin/plan";
     /** A commit may conflict with concurrent ring changes and be retried. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final CliContext tool;
 
@@ -82,9 +85,8 @@ public final class PlanCommand {
         return stage("zone", Json.object().put("node", node).put("zone", zone));
     }
 
-    private static CliResponse send(AdminClient peek, String kind, ObjectNode body) {
-        return RegionLossPrompt.orFail(
-                peek.http().send(peek.admin(), CliRequest.json("POST", PLAN + "/" + kind, body)));
+    private static CliResponse send(AdminClient admin, String kind, ObjectNode body) {
+        return RegionLossPrompt.orFail(admin.post(PLAN + "/" + kind, body));
     }
 
     /**
@@ -93,8 +95,8 @@ public final class PlanCommand {
      * @param edits the number of edits in the body; a plan with more also has earlier ones, which need confirmation
      */
     int carryOut(String kind, ObjectNode body, int edits) {
-        AdminClient peek = peek();
-        CliResponse staged = send(peek, kind, body);
+        AdminClient admin = connect();
+        CliResponse staged = send(admin, kind, body);
         ObjectNode plan = (ObjectNode) staged.json();
         if (tool.console().isTable()) {
             tool.console().document(plan, () -> text(plan));
@@ -113,44 +115,44 @@ public final class PlanCommand {
                     "the plan is staged but not committed, because the region would have fewer than N nodes",
                     "add nodes with gramme plan join, or run gramme plan commit --allow-fewer, or gramme plan clear");
         }
-        String epoch = commit(peek, staged, false).path("epoch").asText();
+        String epoch = commit(admin, staged, false).path("epoch").asText();
         tool.console().document(plan.put("epoch", epoch), () -> "committed: epoch " + epoch + "\n");
         new WaitCommand(tool).untilSettled(epoch);
         return ExitCodes.OK;
     }
 
     int stage(String kind, ObjectNode body) {
-        CliResponse answer = send(peek(), kind, body);
-        JsonNode plan = answer.json();
+        CliResponse response = send(connect(), kind, body);
+        JsonNode plan = response.json();
         show(plan);
         boolean fewer = plan.path("needsAllowFewer").asBoolean();
         tool.console()
                 .next((fewer ? "gramme plan clear, or gramme plan commit --allow-fewer" : "gramme plan commit")
-                        + "; the plan is stored only on " + AdminClient.answerer(answer));
+                        + "; the plan is stored only on " + AdminClient.responderName(response));
         return ExitCodes.OK;
     }
 
-    private AdminClient peek() {
-        return AdminClient.of(tool).with(tool.http(PATIENCE));
+    private AdminClient connect() {
+        return AdminClient.of(tool).with(tool.http(TIMEOUT));
     }
 
     @Command(name = "show", description = "Shows the staged plan: moves, bytes, estimated duration and warnings.")
     int show() {
-        show(staged(peek()).json());
+        show(staged(connect()).json());
         return ExitCodes.OK;
     }
 
     /** Plans are not replicated, so the error for a missing plan names the node that was queried. */
-    private static CliResponse staged(AdminClient peek) {
-        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(PLAN));
-        if (answer.problem().equals("no-plan")) {
+    private static CliResponse staged(AdminClient admin) {
+        CliResponse response = admin.get(PLAN);
+        if (response.problem().equals("no-plan")) {
             throw new CommandFailure(
-                    answer.failure().exitCode(),
-                    "no plan is staged on " + AdminClient.answerer(answer),
+                    response.failure().exitCode(),
+                    "no plan is staged on " + AdminClient.responderName(response),
                     "stage one with gramme plan join, leave, replace, weight, zone or region, or use --admin URL for"
                             + " the node that has the plan");
         }
-        return answer.orFail();
+        return response.orFail();
     }
 
     private void show(JsonNode plan) {
@@ -177,7 +179,10 @@ public final class PlanCommand {
                 .append(plan.path("seconds").asText())
                 .append(" s at the full background rate\n");
         TextTable table = new TextTable("NODE", "BEFORE", "AFTER", "FAIR SHARE");
-        for (JsonNode node : ClusterCommand.byName(plan.path("nodes"), "node")) {
+        List<JsonNode> nodes = new ArrayList<>();
+        plan.path("nodes").forEach(nodes::add);
+        nodes.sort(Comparator.comparing(node -> node.path("node").asText()));
+        for (JsonNode node : nodes) {
             table.row(
                     node.path("node").asText(),
                     node.path("before").asText(),
@@ -191,21 +196,22 @@ public final class PlanCommand {
     int commit(
             @Option(names = "--allow-fewer", description = "Commits even if partitions will have fewer than N owners.")
                     boolean allowFewer) {
-        AdminClient peek = peek();
-        CliResponse staged = staged(peek);
-        JsonNode answer = commit(peek, staged, allowFewer);
+        AdminClient admin = connect();
+        CliResponse staged = staged(admin);
+        JsonNode response = commit(admin, staged, allowFewer);
         tool.console()
                 .document(
-                        answer, () -> "committed: epoch " + answer.path("epoch").asText() + "\n");
+                        response,
+                        () -> "committed: epoch " + response.path("epoch").asText() + "\n");
         tool.console().next("gramme cluster wait --for " + (staged.json().has("region") ? "balanced" : "no-transfers"));
         return ExitCodes.OK;
     }
 
-    private static JsonNode commit(AdminClient peek, CliResponse staged, boolean allowFewer) {
+    private static JsonNode commit(AdminClient admin, CliResponse staged, boolean allowFewer) {
         String etag = staged.header("ETag");
         String path = PLAN + "/commit" + (allowFewer ? "?allowFewer=true" : "");
-        CliRequest ask = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
-        return peek.http().send(peek.admin(), ask).orFail().json();
+        CliRequest request = new CliRequest("POST", path, Map.of("If-Match", etag == null ? "" : etag), new byte[0]);
+        return admin.send(request).orFail().json();
     }
 
     @Command(name = "clear", description = "Discards the staged plan; with --cancel, cancels the moves in progress.")
@@ -214,15 +220,15 @@ public final class PlanCommand {
                             names = "--cancel",
                             description = "Cancels the moves in progress; those partitions keep their current owners.")
                     boolean cancel) {
-        AdminClient peek = peek();
-        CliResponse staged = cancel ? null : peek.http().send(peek.admin(), CliRequest.get(PLAN));
+        AdminClient admin = connect();
+        CliResponse staged = cancel ? null : admin.get(PLAN);
         if (staged != null && staged.problem().equals("no-plan")) {
-            tool.console().done("no plan is staged on " + AdminClient.answerer(staged));
+            tool.console().done("no plan is staged on " + AdminClient.responderName(staged));
             tool.console().next("use --admin URL for a plan on another node, or --cancel for moves in progress");
             return ExitCodes.OK;
         }
-        CliRequest ask = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
-        peek.http().send(peek.admin(), ask).orFail();
+        CliRequest request = new CliRequest("DELETE", PLAN + (cancel ? "?cancel=true" : ""), Map.of(), null);
+        admin.send(request).orFail();
         tool.console().done(cancel ? "cancelled the moves" : "discarded the staged changes");
         return ExitCodes.OK;
     }

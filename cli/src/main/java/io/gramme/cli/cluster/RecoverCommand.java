@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -67,8 +65,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (lostRegion != null) {
             return withoutRegion(lostRegion);
         }
-        if (lost.isEmpty()
-                && !AdminClient.of(tool).cluster().path(StrongSupport.ENABLED).asBoolean()) {
+        if (lost.isEmpty() && !AdminClient.of(tool).cluster().hasStrongKeys()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--lost is required, because the cluster has no strong keys to recover",
@@ -105,15 +102,13 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private void recover(ObjectNode body) {
-        AdminClient peek = AdminClient.of(tool);
-        JsonNode answer = peek.http()
-                .send(peek.admin(), CliRequest.json("POST", "/v1/admin/recover", body))
-                .orFail()
-                .json();
+        AdminClient admin = AdminClient.of(tool);
+        JsonNode response = admin.post("/v1/admin/recover", body).orFail().json();
         tool.console()
                 .document(
-                        answer, () -> "recovered: epoch " + answer.path("epoch").asText() + "\n");
-        int atRisk = answer.path("strongHistoryAtRisk").size();
+                        response,
+                        () -> "recovered: epoch " + response.path("epoch").asText() + "\n");
+        int atRisk = response.path("strongHistoryAtRisk").size();
         if (atRisk > 0) {
             tool.console()
                     .warn("the strong keys and locks of " + atRisk + " partitions may lack acknowledged changes; gramme"

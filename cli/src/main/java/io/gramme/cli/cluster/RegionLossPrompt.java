@@ -1,14 +1,13 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConfirmationPrompt;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.RegionNames;
+import java.util.List;
 
 /** Shows the operator which writes a lost region takes with it, and asks for confirmation. */
 final class RegionLossPrompt {
@@ -18,18 +17,16 @@ final class RegionLossPrompt {
     static void confirm(CliContext tool, String given) {
         String name = RegionNames.checked(given);
         AdminClient node = AdminClient.of(tool);
-        JsonNode regions = orFail(node.http().send(node.admin(), CliRequest.get("/v1/admin/regions")))
-                .json()
-                .path("regions");
-        JsonNode region = regions.valueStream()
-                .filter(each -> each.path("name").asText().equals(name))
+        List<RegionStatus> regions =
+                RegionStatus.listOf(orFail(node.get(RegionStatus.ROUTE)).json());
+        List<String> names = regions.stream().map(RegionStatus::name).toList();
+        RegionStatus region = regions.stream()
+                .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
-                        ExitCodes.USAGE,
-                        "the cluster has no region " + name + "; it has "
-                                + String.join(", ", regions.findValuesAsText("name"))));
-        tool.console().warn(missingWrites(name, region));
-        if (region.path("home").asBoolean() && node.cluster().path("strongKeys").asBoolean()) {
+                        ExitCodes.USAGE, "the cluster has no region " + name + "; it has " + String.join(", ", names)));
+        tool.console().warn(missingWrites(name, region.replicatedUntil()));
+        if (region.home() && node.cluster().hasStrongKeys()) {
             tool.console()
                     .warn(name + " is the home region: strong keys may lose acknowledged changes, and a lock may be"
                             + " granted while its former holder still runs; stop the holders of locks first");
@@ -41,11 +38,9 @@ final class RegionLossPrompt {
                 "to declare " + name + " lost");
     }
 
-    private static String missingWrites(String name, JsonNode region) {
-        JsonNode since = region.path("replicatedUntil");
-        return since.isTextual()
-                ? "writes that " + name + " has acknowledged since " + since.asText()
-                        + " with regions=local may be missing"
+    private static String missingWrites(String name, String since) {
+        return !since.isEmpty()
+                ? "writes that " + name + " has acknowledged since " + since + " with regions=local may be missing"
                 : "this node lacks a lag report from a node of " + name + ", so any write that " + name
                         + " has acknowledged with regions=local may be missing";
     }
@@ -55,7 +50,7 @@ final class RegionLossPrompt {
         if (response.problem().equals("no-such-route")) {
             throw new CommandFailure(
                     response.failure().exitCode(),
-                    AdminClient.answerer(response) + " runs a release without regions",
+                    AdminClient.responderName(response) + " runs a release without regions",
                     "upgrade all nodes, then run gramme cluster upgrade");
         }
         return response.orFail();

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.TextTable;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 
@@ -28,31 +28,26 @@ final class RegionsCommand implements Runnable {
     @Override
     public void run() {
         JsonNode document = fetch(AdminClient.of(tool));
-        tool.console().document(document, () -> regions(document) + lags(document));
-        for (JsonNode region : document.path("regions")) {
-            String name = region.path("name").asText();
-            if (region.path("nodesAlive").asInt() == 0) {
-                tool.console()
-                        .warn("region " + name + " is unreachable from "
-                                + document.path("local").asText());
+        List<RegionStatus> regions = RegionStatus.listOf(document);
+        String local = document.path("local").asText();
+        tool.console().document(document, () -> regionTable(regions, local) + lagTable(regions));
+        for (RegionStatus region : regions) {
+            if (region.nodesAlive() == 0) {
+                tool.console().warn("region " + region.name() + " is unreachable from " + local);
                 tool.console().next("gramme cluster status");
             }
-            JsonNode awaited = region.path("progress").path("waitingFor");
-            if (!awaited.isEmpty()) {
+            RegionStatus.Progress progress = region.progress();
+            if (progress != null && !progress.waitingFor().isEmpty()) {
                 tool.console()
-                        .note("region " + name + " is waiting for "
-                                + String.join(
-                                        ", ",
-                                        awaited.valueStream()
-                                                .map(JsonNode::asText)
-                                                .toList()));
+                        .note("region " + region.name() + " is waiting for "
+                                + String.join(", ", progress.waitingFor()));
             }
         }
     }
 
     /** Returns the regions as the node knows them. */
     static JsonNode fetch(AdminClient node) {
-        CliResponse response = node.http().send(node.admin(), CliRequest.get("/v1/admin/regions"));
+        CliResponse response = node.get(RegionStatus.ROUTE);
         if (response.problem().equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
@@ -62,49 +57,35 @@ final class RegionsCommand implements Runnable {
         return response.orFail().json();
     }
 
-    private static String regions(JsonNode document) {
+    private static String regionTable(List<RegionStatus> regions, String local) {
         TextTable table = new TextTable("REGION", "STATE", "N", "NODES UP", "VOTERS", "ROUND TRIP");
-        for (JsonNode region : document.path("regions")) {
-            String roundTrip = region.has("roundTripMillis")
-                    ? region.path("roundTripMillis").asLong() + " ms"
-                    : "-";
+        for (RegionStatus region : regions) {
+            String roundTrip = region.roundTripMillis() < 0 ? "-" : region.roundTripMillis() + " ms";
             table.row(
-                    region.path("name").asText(),
-                    state(region) + (region.path("home").asBoolean() ? ", home" : ""),
-                    region.path("n").asInt(),
-                    region.path("nodesAlive").asInt() + "/"
-                            + region.path("nodes").asInt(),
-                    region.path("voters").asInt(),
-                    region.path("name").equals(document.path("local")) ? "local" : roundTrip);
+                    region.name(),
+                    region.describeState() + (region.home() ? ", home" : ""),
+                    region.n(),
+                    region.nodesAlive() + "/" + region.nodes(),
+                    region.voters(),
+                    region.name().equals(local) ? "local" : roundTrip);
         }
         return table.text();
     }
 
-    /** Returns a region's state, with its progress while it is filling or leaving. */
-    static String state(JsonNode region) {
-        JsonNode progress = region.path("progress");
-        return region.path("state").asText()
-                + (progress.isObject()
-                        ? " (" + progress.path("done").asInt() + " of "
-                                + progress.path("total").asInt() + " partitions)"
-                        : "");
-    }
-
-    private static String lags(JsonNode document) {
+    private static String lagTable(List<RegionStatus> regions) {
         TextTable table = new TextTable("FROM", "TO", "LAG", "PARTITIONS DUE", "REPORTED");
-        for (JsonNode from : document.path("regions")) {
-            for (JsonNode to : CatchUp.targets(document, from)) {
-                JsonNode lag = CatchUp.lag(from, to);
-                boolean known = !lag.isMissingNode();
-                table.row(
-                        from.path("name").asText(),
-                        to.path("name").asText(),
-                        known ? seconds(lag.path("seconds").asDouble()) : "unknown",
-                        known ? lag.path("partitionsDue").asText() : "-",
-                        known ? lag.path("reportedSecondsAgo").asLong() + " s ago" : "never");
+        for (RegionStatus from : regions) {
+            for (RegionStatus to : from.targets(regions)) {
+                RegionStatus.Lag lag = from.lagTo(to).orElse(null);
+                if (lag == null) {
+                    table.row(from.name(), to.name(), "unknown", "-", "never");
+                } else {
+                    String reported = lag.reportedSecondsAgo() + " s ago";
+                    table.row(from.name(), to.name(), seconds(lag.seconds()), lag.partitionsDue(), reported);
+                }
             }
         }
-        return document.path("regions").size() < 2 ? "" : "\n" + table.text();
+        return regions.size() < 2 ? "" : "\n" + table.text();
     }
 
     static String seconds(double seconds) {

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.Task;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
@@ -45,16 +45,9 @@ public final class RepairCommand {
         TextTable table = new TextTable("NODE", "STATE", "WHAT");
         String route = "/v1/admin/repair" + (partition == null ? "" : "?partition=" + partition);
         for (LiveMember member : LiveMember.all(tool, node)) {
-            CliResponse accepted = tool.http()
-                    .send(member.admin(), CliRequest.json("POST", route, Json.object()))
-                    .orFail();
-            JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
-            ObjectNode one = all.addObject().put("node", member.name());
-            one.setAll((ObjectNode) task);
-            table.row(
-                    member.name(),
-                    task.path("state").asText(),
-                    task.path("detail").asText("-"));
+            Task task = NodeTask.run(tool, member.admin(), route, Json.object());
+            all.add(task.document().put("node", member.name()));
+            table.row(member.name(), task.state(), task.detailOr("-"));
         }
         tool.console().document(document, table::text);
         return ExitCodes.OK;
@@ -70,21 +63,18 @@ public final class RepairCommand {
         TextTable table =
                 new TextTable("NODE", "DUE", "UNTRUSTED", "DAMAGED", "ROUNDS", "FAILED", "REPAIRED", "BUDGET");
         for (LiveMember member : LiveMember.all(tool, node)) {
-            ObjectNode one = all.addObject().put("node", member.name());
-            one.setAll((ObjectNode) tool.http()
-                    .send(member.admin(), CliRequest.get("/v1/admin/repairs"))
-                    .orFail()
-                    .json());
-            JsonNode totals = one.path("totals");
+            ObjectNode repairs = all.addObject().put("node", member.name());
+            repairs.setAll((ObjectNode) member.admin().fetch("/v1/admin/repairs"));
+            JsonNode totals = repairs.path("totals");
             table.row(
                     member.name(),
-                    one.path("due").asText(),
-                    String.valueOf(one.path("untrusted").size()),
-                    one.path("damagedRecords").asText(),
+                    repairs.path("due").asText(),
+                    String.valueOf(repairs.path("untrusted").size()),
+                    repairs.path("damagedRecords").asText(),
                     totals.path("rounds").asText(),
                     totals.path("failed").asText(),
                     totals.path("keysRepaired").asText(),
-                    budget(one.path("budget")));
+                    budget(repairs.path("budget")));
         }
         tool.console().document(document, table::text);
         return ExitCodes.OK;
@@ -102,24 +92,18 @@ public final class RepairCommand {
         ArrayNode all = document.putArray("stopped");
         TextTable table = new TextTable("NODE", "TASK", "DONE", "OF");
         for (LiveMember member : LiveMember.all(tool, node)) {
-            JsonNode tasks = tool.http()
-                    .send(member.admin(), CliRequest.get(TASKS))
-                    .orFail()
-                    .json()
-                    .path("tasks");
-            for (JsonNode task : tasks) {
-                boolean runs = task.path("state").asText().equals("running");
-                if (runs && task.path("kind").asText().equals("repair")) {
-                    String id = task.path("id").asText();
-                    tool.http()
-                            .send(member.admin(), CliRequest.json("DELETE", TASKS + "/" + id, Json.object()))
+            for (JsonNode entry : member.admin().fetch(TASKS).path("tasks")) {
+                Task task = Task.of(member.name(), entry);
+                if (task.state().equals("running") && task.kind().equals("repair")) {
+                    member.admin()
+                            .send(CliRequest.json("DELETE", TASKS + "/" + task.id(), Json.object()))
                             .orFail();
-                    all.addObject().put("node", member.name()).put("task", id);
+                    all.addObject().put("node", member.name()).put("task", task.id());
                     table.row(
                             member.name(),
-                            id,
-                            task.path("done").asText("0"),
-                            task.path("total").asText("-"));
+                            task.id(),
+                            task.done(),
+                            entry.path("total").asText("-"));
                 }
             }
         }

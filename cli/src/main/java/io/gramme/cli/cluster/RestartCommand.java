@@ -36,7 +36,7 @@ final class RestartCommand implements Callable<Integer> {
             paramLabel = "COMMAND",
             required = true,
             description = "Command that restarts a node, run locally by sh: 'ssh {host} sudo systemctl restart gramme'."
-                    + " Placeholders: " + CommandTemplate.PLACES + ".")
+                    + " Placeholders: " + CommandTemplate.PLACEHOLDERS + ".")
     String command = "";
 
     @Option(names = "--only", paramLabel = "NODE", split = ",", description = "Restarts only these nodes.")
@@ -59,12 +59,12 @@ final class RestartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        CommandTemplate given = new CommandTemplate(command);
-        RestartStatusPoller sights = new RestartStatusPoller(tool);
-        List<RestartStatus> all = sights.all();
+        CommandTemplate template = new CommandTemplate(command);
+        RestartStatusPoller poller = new RestartStatusPoller(tool);
+        List<RestartStatus> all = poller.poll();
         RestartPlan plan = RestartPlan.of(all, only, since == null ? 0 : seconds(since));
         if (dryRun || plan.due().isEmpty()) {
-            tool.console().document(document(plan, given), () -> table(plan, given));
+            tool.console().document(document(plan, template), () -> table(plan, template));
             return ExitCodes.OK;
         }
         ConfirmationPrompt.get(
@@ -72,23 +72,27 @@ final class RestartCommand implements Callable<Integer> {
                 "these nodes will be restarted one at a time: " + names(plan.due()),
                 "restart " + (plan.due().size() == 1 ? "it" : "them") + " now?",
                 "to restart");
-        RestartStep step = new RestartStep(tool, sights, given);
+        RestartStep step = new RestartStep(tool, poller, template);
         ObjectNode done = Json.object();
         ArrayNode restarted = done.putArray("restarted");
         TextTable table = new TextTable("NODE", "WAS", "IS", "SECONDS");
         for (int i = 0; i < plan.due().size(); i++) {
             String name = plan.due().get(i).name();
             try {
-                RestartStep.Done one = step.restart(name);
+                RestartStep.Done result = step.restart(name);
                 restarted
                         .addObject()
                         .put("node", name)
-                        .put("was", one.was())
-                        .put("is", one.is())
-                        .put("seconds", one.seconds());
-                table.row(name, one.was().isEmpty() ? "-" : one.was(), one.is(), one.seconds());
-            } catch (CommandFailure fault) {
-                throw stopped(fault, plan.due().subList(i, plan.due().size()));
+                        .put("was", result.oldVersion())
+                        .put("is", result.newVersion())
+                        .put("seconds", result.seconds());
+                table.row(
+                        name,
+                        result.oldVersion().isEmpty() ? "-" : result.oldVersion(),
+                        result.newVersion(),
+                        result.seconds());
+            } catch (CommandFailure failure) {
+                throw stopped(failure, plan.due().subList(i, plan.due().size()));
             }
         }
         tool.console().document(done, table::text);
@@ -103,42 +107,43 @@ final class RestartCommand implements Callable<Integer> {
         return nodes.stream().map(RestartStatus::name).collect(Collectors.joining(", "));
     }
 
-    private static CommandFailure stopped(CommandFailure fault, List<RestartStatus> left) {
-        String rest = names(left).replace(" ", "");
+    private static CommandFailure stopped(CommandFailure failure, List<RestartStatus> remaining) {
+        String rest = names(remaining).replace(" ", "");
         return new CommandFailure(
-                fault.exitCode(),
-                "stopped at " + left.get(0).name() + ": " + fault.getMessage(),
-                (fault.next() == null ? "after fixing the problem: " : fault.next() + "; then: ")
+                failure.exitCode(),
+                "stopped at " + remaining.get(0).name() + ": " + failure.getMessage(),
+                (failure.next() == null ? "after fixing the problem: " : failure.next() + "; then: ")
                         + "the same command with --only " + rest);
     }
 
-    private static ObjectNode document(RestartPlan plan, CommandTemplate given) {
+    private static ObjectNode document(RestartPlan plan, CommandTemplate template) {
         ObjectNode document = Json.object();
         ArrayNode nodes = document.putArray("nodes");
-        plan.due().forEach(node -> about(nodes, node).put("command", given.of(node.member())));
-        plan.spared().forEach(node -> about(nodes, node));
+        plan.due().forEach(node -> addNode(nodes, node).put("command", template.of(node.member())));
+        plan.skipped().forEach(node -> addNode(nodes, node));
         return document;
     }
 
-    private static ObjectNode about(ArrayNode nodes, RestartStatus node) {
-        ObjectNode one = nodes.addObject().put("node", node.name()).put("version", node.version());
-        one.put("uptimeSeconds", Math.round(node.uptimeSeconds()));
-        return one;
+    private static ObjectNode addNode(ArrayNode nodes, RestartStatus node) {
+        return nodes.addObject()
+                .put("node", node.name())
+                .put("version", node.version())
+                .put("uptimeSeconds", Math.round(node.uptimeSeconds()));
     }
 
-    private static String table(RestartPlan plan, CommandTemplate given) {
+    private static String table(RestartPlan plan, CommandTemplate template) {
         TextTable table = new TextTable("NODE", "RELEASE", "RUNS FOR", "COMMAND");
-        plan.due().forEach(node -> row(table, node, given.of(node.member())));
-        plan.spared().forEach(node -> row(table, node, "none (skipped)"));
+        plan.due().forEach(node -> row(table, node, template.of(node.member())));
+        plan.skipped().forEach(node -> row(table, node, "none (skipped)"));
         return table.text();
     }
 
-    private static void row(TextTable table, RestartStatus node, String what) {
-        boolean answers = node.uptimeSeconds() >= 0;
+    private static void row(TextTable table, RestartStatus node, String action) {
+        boolean responds = node.uptimeSeconds() >= 0;
         table.row(
                 node.name(),
-                answers ? node.version() : "-",
-                answers ? Math.round(node.uptimeSeconds()) + " s" : node.trouble(),
-                what);
+                responds ? node.version() : "-",
+                responds ? Math.round(node.uptimeSeconds()) + " s" : node.trouble(),
+                action);
     }
 }

@@ -13,9 +13,9 @@ import java.util.TreeSet;
  * Decides which nodes a rolling restart stops, in which order, and when the next one may stop. Performs no I/O.
  *
  * @param due the nodes to restart, in order; nodes that are not serving come first, because they block all others
- * @param spared the nodes that are skipped
+ * @param skipped the nodes that are skipped
  */
-record RestartPlan(List<RestartStatus> due, List<RestartStatus> spared) {
+record RestartPlan(List<RestartStatus> due, List<RestartStatus> skipped) {
     /**
      * Creates the plan.
      *
@@ -33,37 +33,38 @@ record RestartPlan(List<RestartStatus> due, List<RestartStatus> spared) {
             }
         }
         List<RestartStatus> due = new ArrayList<>();
-        List<RestartStatus> spared = new ArrayList<>();
+        List<RestartStatus> skipped = new ArrayList<>();
         for (RestartStatus node : all) {
-            boolean isYoung = node.serves() && node.uptimeSeconds() >= 0 && node.uptimeSeconds() < sinceSeconds;
-            boolean isMeant = only.isEmpty() || only.contains(node.name());
-            (isMeant && !isYoung ? due : spared).add(node);
+            boolean isRecentlyStarted =
+                    node.isServing() && node.uptimeSeconds() >= 0 && node.uptimeSeconds() < sinceSeconds;
+            boolean isSelected = only.isEmpty() || only.contains(node.name());
+            (isSelected && !isRecentlyStarted ? due : skipped).add(node);
         }
         Comparator<RestartStatus> byName = Comparator.comparing(RestartStatus::name);
-        due.sort(Comparator.comparing(RestartStatus::serves).thenComparing(byName));
-        spared.sort(byName);
-        return new RestartPlan(List.copyOf(due), List.copyOf(spared));
+        due.sort(Comparator.comparing(RestartStatus::isServing).thenComparing(byName));
+        skipped.sort(byName);
+        return new RestartPlan(List.copyOf(due), List.copyOf(skipped));
     }
 
     /** Describes another node that is not serving and therefore blocks this restart; empty if there is none. */
-    static String hindrance(List<RestartStatus> all, String next) {
-        Optional<RestartStatus> away = all.stream()
-                .filter(node -> !node.name().equals(next) && !node.serves())
+    static String blocker(List<RestartStatus> all, String next) {
+        Optional<RestartStatus> unavailable = all.stream()
+                .filter(node -> !node.name().equals(next) && !node.isServing())
                 .findFirst();
-        return away.map(node -> node.name() + " " + node.trouble()).orElse("");
+        return unavailable.map(node -> node.name() + " " + node.trouble()).orElse("");
     }
 
     /** Whether the node still runs the same process as the given number of seconds ago. */
-    static boolean isTheSame(RestartStatus node, double secondsAgo) {
+    static boolean isSameProcess(RestartStatus node, double secondsAgo) {
         return node.uptimeSeconds() >= secondsAgo;
     }
 
     /** Describes a node that is not serving yet, checking the restarted node first; empty if all are serving. */
     static String missing(List<RestartStatus> all, String restarted) {
         return all.stream()
-                .filter(node -> node.name().equals(restarted) && !node.serves())
+                .filter(node -> node.name().equals(restarted) && !node.isServing())
                 .map(node -> restarted + " " + node.trouble())
                 .findFirst()
-                .orElseGet(() -> hindrance(all, restarted));
+                .orElseGet(() -> blocker(all, restarted));
     }
 }

@@ -1,10 +1,10 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Region;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import java.net.URI;
@@ -18,7 +18,7 @@ import java.util.List;
 final class RingWatch {
     private final CliContext tool;
     private final NodeHttp http;
-    private List<URI> elsewhere = List.of();
+    private List<URI> servingEndpoints = List.of();
 
     RingWatch(CliContext tool, NodeHttp http) {
         this.tool = tool;
@@ -26,32 +26,26 @@ final class RingWatch {
     }
 
     /** @throws CommandFailure if no node returns the ring */
-    JsonNode fetch() {
-        if (!elsewhere.isEmpty()) {
+    Ring fetch() {
+        if (!servingEndpoints.isEmpty()) {
             try {
-                return http.send(elsewhere, CliRequest.get("/v1/ring")).orFail().json();
+                return Ring.of(http.send(servingEndpoints, CliRequest.get("/v1/ring"))
+                        .orFail()
+                        .json());
             } catch (CommandFailure unreachable) {
-                elsewhere = List.of();
+                servingEndpoints = List.of();
             }
         }
-        JsonNode ring = AdminClient.ring(tool, http);
-        if (regions(ring, "leaving").stream()
-                .anyMatch(region -> region.path("name").equals(ring.path("region")))) {
-            elsewhere = regions(ring, "serving").stream()
-                    .flatMap(region -> region.path("endpoints").valueStream())
+        Ring ring = Ring.of(AdminClient.ring(tool, http));
+        if (Region.isLeaving(ring.regions(), ring.region())) {
+            servingEndpoints = ring.regions().stream()
+                    .filter(Region::isServing)
+                    .flatMap(region -> region.endpoints().stream())
                     .map(endpoint -> TargetCluster.learnt(
-                            URI.create(endpoint.asText()).getAuthority(),
-                            tool.bases().get(0)))
+                            URI.create(endpoint).getAuthority(), tool.bases().get(0)))
                     .toList();
         }
         return ring;
-    }
-
-    private static List<JsonNode> regions(JsonNode ring, String state) {
-        return ring.path("regions")
-                .valueStream()
-                .filter(region -> region.path("state").asText().equals(state))
-                .toList();
     }
 
     /** Whether one epoch precedes another. An epoch is {@code TERM.NUMBER}, or {@code NUMBER} in the first term. */

@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.Task;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.RegionNames;
@@ -101,13 +100,9 @@ public final class SnapshotCommand {
         }
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
         for (LiveMember member : LiveMember.all(tool, node)) {
-            CliResponse accepted = tool.http()
-                    .send(member.admin(), CliRequest.json("POST", ClusterSnapshot.ROUTE, body))
-                    .orFail();
-            JsonNode task = NodeTask.follow(tool, tool.http(), member.admin(), accepted);
-            ObjectNode one = all.addObject().put("node", member.name());
-            one.setAll((ObjectNode) task);
-            table.row(member.name(), task.path("state").asText("done"), ClusterSnapshot.place(task));
+            Task task = NodeTask.run(tool, member.admin(), ClusterSnapshot.ROUTE, body);
+            all.add(task.document().put("node", member.name()));
+            table.row(member.name(), task.state().isEmpty() ? "done" : task.state(), ClusterSnapshot.location(task));
         }
         tool.console().document(document, table::text);
         tool.console().next("copy the directory off the node; gramme snapshot list");
@@ -129,40 +124,35 @@ public final class SnapshotCommand {
     int list(@Option(names = "--node", paramLabel = "NODE", description = "Only this node.") @Nullable String node) {
         ObjectNode document = Json.object();
         ArrayNode all = document.putArray("snapshots");
-        Set<String> lacking = new TreeSet<>();
+        Set<String> warnings = new TreeSet<>();
         TextTable table = new TextTable("NODE", "SNAPSHOT", "COMPLETE", "FILES", "BYTES", "PATH");
         for (LiveMember member : LiveMember.all(tool, node)) {
-            JsonNode found = tool.http()
-                    .send(member.admin(), CliRequest.get(ClusterSnapshot.ROUTE))
-                    .orFail()
-                    .json()
-                    .path("snapshots");
-            for (JsonNode snapshot : found) {
+            for (JsonNode snapshot : ClusterSnapshot.listParts(member.admin())) {
                 ObjectNode one = all.addObject().put("node", member.name());
                 one.setAll((ObjectNode) snapshot);
                 table.row(
                         member.name(),
                         snapshot.path("name").asText(),
-                        complete(snapshot, lacking),
+                        complete(snapshot, warnings),
                         snapshot.path("files").asText("-"),
                         snapshot.path("bytes").asText("-"),
                         snapshot.path("path").asText("-"));
             }
         }
         tool.console().document(document, table::text);
-        lacking.forEach(tool.console()::warn);
+        warnings.forEach(tool.console()::warn);
         return ExitCodes.OK;
     }
 
     /** Whether the cluster snapshot is complete; "alone" for a complete part that belongs to no cluster snapshot. */
-    private static String complete(JsonNode part, Set<String> lacking) {
+    private static String complete(JsonNode part, Set<String> warnings) {
         JsonNode cluster = part.path("cluster");
         if (!part.path("complete").asBoolean()) {
             return "no";
         }
         for (JsonNode other : cluster.path("parts")) {
             if (!other.path("complete").asBoolean()) {
-                lacking.add(part.path("name").asText() + " is not complete; "
+                warnings.add(part.path("name").asText() + " is not complete; "
                         + other.path("node").asText() + ": "
                         + other.path("problem").asText());
             }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -52,8 +53,8 @@ final class ThrottleCommand implements Callable<Integer> {
         ArrayNode all = document.putArray("nodes");
         TextTable table = new TextTable("NODE", "LIMIT", "CONFIGURED", "ALLOWED NOW");
         int exitCode = ExitCodes.OK;
-        for (JsonNode member : members(admin)) {
-            String name = member.path("name").asText();
+        for (Member member : members(admin)) {
+            String name = member.name();
             boolean invalid = false;
             try {
                 CliResponse response = send(admin.to(member));
@@ -82,10 +83,10 @@ final class ThrottleCommand implements Callable<Integer> {
     }
 
     /** Includes the nodes that have not joined yet, because their own limit applies to the partitions they receive. */
-    private List<JsonNode> members(AdminClient admin) {
-        List<JsonNode> members = new ArrayList<>(LiveMember.documents(tool, admin, node));
+    private List<Member> members(AdminClient admin) {
+        List<Member> members = new ArrayList<>(LiveMember.select(tool, admin, node));
         if (node == null) {
-            admin.cluster().path("withoutSeat").forEach(members::add);
+            members.addAll(admin.cluster().unjoined());
         }
         return members;
     }
@@ -97,7 +98,7 @@ final class ThrottleCommand implements Callable<Integer> {
         } else if (rate != null) {
             request = CliRequest.json("PUT", ROUTE, Json.object().put("rate", rate));
         }
-        CliResponse response = to.http().send(to.admin(), request);
+        CliResponse response = to.send(request);
         if (response.status() == ExitCodes.HTTP_NOT_FOUND) {
             throw new CommandFailure(
                     ExitCodes.ERROR, "its release cannot change the throttle while running; upgrade the node");

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -38,21 +37,21 @@ public final class TokenCommand {
         return new CommandLine(this).addSubcommand(new TokenCreateCommand(tool));
     }
 
-    static JsonNode send(CliContext tool, CliRequest ask) {
-        AdminClient peek = AdminClient.of(tool);
-        return peek.http().send(peek.admin(), ask).orFail().json();
+    static JsonNode send(CliContext tool, CliRequest request) {
+        AdminClient admin = AdminClient.of(tool);
+        return admin.send(request).orFail().json();
     }
 
     /** Prints the warnings that follow a token change, including the nodes that have not applied it. */
-    static void warn(CliContext tool, JsonNode answer) {
-        answer.path("notes").forEach(note -> tool.console().warn(note.asText()));
-        String pending = names(answer.path("pendingNodes"));
+    static void warn(CliContext tool, JsonNode response) {
+        response.path("notes").forEach(note -> tool.console().warn(note.asText()));
+        String pending = names(response.path("pendingNodes"));
         if (!pending.isEmpty()) {
             tool.console()
                     .warn("not yet applied on " + pending
                             + " (unreachable); a node applies the change when it returns");
         }
-        String older = names(answer.path("olderNodes"));
+        String older = names(response.path("olderNodes"));
         if (!older.isEmpty()) {
             tool.console()
                     .warn("not applied on " + older
@@ -61,9 +60,7 @@ public final class TokenCommand {
     }
 
     private static String names(JsonNode names) {
-        StringJoiner all = new StringJoiner(", ");
-        names.forEach(name -> all.add(name.asText()));
-        return all.toString();
+        return String.join(", ", Json.strings(names));
     }
 
     @Command(
@@ -84,14 +81,14 @@ public final class TokenCommand {
     private List<ObjectNode> gather() {
         Map<String, ObjectNode> all = new TreeMap<>();
         for (LiveMember member : LiveMember.all(tool, null)) {
-            CliResponse answer = tool.http().send(member.admin(), CliRequest.get(ALL));
-            if (answer.problem().equals("no-such-route")) {
+            CliResponse response = member.admin().get(ALL);
+            if (response.problem().equals("no-such-route")) {
                 tool.console()
                         .warn(member.name()
                                 + " runs an older release that accepts only the tokens in its configuration");
                 continue;
             }
-            for (JsonNode token : answer.orFail().json().path("tokens")) {
+            for (JsonNode token : response.orFail().json().path("tokens")) {
                 String key = token.path("name").asText() + " "
                         + token.path("created").asText();
                 ObjectNode known = all.computeIfAbsent(key, first -> (ObjectNode) token);
@@ -154,12 +151,12 @@ public final class TokenCommand {
                     ExitCodes.USAGE, "give the token's name, not the token itself", "gramme token list");
         }
         String path = ALL + "/" + KeyName.escaped(name) + (force ? "?force=true" : "");
-        JsonNode answer = send(tool, new CliRequest("DELETE", path, Map.of(), null));
-        tool.console().document(answer, () -> "");
+        JsonNode response = send(tool, new CliRequest("DELETE", path, Map.of(), null));
+        tool.console().document(response, () -> "");
         if (tool.console().isTable()) {
             tool.console().note("revoked " + name);
         }
-        warn(tool, answer);
+        warn(tool, response);
         return ExitCodes.OK;
     }
 }

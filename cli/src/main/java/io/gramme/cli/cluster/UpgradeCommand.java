@@ -21,10 +21,9 @@ import picocli.CommandLine.Command;
             "Reports the nodes that block it. Requires confirmation, because older releases can then"
                     + " no longer join."
         })
-public final class UpgradeCommand implements Callable<Integer> {
-    public static final String UPGRADE = "/v1/admin/upgrade";
+final class UpgradeCommand implements Callable<Integer> {
     /** The ring change may conflict with concurrent changes and be retried. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final CliContext tool;
 
@@ -34,38 +33,38 @@ public final class UpgradeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        AdminClient peek = AdminClient.of(tool).with(tool.http(PATIENCE));
-        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UPGRADE));
-        if (answer.problem().equals("no-such-route")) {
+        AdminClient admin = AdminClient.of(tool).with(tool.http(TIMEOUT));
+        CliResponse response = admin.get(FeatureLevel.ROUTE);
+        if (response.problem().equals("no-such-route")) {
             throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
-                    AdminClient.answerer(answer) + " runs a release that does not support feature levels",
+                    AdminClient.responderName(response) + " runs a release that does not support feature levels",
                     "start the new release on every node first: docs/how-to/upgrade.md");
         }
-        JsonNode now = answer.orFail().json();
-        if (now.path("level").asInt() >= now.path("newest").asInt()) {
-            tool.console().document(now, () -> text(now) + ", the highest that this release supports\n");
+        JsonNode document = response.orFail().json();
+        FeatureLevel level = FeatureLevel.of(document);
+        if (level.current() >= level.newest()) {
+            tool.console().document(document, () -> text(level) + ", the highest that this release supports\n");
             return ExitCodes.OK;
         }
-        if (now.path("possible").asInt() > now.path("level").asInt()) {
-            agree(now);
+        if (level.canRise()) {
+            confirm(level);
         }
-        JsonNode risen = peek.http()
-                .send(peek.admin(), new CliRequest("POST", UPGRADE, Map.of(), new byte[0]))
+        JsonNode raised = admin.send(new CliRequest("POST", FeatureLevel.ROUTE, Map.of(), new byte[0]))
                 .orFail()
                 .json();
-        tool.console().document(risen, () -> text(risen) + " now\n");
+        tool.console().document(raised, () -> text(FeatureLevel.of(raised)) + " now\n");
         return ExitCodes.OK;
     }
 
-    private static String text(JsonNode standing) {
-        return "the cluster is at feature level " + standing.path("level").asText();
+    private static String text(FeatureLevel level) {
+        return "the cluster is at feature level " + level.current();
     }
 
-    private void agree(JsonNode now) {
+    private void confirm(FeatureLevel level) {
         ConfirmationPrompt.get(
                 tool,
-                text(now) + " and can rise to " + now.path("possible").asText()
+                text(level) + " and can rise to " + level.possible()
                         + ". After that, no node can roll back to an older release",
                 "raise it now?",
                 "to raise it");

@@ -1,19 +1,20 @@
 package io.gramme.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Region;
 import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.ProgressBar;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,7 +43,7 @@ final class WaitCommand implements Runnable {
         }
     }
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration UNLIMITED = Duration.ofDays(365);
     private static final Duration REDRAW_INTERVAL = Duration.ofSeconds(2);
     /** The interval between progress lines if stderr is not a terminal. */
@@ -50,7 +51,7 @@ final class WaitCommand implements Runnable {
 
     private final CliContext tool;
     private final MoveProgress progress = new MoveProgress();
-    private long begunNanos;
+    private long startNanos;
     private long shownNanos;
 
     @Option(
@@ -69,7 +70,7 @@ final class WaitCommand implements Runnable {
 
     @Override
     public void run() {
-        await(PATIENCE, "");
+        await(DEFAULT_TIMEOUT, "");
         tool.console().done("the cluster is " + goal.state());
     }
 
@@ -81,17 +82,17 @@ final class WaitCommand implements Runnable {
     }
 
     /** @param epoch the oldest ring that counts; empty for any */
-    private void await(Duration patience, String epoch) {
+    private void await(Duration defaultTimeout, String epoch) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
-        begunNanos = System.nanoTime();
-        shownNanos = begunNanos;
+        startNanos = System.nanoTime();
+        shownNanos = startNanos;
         RingWatch rings = new RingWatch(tool, http);
         try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
             Await.until(
                     "the cluster is not " + goal.state(),
                     ExitCodes.UNHEALTHY,
-                    tool.timeoutOr(patience),
-                    () -> showing(missing(http, rings, epoch), http, bar));
+                    tool.timeoutOr(defaultTimeout),
+                    () -> showProgress(missing(http, rings, epoch), http, bar));
         } catch (CommandFailure timeout) {
             if (goal == Goal.caughtUp && timeout.exitCode() == ExitCodes.UNHEALTHY) {
                 tool.console().next("gramme cluster regions, and gramme cluster status");
@@ -103,7 +104,7 @@ final class WaitCommand implements Runnable {
     }
 
     /** Shows the progress of moves if it is due, and returns {@code missing}. */
-    private String showing(String missing, NodeHttp http, ProgressBar bar) {
+    private String showProgress(String missing, NodeHttp http, ProgressBar bar) {
         Duration interval = bar.isVisible() ? REDRAW_INTERVAL : LOG_INTERVAL;
         if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - shownNanos > interval.toNanos()) {
             String copied = goal == Goal.caughtUp ? "" : progress(http);
@@ -121,7 +122,7 @@ final class WaitCommand implements Runnable {
     /** Returns an empty string if the progress is unavailable; waiting itself needs no access to the admin API. */
     private String progress(NodeHttp http) {
         try {
-            return progress.fetch(AdminClient.of(tool, http, null), AdminClient.ring(tool, http));
+            return progress.fetch(AdminClient.of(tool, http, null), Ring.of(AdminClient.ring(tool, http)));
         } catch (CommandFailure unavailable) {
             return "";
         }
@@ -143,21 +144,25 @@ final class WaitCommand implements Runnable {
     private String missing(NodeHttp http, RingWatch rings, String epoch) {
         try {
             if (goal == Goal.caughtUp) {
-                Duration waited = Duration.ofNanos(System.nanoTime() - begunNanos);
-                return CatchUp.missing(RegionsCommand.fetch(AdminClient.of(tool, http, null)), waited);
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                return CatchUp.missing(
+                        RegionStatus.listOf(RegionsCommand.fetch(AdminClient.of(tool, http, null))), waited);
             }
             if (goal == Goal.healthy) {
-                JsonNode cluster = AdminClient.of(tool, http, null).cluster();
-                return cluster.path("healthy").asBoolean()
-                        ? ""
-                        : cluster.at("/troubles/0/text").asText("partitions lack owners");
+                ClusterStatus cluster = AdminClient.of(tool, http, null).cluster();
+                if (cluster.healthy()) {
+                    return "";
+                }
+                return cluster.troubles().isEmpty()
+                        ? "partitions lack owners"
+                        : cluster.troubles().get(0).text();
             }
-            JsonNode ring = rings.fetch();
-            if (!epoch.isEmpty() && RingWatch.isBefore(ring.path("epoch").asText(), epoch)) {
+            Ring ring = rings.fetch();
+            if (!epoch.isEmpty() && RingWatch.isBefore(ring.epoch(), epoch)) {
                 return "the node has not received ring " + epoch + " yet";
             }
             if (goal == Goal.ready) {
-                return notReady(http, members(ring));
+                return notReady(http, ring.allMembers());
             }
             String moving = moving(ring);
             return moving.isEmpty() && goal == Goal.balanced ? notRemoved(ring) : moving;
@@ -169,84 +174,64 @@ final class WaitCommand implements Runnable {
         }
     }
 
-    /** Returns the members of all regions. */
-    private static JsonNode members(JsonNode ring) {
-        ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        ring.path("members").forEach(all::add);
-        ring.path("remoteMembers").forEach(all::add);
-        return all;
-    }
-
-    private String notReady(NodeHttp http, JsonNode members) {
-        for (JsonNode member : members) {
-            if (!member.path("state").asText().equals("alive")) {
-                return member.path("name").asText() + " is "
-                        + member.path("state").asText();
+    private String notReady(NodeHttp http, List<Member> members) {
+        for (Member member : members) {
+            if (!member.isAlive()) {
+                return member.name() + " is " + member.state();
             }
         }
         if (members.isEmpty()) {
             return "";
         }
-        AdminClient peek;
+        AdminClient admin;
         try {
-            peek = AdminClient.of(tool, http, null);
+            admin = AdminClient.of(tool, http, null);
         } catch (AdminClient.AdminUnreachable elsewhere) {
             return notServing(http, members);
         }
-        for (JsonNode member : members) {
-            String name = member.path("name").asText();
-            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get("/health/ready"));
-            if (!answer.isGood()) {
-                return name + " is waiting for: " + AdminClient.waitingFor(answer);
+        for (Member member : members) {
+            String name = member.name();
+            CliResponse response = admin.to(member).get("/health/ready");
+            if (!response.isGood()) {
+                return name + " is waiting for: " + AdminClient.waitingFor(response);
             }
         }
         return "";
     }
 
     /** Checks readiness through the data ports if no admin port is reachable: a serving node returns the ring. */
-    private String notServing(NodeHttp http, JsonNode members) {
-        for (JsonNode member : members) {
-            String name = member.path("name").asText();
-            for (JsonNode condition : member.path("conditions")) {
-                if (condition.asText().equals("draining")) {
-                    return name + " is waiting for: gramme node undrain";
-                }
+    private String notServing(NodeHttp http, List<Member> members) {
+        for (Member member : members) {
+            String name = member.name();
+            if (member.isDraining()) {
+                return name + " is waiting for: gramme node undrain";
             }
-            CliResponse answer = http.send(
-                    TargetCluster.learnt(
-                            member.path("data").asText(), tool.bases().get(0)),
-                    CliRequest.get("/v1/ring"));
-            if (!answer.isGood()) {
-                return name + " is not serving yet: " + answer.failure().getMessage();
+            CliResponse response =
+                    http.send(TargetCluster.learnt(member.data(), tool.bases().get(0)), CliRequest.get("/v1/ring"));
+            if (!response.isGood()) {
+                return name + " is not serving yet: " + response.failure().getMessage();
             }
         }
         return "";
     }
 
-    private static String moving(JsonNode ring) {
-        int rows = 0;
-        for (JsonNode target : ring.path("targets")) {
-            rows += target.isEmpty() ? 0 : 1;
+    private static String moving(Ring ring) {
+        long moving = ring.moving();
+        for (Region region : ring.regions()) {
+            moving += region.name().equals(ring.region()) ? 0 : region.moving();
         }
-        for (JsonNode region : ring.path("regions")) {
-            rows += region.path("name").equals(ring.path("region"))
-                    ? 0
-                    : region.path("moving").asInt();
-        }
-        return rows == 0 ? "" : rows + " partitions are moving";
+        return moving == 0 ? "" : moving + " partitions are moving";
     }
 
-    private static String notRemoved(JsonNode ring) {
-        for (JsonNode region : ring.path("regions")) {
-            String state = region.path("state").asText();
-            if (!state.equals("serving")) {
-                return "the region " + region.path("name").asText() + " is " + state;
+    private static String notRemoved(Ring ring) {
+        for (Region region : ring.regions()) {
+            if (!region.isServing()) {
+                return "the region " + region.name() + " is " + region.state();
             }
         }
-        for (JsonNode member : members(ring)) {
-            if (member.has("removal")) {
-                return member.path("name").asText() + " is "
-                        + member.path("removal").asText() + " but is still a ring member";
+        for (Member member : ring.allMembers()) {
+            if (member.isBeingRemoved()) {
+                return member.name() + " is " + member.removal() + " but is still a ring member";
             }
         }
         return "";

@@ -51,8 +51,7 @@ public final class ExplainCommand implements Runnable {
             // An older node would only report an unknown parameter.
             StrongSupport.requireLevel(peek.cluster());
         }
-        JsonNode account =
-                name.checked(peek.http().send(peek.admin(), ask)).orFail().json();
+        JsonNode account = name.checked(peek.send(ask)).orFail().json();
         tool.console().document(account, () -> heading(account) + (name.strong() ? votes(account) : text(account)));
         // The owners of a healthy strong key may differ, because a change needs only a majority.
         if (!name.strong() && account.path("agreement").asText().equals("different")) {

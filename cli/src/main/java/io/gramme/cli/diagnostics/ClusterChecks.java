@@ -1,15 +1,12 @@
 package io.gramme.cli.diagnostics;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.Metrics;
-import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.cluster.ClusterCommand;
-import io.gramme.cli.cluster.UpgradeCommand;
+import io.gramme.cli.cluster.FeatureLevel;
 import io.gramme.cli.command.CommandFailure;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,59 +20,49 @@ public final class ClusterChecks {
     /** Below this many partitions per node, one partition changes a node's load by more than 6 %. */
     private static final int FEW_PARTITIONS = 16;
 
-    private final AdminClient peek;
+    private final AdminClient admin;
 
-    ClusterChecks(AdminClient peek) {
-        this.peek = peek;
+    ClusterChecks(AdminClient admin) {
+        this.admin = admin;
     }
 
     List<Finding> all() {
         List<Finding> all = new ArrayList<>();
-        JsonNode cluster = peek.cluster();
-        all.add(quorum(cluster.path("partitions")));
+        ClusterStatus cluster = admin.cluster();
+        all.add(quorum(cluster.partitions()));
         all.addAll(partitions(cluster));
         Map<String, List<String>> versions = new TreeMap<>();
         Map<String, List<String>> names = new TreeMap<>();
         Map<String, List<String>> reasons = new TreeMap<>();
         double skew = 0;
         long hints = 0;
-        for (JsonNode member : ClusterCommand.byName(cluster.path("members"))) {
-            String name = member.path("name").asText();
-            String address = member.path("admin").asText();
+        for (Member member : Member.byName(cluster.members())) {
+            String name = member.name();
             try {
-                URI admin = peek.to(member).admin();
-                CliResponse ready = peek.http().send(admin, CliRequest.get("/health/ready"));
+                AdminClient node = admin.to(member);
+                CliResponse ready = node.get("/health/ready");
                 all.add(
                         ready.isGood()
-                                ? Finding.ok("node " + name, "ready, admin at " + address)
+                                ? Finding.ok("node " + name, "ready, admin at " + member.admin())
                                 : Finding.fail(
                                         "node " + name,
                                         "not ready, waiting for: " + AdminClient.waitingFor(ready),
                                         ""));
-                String version = peek.http()
-                        .send(admin, CliRequest.get("/version"))
-                        .json()
-                        .path("version")
-                        .asText();
+                String version = node.get("/version").json().path("version").asText();
                 versions.computeIfAbsent(version, any -> new ArrayList<>()).add(name);
-                JsonNode view = peek.http()
-                        .send(admin, CliRequest.get("/v1/admin/cluster"))
-                        .orFail()
-                        .json();
-                String called = view.path("clusterName").asText();
-                if (!called.isEmpty()) {
-                    names.computeIfAbsent(called, any -> new ArrayList<>()).add(name);
+                ClusterStatus view = node.cluster();
+                if (!view.clusterName().isEmpty()) {
+                    names.computeIfAbsent(view.clusterName(), any -> new ArrayList<>())
+                            .add(name);
                 }
                 for (String reason : reasons(view)) {
                     reasons.computeIfAbsent(reason, any -> new ArrayList<>()).add(name);
                 }
-                CliResponse answer =
-                        peek.http().send(admin, CliRequest.get("/metrics")).orFail();
-                Metrics metrics = Metrics.parse(new String(answer.body(), StandardCharsets.UTF_8));
+                Metrics metrics = node.metrics();
                 skew = Math.max(skew, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
                 hints += Math.round(metrics.sum("gramme_hints_pending"));
-            } catch (CommandFailure silent) {
-                all.add(unreachable(member, silent));
+            } catch (CommandFailure failure) {
+                all.add(unreachable(member, failure));
             }
         }
         all.addAll(health(reasons));
@@ -87,34 +74,25 @@ public final class ClusterChecks {
         return all;
     }
 
-    private static Finding unreachable(JsonNode member, CommandFailure failure) {
-        String state = member.path("state").asText();
-        boolean alive = state.equals("alive");
+    private static Finding unreachable(Member member, CommandFailure failure) {
+        boolean alive = member.isAlive();
         String next = failure.next();
         return Finding.fail(
-                "node " + member.path("name").asText(),
-                alive
-                        ? "alive, but " + failure.getMessage()
-                        : state + "; no response from " + member.path("admin").asText(),
+                "node " + member.name(),
+                alive ? "alive, but " + failure.getMessage() : member.state() + "; no response from " + member.admin(),
                 alive && next != null ? next : "restart or replace the node");
     }
 
     /** The problems that a node reports. If its release provides a remedy, it follows after a line break. */
-    private static List<String> reasons(JsonNode view) {
-        List<String> all = new ArrayList<>();
-        if (view.has("troubles")) {
-            view.path("troubles")
-                    .forEach(one -> all.add(
-                            one.path("text").asText() + "\n" + one.path("next").asText()));
-        } else {
-            view.path("reasons").forEach(one -> all.add(one.asText()));
-        }
+    private static List<String> reasons(ClusterStatus view) {
+        List<String> all = new ArrayList<>(view.reasons());
+        view.troubles().forEach(trouble -> all.add(trouble.text() + "\n" + trouble.next()));
         return all;
     }
 
-    static Finding quorum(JsonNode partitions) {
-        long without = partitions.path("withoutQuorum").asLong();
-        long degraded = partitions.path("degraded").asLong();
+    static Finding quorum(ClusterStatus.Partitions partitions) {
+        long without = partitions.withoutQuorum();
+        long degraded = partitions.degraded();
         if (without > 0) {
             return Finding.fail("quorum", without + " partitions lack a quorum of owners", "gramme cluster status");
         }
@@ -124,13 +102,10 @@ public final class ClusterChecks {
     }
 
     /** Warns if the cluster has outgrown its partition count. With N nodes or fewer, every node owns everything. */
-    static List<Finding> partitions(JsonNode cluster) {
-        int nodes = cluster.path("members").size();
-        int replicas = 0;
-        for (JsonNode member : cluster.path("members")) {
-            replicas += member.path("partitions").asInt();
-        }
-        if (nodes <= cluster.path("n").asInt() || replicas >= nodes * FEW_PARTITIONS) {
+    static List<Finding> partitions(ClusterStatus cluster) {
+        int nodes = cluster.members().size();
+        int replicas = cluster.members().stream().mapToInt(Member::partitions).sum();
+        if (nodes <= cluster.n() || replicas >= nodes * FEW_PARTITIONS) {
             return List.of();
         }
         return List.of(
@@ -149,8 +124,8 @@ public final class ClusterChecks {
         List<Finding> found = new ArrayList<>();
         reasons.forEach((reason, nodes) -> {
             String[] parts = reason.split("\n", 2);
-            String who = " (reported by " + String.join(", ", nodes) + ")";
-            found.add(Finding.warn("health", parts[0] + who, parts.length > 1 ? parts[1] : ""));
+            String reporters = " (reported by " + String.join(", ", nodes) + ")";
+            found.add(Finding.warn("health", parts[0] + reporters, parts.length > 1 ? parts[1] : ""));
         });
         return found.isEmpty() ? List.of(Finding.ok("health", "no node reports a problem")) : found;
     }
@@ -178,25 +153,23 @@ public final class ClusterChecks {
 
     /** Empty if the node runs the first release, which has no feature levels. */
     private List<Finding> level() {
-        CliResponse answer = peek.http().send(peek.admin(), CliRequest.get(UpgradeCommand.UPGRADE));
-        return answer.isGood() ? List.of(level(answer.json())) : List.of();
+        CliResponse response = admin.get(FeatureLevel.ROUTE);
+        return response.isGood() ? List.of(level(FeatureLevel.of(response.json()))) : List.of();
     }
 
-    /** @param standing the current level, the highest possible level and the members that block a raise */
-    static Finding level(JsonNode standing) {
-        int level = standing.path("level").asInt();
-        List<String> holders = new ArrayList<>();
-        standing.path("heldBackBy").forEach(one -> holders.add(one.path("text").asText()));
-        if (standing.path("possible").asInt() > level) {
+    private static Finding level(FeatureLevel level) {
+        if (level.canRise()) {
             return Finding.warn(
                     "feature level",
-                    level + ", but all nodes support "
-                            + standing.path("possible").asText(),
+                    level.current() + ", but all nodes support " + level.possible(),
                     "gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
-        return holders.isEmpty()
-                ? Finding.ok("feature level", level + ", the highest supported")
-                : Finding.warn("feature level", level + ": " + String.join("; ", holders), "finish the upgrade");
+        return level.blockers().isEmpty()
+                ? Finding.ok("feature level", level.current() + ", the highest supported")
+                : Finding.warn(
+                        "feature level",
+                        level.current() + ": " + String.join("; ", level.blockers()),
+                        "finish the upgrade");
     }
 
     public static Finding clocks(double skewSeconds) {

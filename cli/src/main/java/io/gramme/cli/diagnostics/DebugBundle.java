@@ -5,17 +5,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.ConcurrentQueries;
-import io.gramme.cli.api.NodeHttp;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.PrintableName;
-import io.gramme.cli.cluster.ClusterCommand;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +34,8 @@ import java.util.zip.ZipOutputStream;
  * @param parts one part per node, including nodes that did not respond
  */
 record DebugBundle(List<Part> parts) {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final Duration ALL_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(2);
     private static final String THREADS = "/v1/admin/threads";
     private static final String LOG = "/v1/admin/log";
     private static final String SLOW = "/v1/admin/slow?limit=1000";
@@ -98,53 +96,52 @@ record DebugBundle(List<Part> parts) {
 
     /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
     static DebugBundle gather(CliContext tool) {
-        NodeHttp http = tool.http(PATIENCE);
-        AdminClient peek = AdminClient.of(tool, http, null);
-        CliResponse allowed = http.send(peek.admin(), CliRequest.get(THREADS));
+        AdminClient admin = AdminClient.of(tool, tool.http(TIMEOUT), null);
+        CliResponse allowed = admin.get(THREADS);
         if (allowed.status() == 401 || allowed.status() == 403) {
             throw allowed.failure();
         }
-        JsonNode cluster = peek.cluster();
-        List<JsonNode> members = new ArrayList<>(ClusterCommand.byName(cluster.path("members")));
-        members.addAll(ClusterCommand.byName(cluster.path("withoutSeat")));
+        ClusterStatus cluster = admin.cluster();
+        List<Member> members = new ArrayList<>(Member.byName(cluster.members()));
+        members.addAll(Member.byName(cluster.unjoined()));
         Map<String, Integer> keys = new HashMap<>();
         return new DebugBundle(ConcurrentQueries.ask(
                 members,
-                ALL_PATIENCE,
-                member -> part(peek, member, keys),
-                member -> new Part(member.path("name").asText(), Map.of(), "it took too long")));
+                TOTAL_TIMEOUT,
+                member -> part(admin, member, keys),
+                member -> new Part(member.name(), Map.of(), "it took too long")));
     }
 
-    private static Part part(AdminClient peek, JsonNode member, Map<String, Integer> keys) {
-        String name = member.path("name").asText();
+    private static Part part(AdminClient admin, Member member, Map<String, Integer> keys) {
+        String name = member.name();
         Map<String, byte[]> files = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
         try {
-            URI admin = peek.to(member).admin();
+            AdminClient node = admin.to(member);
             for (Map.Entry<String, String> file : FILES.entrySet()) {
-                CliResponse answer = peek.http().send(admin, CliRequest.get(file.getKey()));
+                CliResponse response = node.get(file.getKey());
                 // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
-                if (answer.isGood() || file.getKey().startsWith("/health/")) {
-                    files.put(file.getValue(), content(file.getKey(), answer, keys));
-                } else if (answer.status() >= 500 && files.isEmpty()) {
-                    throw answer.failure();
+                if (response.isGood() || file.getKey().startsWith("/health/")) {
+                    files.put(file.getValue(), content(file.getKey(), response, keys));
+                } else if (response.status() >= 500 && files.isEmpty()) {
+                    throw response.failure();
                 } else {
-                    missing.add(file.getValue() + " (" + answer.status() + ")");
+                    missing.add(file.getValue() + " (" + response.status() + ")");
                 }
             }
-        } catch (CommandFailure silent) {
-            missing.add((files.isEmpty() ? "" : "remaining files: ") + silent.getMessage());
+        } catch (CommandFailure failure) {
+            missing.add((files.isEmpty() ? "" : "remaining files: ") + failure.getMessage());
         }
         return new Part(name, files, String.join(", ", missing));
     }
 
-    private static byte[] content(String path, CliResponse answer, Map<String, Integer> keys) {
+    private static byte[] content(String path, CliResponse response, Map<String, Integer> keys) {
         String text = switch (path) {
-            case LOG -> lines(answer.json().path("lines"), "");
-            case THREADS -> threads(answer.json().path("threads"));
-            case SLOW -> Json.pretty(withoutKeys(answer.json(), keys)) + "\n";
-            case "/metrics" -> new String(answer.body(), StandardCharsets.UTF_8);
-            default -> Json.pretty(answer.json()) + "\n";
+            case LOG -> lines(response.json().path("lines"), "");
+            case THREADS -> threads(response.json().path("threads"));
+            case SLOW -> Json.pretty(withoutKeys(response.json(), keys)) + "\n";
+            case "/metrics" -> new String(response.body(), StandardCharsets.UTF_8);
+            default -> Json.pretty(response.json()) + "\n";
         };
         return text.getBytes(StandardCharsets.UTF_8);
     }

@@ -78,10 +78,10 @@ public final class DoctorCommand implements Callable<Integer> {
     private List<Finding> cluster() {
         try {
             return new ClusterChecks(AdminClient.of(tool)).all();
-        } catch (CommandFailure silent) {
-            if (isClusterExpected() || silent.exitCode() == ExitCodes.AUTH) {
-                String advice = silent.next() == null ? "check -e and --admin" : silent.next();
-                return List.of(Finding.fail("cluster", String.valueOf(silent.getMessage()), advice));
+        } catch (CommandFailure failure) {
+            if (isClusterExpected() || failure.exitCode() == ExitCodes.AUTH) {
+                String advice = failure.next() == null ? "check -e and --admin" : failure.next();
+                return List.of(Finding.fail("cluster", String.valueOf(failure.getMessage()), advice));
             }
             int taken = LocalPorts.taken(LocalPorts.DEFAULT_BASE, 1);
             return List.of(

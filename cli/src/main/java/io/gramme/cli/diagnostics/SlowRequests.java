@@ -38,23 +38,23 @@ final class SlowRequests {
         Map<String, ObjectNode> passedOn = new HashMap<>();
         nodes.forEach((name, node) -> {
             for (JsonNode request : node.path("requests")) {
-                ObjectNode signed = signed(name, request);
-                requests.add(signed);
+                ObjectNode copy = withNode(name, request);
+                requests.add(copy);
                 if (request.path("passedOn").asBoolean()) {
-                    passedOn.put(id(request), signed);
+                    passedOn.put(id(request), copy);
                 }
             }
-            node.path("fsyncs").forEach(sync -> syncs.add(signed(name, sync)));
+            node.path("fsyncs").forEach(sync -> syncs.add(withNode(name, sync)));
         });
-        Set<String> told = new HashSet<>();
+        Set<String> matched = new HashSet<>();
         for (ObjectNode request : requests) {
             ObjectNode there = passedOn.get(id(request));
             if (there != null && !request.path("passedOn").asBoolean()) {
                 request.set("there", there);
-                told.add(id(request));
+                matched.add(id(request));
             }
         }
-        requests.removeIf(request -> request.path("passedOn").asBoolean() && told.contains(id(request)));
+        requests.removeIf(request -> request.path("passedOn").asBoolean() && matched.contains(id(request)));
         ObjectNode all = Json.object();
         put(all.putArray("requests"), requests, limit);
         // Keep every node's fsyncs, so that the fastest disk can be compared with the slowest.
@@ -66,9 +66,9 @@ final class SlowRequests {
         all.stream().sorted(SLOWEST_FIRST).limit(limit).forEach(list::add);
     }
 
-    private static ObjectNode signed(String node, JsonNode document) {
-        ObjectNode signed = Json.object().put("node", node);
-        return signed.setAll((ObjectNode) document);
+    private static ObjectNode withNode(String node, JsonNode document) {
+        ObjectNode copy = Json.object().put("node", node);
+        return copy.setAll((ObjectNode) document);
     }
 
     private static String id(JsonNode request) {
@@ -131,21 +131,21 @@ final class SlowRequests {
         Map<String, List<JsonNode>> byNode = new HashMap<>();
         all.forEach(sync -> byNode.computeIfAbsent(sync.path("node").asText(), node -> new ArrayList<>())
                 .add(sync));
-        List<JsonNode> usual = byNode.values().stream()
+        List<JsonNode> medians = byNode.values().stream()
                 .map(syncs -> syncs.get(syncs.size() / 2))
                 .sorted(SLOWEST_FIRST)
                 .toList();
-        if (usual.size() < 2) {
+        if (medians.size() < 2) {
             return "";
         }
-        JsonNode slowest = usual.get(0);
+        JsonNode slowest = medians.get(0);
         double millis = slowest.path("millis").asDouble();
         String node = slowest.path("node").asText();
         boolean standsOut = millis >= SLOW_MILLIS
-                && millis >= TIMES * usual.get(1).path("millis").asDouble();
+                && millis >= TIMES * medians.get(1).path("millis").asDouble();
         return standsOut && byNode.getOrDefault(node, List.of()).size() >= FEWEST
                 ? "\nthe disk of " + node + " is slow: its slower fsyncs take " + millis(slowest) + " ms, those of "
-                        + usual.get(1).path("node").asText() + " " + millis(usual.get(1)) + "\n"
+                        + medians.get(1).path("node").asText() + " " + millis(medians.get(1)) + "\n"
                 : "";
     }
 

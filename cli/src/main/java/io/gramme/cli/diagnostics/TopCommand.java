@@ -7,7 +7,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConcurrentQueries;
-import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.cluster.LiveMember;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 public final class TopCommand {
     private static final Duration PERIOD = Duration.ofSeconds(2);
     /** The default timeout for querying the nodes concurrently. */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
     /** The entries fetched per node. A key can be the busiest overall without being the busiest on any node. */
@@ -85,7 +85,8 @@ public final class TopCommand {
             })
     int requests(@Mixin Options options) {
         return show(options, () -> {
-            Map<String, JsonNode> nodes = ask(options, "/v1/admin/slow?limit=" + Math.min(COUNTED, options.limit));
+            Map<String, JsonNode> nodes =
+                    queryNodes(options, "/v1/admin/slow?limit=" + Math.min(COUNTED, options.limit));
             ObjectNode all = SlowRequests.merged(nodes, options.limit);
             tool.console().document(all, () -> SlowRequests.text(all));
         });
@@ -125,7 +126,8 @@ public final class TopCommand {
             })
     int objectives(@Mixin Options options) {
         return show(options, () -> {
-            Collection<JsonNode> nodes = ask(options, "/v1/admin/objectives").values();
+            Collection<JsonNode> nodes =
+                    queryNodes(options, "/v1/admin/objectives").values();
             ObjectNode all = BucketObjectives.merged(nodes, options.limit);
             tool.console().document(all, () -> BucketObjectives.text(all, nodes));
         });
@@ -133,7 +135,8 @@ public final class TopCommand {
 
     private int counts(Options options, String what, Measure by) {
         return show(options, () -> {
-            Map<String, JsonNode> nodes = ask(options, "/v1/admin/top/" + what + "?limit=" + COUNTED + "&by=" + by);
+            Map<String, JsonNode> nodes =
+                    queryNodes(options, "/v1/admin/top/" + what + "?limit=" + COUNTED + "&by=" + by);
             ObjectNode all = TopCounts.merged(nodes.values(), what, by.name(), options.limit);
             tool.console().document(all, () -> TopCounts.text(all, what));
         });
@@ -143,14 +146,14 @@ public final class TopCommand {
         if (options.limit < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
         }
-        long begun = System.nanoTime();
-        long patience = tool.timeoutOr(FOR_EVER).toNanos();
+        long startNanos = System.nanoTime();
+        long timeout = tool.timeoutOr(FOR_EVER).toNanos();
         while (true) {
             if (options.watch && tool.console().isTable() && Console.isTerminal()) {
                 tool.console().out().print(CLEAR);
             }
             once.run();
-            if (!options.watch || System.nanoTime() - begun + PERIOD.toNanos() > patience) {
+            if (!options.watch || System.nanoTime() - startNanos + PERIOD.toNanos() > timeout) {
                 return ExitCodes.OK;
             }
             Await.pause(PERIOD);
@@ -158,55 +161,54 @@ public final class TopCommand {
     }
 
     /** A node's response, or the reason why there is none. */
-    private record Said(String node, @Nullable CliResponse answer, String why) {}
+    private record QueryResult(String node, @Nullable CliResponse response, String reason) {}
 
     /**
      * Returns the responses by node name. Nodes are queried concurrently with a short timeout, so that a hung node is
      * reported and does not hide the results of the others.
      */
-    private Map<String, JsonNode> ask(Options options, String path) {
-        AdminClient peek = AdminClient.of(tool, tool.http(PATIENCE), options.node);
-        List<JsonNode> members = LiveMember.documents(tool, peek, options.node);
+    private Map<String, JsonNode> queryNodes(Options options, String path) {
+        AdminClient admin = AdminClient.of(tool, tool.http(TIMEOUT), options.node);
+        List<Member> members = LiveMember.select(tool, admin, options.node);
         // With --watch, --timeout limits the total duration instead.
-        Duration patience = options.watch ? PATIENCE : tool.timeoutOr(PATIENCE);
-        String late = "no response within " + CliContext.text(patience);
-        Map<String, JsonNode> answers = new LinkedHashMap<>();
-        for (Said said : ConcurrentQueries.ask(
-                members, patience, member -> said(peek, member, path), member -> new Said(name(member), null, late))) {
-            if (said.answer == null) {
-                tool.console().warn(said.node + " is not included: " + said.why);
-            } else if (said.answer.problem().equals("no-such-route")) {
-                tool.console().warn(said.node + " runs an older release that does not collect these statistics");
+        Duration timeout = options.watch ? TIMEOUT : tool.timeoutOr(TIMEOUT);
+        String timedOut = "no response within " + CliContext.text(timeout);
+        Map<String, JsonNode> documents = new LinkedHashMap<>();
+        for (QueryResult result : ConcurrentQueries.ask(
+                members,
+                timeout,
+                member -> query(admin, member, path),
+                member -> new QueryResult(member.name(), null, timedOut))) {
+            if (result.response == null) {
+                tool.console().warn(result.node + " is not included: " + result.reason);
+            } else if (result.response.problem().equals("no-such-route")) {
+                tool.console().warn(result.node + " runs an older release that does not collect these statistics");
             } else {
-                JsonNode document = said.answer.orFail().json();
+                JsonNode document = result.response.orFail().json();
                 document.path("silentShards")
                         .forEach(shard -> tool.console()
-                                .warn("shard " + shard + " of " + said.node
+                                .warn("shard " + shard + " of " + result.node
                                         + " is stalled, so its data is not included;"
                                         + " gramme debug bundle collects a thread dump"));
-                answers.put(said.node, document);
+                documents.put(result.node, document);
             }
         }
-        if (answers.isEmpty()) {
+        if (documents.isEmpty()) {
             throw new CommandFailure(ExitCodes.UNAVAILABLE, "no node reported request statistics");
         }
-        return answers;
+        return documents;
     }
 
-    private static String name(JsonNode member) {
-        return member.path("name").asText();
-    }
-
-    private static Said said(AdminClient peek, JsonNode member, String path) {
+    private static QueryResult query(AdminClient admin, Member member, String path) {
         try {
-            CliResponse answer = peek.http().send(peek.to(member).admin(), CliRequest.get(path));
-            boolean silent = answer.status() == 503 || answer.status() == 504;
-            return new Said(
-                    name(member),
-                    silent ? null : answer,
-                    silent ? String.valueOf(answer.failure().getMessage()) : "");
+            CliResponse response = admin.to(member).get(path);
+            boolean unavailable = response.status() == 503 || response.status() == 504;
+            return new QueryResult(
+                    member.name(),
+                    unavailable ? null : response,
+                    unavailable ? String.valueOf(response.failure().getMessage()) : "");
         } catch (CommandFailure failure) {
-            return new Said(name(member), null, String.valueOf(failure.getMessage()));
+            return new QueryResult(member.name(), null, String.valueOf(failure.getMessage()));
         }
     }
 }

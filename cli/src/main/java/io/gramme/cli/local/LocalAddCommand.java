@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "add",
         description = "Starts an additional node with the next number. Use a plan to assign partitions to it.")
 final class LocalAddCommand implements Callable<Integer> {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final CliContext tool;
 
@@ -49,7 +49,7 @@ final class LocalAddCommand implements Callable<Integer> {
         Await.until(
                 added.name() + " is not ready, see " + added.log(),
                 ExitCodes.UNHEALTHY,
-                tool.timeoutOr(PATIENCE),
+                tool.timeoutOr(TIMEOUT),
                 () -> waitingFor(http, added));
         tool.console().done(added.name() + " is ready at " + added.data() + "; it has not joined the ring yet");
         String where = local.endpointOption(grown);

@@ -1,11 +1,12 @@
 package io.gramme.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.Credentials;
 import io.gramme.cli.api.LocalClusterFile;
+import io.gramme.cli.api.Member;
+import io.gramme.cli.api.Membership;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.StrongSupport;
@@ -178,12 +179,12 @@ public final class LocalCluster {
      * @param credentials for nodes that require authentication
      * @throws CommandFailure on timeout, or if a process exits, in which case the message includes the end of its log
      */
-    void awaitReady(Duration patience, Credentials credentials) {
+    void awaitReady(Duration timeout, Credentials credentials) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(1), credentials);
         List<LocalNode> started = running();
         Deque<LocalNode> waiting = new ArrayDeque<>(started);
         Await.until(
-                "the nodes are not ready", ExitCodes.UNAVAILABLE, patience, () -> firstMissing(http, waiting, started));
+                "the nodes are not ready", ExitCodes.UNAVAILABLE, timeout, () -> firstMissing(http, waiting, started));
     }
 
     /** Enables strong keys if the cluster is new. Older clusters stay as they are, because the change is permanent. */
@@ -227,9 +228,9 @@ public final class LocalCluster {
             if (!waitingFor.isEmpty() && !waitingFor.equals(DRAINED)) {
                 return node.name() + " is waiting for: " + waitingFor;
             }
-            JsonNode known = http.send(node.admin(), CliRequest.get("/v1/admin/members"))
+            Membership known = Membership.of(http.send(node.admin(), CliRequest.get(Membership.ROUTE))
                     .orFail()
-                    .json();
+                    .json());
             for (LocalNode other : started) {
                 if (!isAlive(known, other.name())) {
                     return node.name() + " does not see " + other.name() + " yet";
@@ -245,19 +246,14 @@ public final class LocalCluster {
     }
 
     /** A node that has not joined the ring is listed only while it is alive. */
-    private static boolean isAlive(JsonNode known, String name) {
-        for (JsonNode waiting : known.path("withoutSeat")) {
+    private static boolean isAlive(Membership known, String name) {
+        for (Member waiting : known.unjoined()) {
             // A node with an empty disk has a suffix until it replaces the member of its name.
-            if (waiting.path("name").asText().split("~", -1)[0].equals(name)) {
+            if (waiting.name().split("~", -1)[0].equals(name)) {
                 return true;
             }
         }
-        for (JsonNode member : known.path("members")) {
-            if (member.path("name").asText().equals(name)) {
-                return member.path("state").asText().equals("alive");
-            }
-        }
-        return false;
+        return known.members().stream().anyMatch(member -> member.name().equals(name) && member.isAlive());
     }
 
     /** Kills all running nodes without waiting; used when the CLI exits. */

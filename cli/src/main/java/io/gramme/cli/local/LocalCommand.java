@@ -28,7 +28,7 @@ import picocli.CommandLine.ScopeType;
         name = "local",
         description = "Manages a local cluster: node processes on this machine, with their data in one directory.")
 public final class LocalCommand {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final String ONE_OR_ALL = "The node: 2 or n2 (default: all).";
 
     private final CliContext tool;
@@ -149,7 +149,7 @@ public final class LocalCommand {
                 cluster.start(each);
             }
         }
-        cluster.awaitReady(tool.timeoutOr(PATIENCE), tool.target().credentials());
+        cluster.awaitReady(tool.timeoutOr(START_TIMEOUT), tool.target().credentials());
         tool.console().done(names(wanted) + (wanted.size() == 1 ? " is ready" : " are ready"));
         return ExitCodes.OK;
     }

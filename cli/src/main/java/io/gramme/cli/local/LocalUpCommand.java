@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Enables strong keys and locks in a new cluster."
         })
 final class LocalUpCommand implements Callable<Integer> {
-    private static final int MOST_NODES = 32;
+    private static final int MAX_NODES = 32;
 
     private final CliContext tool;
     private final LocalCommand local;
@@ -85,7 +85,8 @@ final class LocalUpCommand implements Callable<Integer> {
                 tool.console().detail("started " + node.name() + ", log " + node.log());
             }
         }
-        cluster.awaitReady(tool.timeoutOr(LocalCommand.PATIENCE), tool.target().credentials());
+        cluster.awaitReady(
+                tool.timeoutOr(LocalCommand.START_TIMEOUT), tool.target().credentials());
         enableStrongKeys(cluster);
         local.show(cluster);
         String where = local.endpointOption(cluster);
@@ -120,7 +121,7 @@ final class LocalUpCommand implements Callable<Integer> {
     /** A failure is only a warning, because the nodes are running and serve plain keys. */
     private void enableStrongKeys(LocalCluster cluster) {
         try {
-            cluster.enableStrongKeysIfNew(tool.http(LocalCommand.PATIENCE));
+            cluster.enableStrongKeysIfNew(tool.http(LocalCommand.START_TIMEOUT));
         } catch (CommandFailure failure) {
             tool.console().warn("could not enable strong keys: " + failure.getMessage());
             tool.console().next("gramme cluster enable strong" + local.endpointOption(cluster));
@@ -130,8 +131,8 @@ final class LocalUpCommand implements Callable<Integer> {
     private LocalCluster create(List<String> names) throws IOException {
         int each = wanted == null ? 3 : wanted;
         int groups = Math.max(1, names.size());
-        if (each < 1 || each > MOST_NODES / groups) {
-            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MOST_NODES / groups);
+        if (each < 1 || each > MAX_NODES / groups) {
+            throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MAX_NODES / groups);
         }
         Integer fixed = basePort == null ? basePortOfEnvironment() : basePort;
         int base = LocalPorts.choose(fixed, each * groups);

@@ -137,9 +137,9 @@ public record ManagedNodeDirectory(Path directory) {
         requireOwnProcess(name, "stop");
         Optional<ProcessHandle> process = ownProcess();
         if (process.isPresent()) {
-            boolean asked =
+            boolean signalled =
                     atOnce ? process.get().destroyForcibly() : process.get().destroy();
-            if (!asked && process.get().isAlive()) {
+            if (!signalled && process.get().isAlive()) {
                 throw new CommandFailure(
                         ExitCodes.ERROR,
                         "cannot send a signal to " + name + ", process "

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tour {
     private static final int WRITES = 25;
-    private static final Duration STARTING = Duration.ofMinutes(2);
-    private static final Duration SETTLING = Duration.ofMinutes(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(1);
     private static final int NO_CONTENT = 204;
-    private static final int SEVERAL = 300;
+    private static final int MULTIPLE_CHOICES = 300;
     /** A request may fail once before a node failure is detected. One retry is guaranteed to be enough. */
-    private static final int TRIES = 2;
+    private static final int MAX_ATTEMPTS = 2;
 
     private final CliContext tool;
     private final LocalCluster cluster;
@@ -48,7 +48,7 @@ public final class Tour {
     }
 
     public void play() throws IOException {
-        founding();
+        formCluster();
         firstWrite();
         nodeDies();
         nodeIsDown();
@@ -58,15 +58,15 @@ public final class Tour {
         tool.console().line(tool.console().good("\nEvery step was checked; nothing was lost."));
     }
 
-    private void founding() throws IOException {
+    private void formCluster() throws IOException {
         step("Three equal nodes form a cluster");
         for (LocalNode node : cluster.nodes()) {
             cluster.start(node);
         }
-        cluster.awaitReady(tool.timeoutOr(STARTING), Credentials.NONE);
-        cluster.enableStrongKeysIfNew(new NodeHttp(tool.timeoutOr(STARTING)));
+        cluster.awaitReady(tool.timeoutOr(START_TIMEOUT), Credentials.NONE);
+        cluster.enableStrongKeysIfNew(new NodeHttp(tool.timeoutOr(START_TIMEOUT)));
         for (LocalNode node : cluster.nodes()) {
-            say(node.name() + "  data " + node.data() + "  admin " + node.admin() + "  process "
+            print(node.name() + "  data " + node.data() + "  admin " + node.admin() + "  process "
                     + node.process().map(ProcessHandle::pid).orElse(-1L));
         }
         done("all three are ready and have discovered each other");
@@ -75,7 +75,7 @@ public final class Tour {
     private void firstWrite() {
         step("A write at one node, a read at another");
         CliResponse written = put("1", "greeting", "hello", null);
-        say("PUT demo/greeting at n1: durable on " + written.header("Gramme-Durable"));
+        print("PUT demo/greeting at n1: durable on " + written.header("Gramme-Durable"));
         String read = get("3", "greeting");
         check(read.equals("hello"), "n3 returned '" + read + "' instead of 'hello'");
         done("GET demo/greeting at n3: " + read);
@@ -84,18 +84,18 @@ public final class Tour {
     private void nodeDies() throws IOException {
         step("kill -9 of n2 while clients increment a counter");
         String settings = DocumentSupport.settingsPath(TourCounter.KEY.bucket());
-        CliResponse created = retried("1", CliRequest.json("PUT", settings, "{\"siblings\":\"merge\"}"));
+        CliResponse created = sendWithRetry("1", CliRequest.json("PUT", settings, "{\"siblings\":\"merge\"}"));
         check(created.isGood(), "PUT " + settings + " at n1: " + failure(created));
-        say(TourCounter.CLIENTS + " clients each add 1 to " + TourCounter.KEY + " " + TourCounter.EACH
+        print(TourCounter.CLIENTS + " clients each add 1 to " + TourCounter.KEY + " " + TourCounter.EACH
                 + " times at n2, and retry at another node");
         List<URI> nodes =
                 Stream.of("2", "1", "3").map(node -> cluster.node(node).data()).toList();
-        new TourCounter(nodes, tool.timeoutOr(SETTLING)).run(cluster, cluster.node("2"));
+        new TourCounter(nodes, tool.timeoutOr(SETTLE_TIMEOUT)).run(cluster, cluster.node("2"));
         done("the count at n1 is " + checkedCount("1", 2) + ": no increment was lost, and none counted twice");
     }
 
     private String checkedCount(String node, int replicas) {
-        String count = text(retried(node, CliRequest.get(TourCounter.KEY.valuePath() + "?r=" + replicas)));
+        String count = text(sendWithRetry(node, CliRequest.get(TourCounter.KEY.valuePath() + "?r=" + replicas)));
         check(
                 count.equals(Integer.toString(TourCounter.TOTAL)),
                 "n" + node + " counted " + count + " instead of " + TourCounter.TOTAL);
@@ -114,11 +114,11 @@ public final class Tour {
                     get(i % 2 == 0 ? "3" : "1", "while-away-" + i).equals("value " + i),
                     "while-away-" + i + " cannot be read back");
         }
-        say(WRITES + " writes and " + WRITES + " reads succeeded");
+        print(WRITES + " writes and " + WRITES + " reads succeeded");
         Await.until(
                 "no hints are stored for n2",
                 ExitCodes.ERROR,
-                SETTLING,
+                SETTLE_TIMEOUT,
                 () -> hints() > 0 ? "" : "n1 and n3 report no pending hints");
         done(hints() + " hints for n2 are pending on n1 and n3");
     }
@@ -126,18 +126,21 @@ public final class Tour {
     private void nodeReturns() throws IOException {
         step("n2 returns and receives the writes it missed");
         cluster.start(cluster.node("2"));
-        cluster.awaitReady(tool.timeoutOr(STARTING), Credentials.NONE);
+        cluster.awaitReady(tool.timeoutOr(START_TIMEOUT), Credentials.NONE);
         Await.until(
-                "hints are left", ExitCodes.ERROR, SETTLING, () -> hints() == 0 ? "" : hints() + " hints are pending");
-        say("no hints are left");
+                "hints are left",
+                ExitCodes.ERROR,
+                SETTLE_TIMEOUT,
+                () -> hints() == 0 ? "" : hints() + " hints are pending");
+        print("no hints are left");
         for (int i = 0; i < WRITES; i++) {
-            CliResponse answer =
-                    retried("2", CliRequest.get("/v1/kv/demo/while-away-" + i + new QueryStringBuilder().add("r", 3)));
+            CliResponse response = sendWithRetry(
+                    "2", CliRequest.get("/v1/kv/demo/while-away-" + i + new QueryStringBuilder().add("r", 3)));
             check(
-                    text(answer).equals("value " + i),
-                    "while-away-" + i + " with r=3 at n2: " + answer.status() + " " + text(answer));
+                    text(response).equals("value " + i),
+                    "while-away-" + i + " with r=3 at n2: " + response.status() + " " + text(response));
         }
-        say("with the copy of n2, the count is still " + checkedCount("2", 3));
+        print("with the copy of n2, the count is still " + checkedCount("2", 3));
         done("all " + WRITES + " missed writes can be read at n2, from all three replicas");
     }
 
@@ -145,13 +148,14 @@ public final class Tour {
         step("Two concurrent writes to one key");
         put("1", "cart", "apples", null);
         put("3", "cart", "pears", null);
-        CliResponse both = retried("2", CliRequest.get("/v1/kv/demo/cart"));
+        CliResponse both = sendWithRetry("2", CliRequest.get("/v1/kv/demo/cart"));
         check(
-                both.status() == SEVERAL,
+                both.status() == MULTIPLE_CHOICES,
                 "the read after two concurrent writes returned " + both.status() + " instead of 300");
         JsonNode siblings = both.json().path("siblings");
         check(siblings.size() == 2, "there are " + siblings.size() + " siblings instead of 2");
-        siblings.forEach(sibling -> say("sibling " + sibling.path("tag").asText() + ": " + GetCommand.value(sibling)));
+        siblings.forEach(
+                sibling -> print("sibling " + sibling.path("tag").asText() + ": " + GetCommand.value(sibling)));
         put("1", "cart", "apples and pears", both.header("Gramme-Context"));
         String read = get("3", "cart");
         check(read.equals("apples and pears"), "after resolving, n3 returned '" + read + "'");
@@ -164,7 +168,7 @@ public final class Tour {
                 Stream.of("1", "3").parallel().map(this::creates).toList();
         boolean first = created.get(0);
         check(first != created.get(1), (first ? "both clients" : "neither client") + " created demo/winner");
-        String read = text(retried("2", CliRequest.get("/v1/strong/demo/winner")));
+        String read = text(sendWithRetry("2", CliRequest.get("/v1/strong/demo/winner")));
         check(read.equals(first ? "client of n1" : "client of n3"), "n2 returned '" + read + "', which did not win");
         done("the " + read + " won; the other was refused with 412");
     }
@@ -172,9 +176,9 @@ public final class Tour {
     private boolean creates(String node) {
         Map<String, String> headers = Map.of("If-None-Match", "*", "Idempotency-Key", "winner-" + node);
         byte[] body = ("client of n" + node).getBytes(StandardCharsets.UTF_8);
-        CliResponse answer = retried(node, new CliRequest("PUT", "/v1/strong/demo/winner", headers, body));
-        check(answer.isGood() || answer.status() == 412, "PUT demo/winner at n" + node + ": " + failure(answer));
-        return answer.isGood();
+        CliResponse response = sendWithRetry(node, new CliRequest("PUT", "/v1/strong/demo/winner", headers, body));
+        check(response.isGood() || response.status() == 412, "PUT demo/winner at n" + node + ": " + failure(response));
+        return response.isGood();
     }
 
     private CliResponse put(String node, String key, String value, @Nullable String context) {
@@ -185,25 +189,25 @@ public final class Tour {
             headers.put("Gramme-Context", context);
         }
         byte[] body = value.getBytes(StandardCharsets.UTF_8);
-        CliResponse answer = retried(node, new CliRequest("PUT", "/v1/kv/demo/" + key, headers, body));
-        check(answer.status() == NO_CONTENT, "PUT demo/" + key + " at n" + node + ": " + failure(answer));
-        return answer;
+        CliResponse response = sendWithRetry(node, new CliRequest("PUT", "/v1/kv/demo/" + key, headers, body));
+        check(response.status() == NO_CONTENT, "PUT demo/" + key + " at n" + node + ": " + failure(response));
+        return response;
     }
 
     private String get(String node, String key) {
-        CliResponse answer = retried(node, CliRequest.get("/v1/kv/demo/" + key));
-        check(answer.status() == 200, "GET demo/" + key + " at n" + node + ": " + failure(answer));
-        return text(answer);
+        CliResponse response = sendWithRetry(node, CliRequest.get("/v1/kv/demo/" + key));
+        check(response.status() == 200, "GET demo/" + key + " at n" + node + ": " + failure(response));
+        return text(response);
     }
 
-    private CliResponse retried(String node, CliRequest ask) {
-        LocalNode asked = cluster.node(node);
-        CliResponse answer = http.send(asked.data(), ask);
-        for (int i = 1; i < TRIES && answer.status() >= 503; i++) {
+    private CliResponse sendWithRetry(String node, CliRequest request) {
+        LocalNode target = cluster.node(node);
+        CliResponse response = http.send(target.data(), request);
+        for (int i = 1; i < MAX_ATTEMPTS && response.status() >= 503; i++) {
             Await.pause();
-            answer = http.send(asked.data(), ask);
+            response = http.send(target.data(), request);
         }
-        return answer;
+        return response;
     }
 
     private long hints() {
@@ -214,12 +218,14 @@ public final class Tour {
         return pending;
     }
 
-    private static String text(CliResponse answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
+    private static String text(CliResponse response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
-    private static String failure(CliResponse answer) {
-        return answer.isGood() ? "status " + answer.status() : answer.failure().getMessage() + "";
+    private static String failure(CliResponse response) {
+        return response.isGood()
+                ? "status " + response.status()
+                : response.failure().getMessage() + "";
     }
 
     private static void check(boolean holds, String otherwise) {
@@ -233,7 +239,7 @@ public final class Tour {
         tool.console().line((step == 1 ? "" : "\n") + tool.console().bold(step + ". " + title));
     }
 
-    private void say(String text) {
+    private void print(String text) {
         tool.console().line("   " + text);
     }
 

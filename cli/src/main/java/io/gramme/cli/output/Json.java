@@ -8,7 +8,10 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** JSON parsing and formatting. A separate class, so that printing a raw value never loads the JSON library. */
 public final class Json {
@@ -43,6 +46,19 @@ public final class Json {
     /** Like {@link #read(String)}, but rejects content after the document. */
     public static JsonNode readWhole(String text) throws IOException {
         return MAPPER.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(text);
+    }
+
+    /** Converts the elements of an array. A missing array yields an empty list. */
+    public static <T> List<T> list(JsonNode array, Function<JsonNode, T> convert) {
+        List<T> elements = new ArrayList<>(array.size());
+        for (JsonNode element : array) {
+            elements.add(convert.apply(element));
+        }
+        return List.copyOf(elements);
+    }
+
+    public static List<String> strings(JsonNode array) {
+        return list(array, JsonNode::asText);
     }
 
     /** Formats a document on one line. */

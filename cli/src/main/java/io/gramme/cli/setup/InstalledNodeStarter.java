@@ -6,6 +6,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.HandshakeFailure;
+import io.gramme.cli.api.Membership;
 import io.gramme.cli.api.Metrics;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
@@ -164,7 +165,7 @@ final class InstalledNodeStarter {
     /** The unmet readiness conditions; empty once the node is serving. A node without partitions needs only the ring. */
     private String waitingFor() {
         try {
-            CliResponse members = http.send(node.admin(), CliRequest.get("/v1/admin/members"));
+            CliResponse members = http.send(node.admin(), CliRequest.get(Membership.ROUTE));
             CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
             hasRing = members.isGood();
             if (AdminClient.isOutOfService(ready)) {
@@ -175,8 +176,8 @@ final class InstalledNodeStarter {
                 // The node's own certificate or token does not open its admin API. Readiness is public.
                 needsPlan = !node.isInitialMember();
             } else if (hasRing) {
-                needsPlan =
-                        !members.json().path("members").findValuesAsText("name").contains(node.name());
+                needsPlan = Membership.of(members.json()).members().stream()
+                        .noneMatch(member -> member.name().equals(node.name()));
             } else {
                 return ready.isGood() ? "the member list" : AdminClient.waitingFor(ready);
             }

@@ -16,7 +16,7 @@ class CatchUpTest {
                  {"name":"eu","state":"serving","lag":[{"to":"us","seconds":%s,"partitionsDue":%d,"reportedSecondsAgo":%d}]},
                  {"name":"us","state":"%s","lag":[{"to":"eu","seconds":0,"partitionsDue":0,"reportedSecondsAgo":0}]}]}
                 """.formatted(seconds, due, reportedAgo, state);
-        return CatchUp.missing(new ObjectMapper().readTree(document), Duration.ofSeconds(waited));
+        return CatchUp.missing(RegionStatus.listOf(new ObjectMapper().readTree(document)), Duration.ofSeconds(waited));
     }
 
     @Test

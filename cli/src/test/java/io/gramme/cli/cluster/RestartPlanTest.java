@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.output.Json;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,11 +12,11 @@ import org.junit.jupiter.api.Test;
 /** The order of a rolling restart, its conditions for continuing, and the placeholders of its command. */
 class RestartPlanTest {
     private static RestartStatus node(String name, double uptime) {
-        return new RestartStatus(Json.object().put("name", name), "", "0.2", uptime);
+        return new RestartStatus(Member.of(Json.object().put("name", name)), "", "0.2", uptime);
     }
 
-    private static RestartStatus away(String name, String trouble) {
-        return new RestartStatus(Json.object().put("name", name), trouble, "", -1);
+    private static RestartStatus unavailable(String name, String trouble) {
+        return new RestartStatus(Member.of(Json.object().put("name", name)), trouble, "", -1);
     }
 
     private static List<String> names(List<RestartStatus> nodes) {
@@ -24,29 +25,31 @@ class RestartPlanTest {
 
     @Test
     void restartsUnavailableNodesFirstAndSkipsRecentlyStartedOnes() {
-        List<RestartStatus> all = List.of(node("n3", 9_000), node("n1", 60), away("n4", "is dead"), node("n2", 9_000));
+        List<RestartStatus> all =
+                List.of(node("n3", 9_000), node("n1", 60), unavailable("n4", "is dead"), node("n2", 9_000));
         assertThat(names(RestartPlan.of(all, List.of(), 0).due())).containsExactly("n4", "n1", "n2", "n3");
         RestartPlan later = RestartPlan.of(all, List.of(), 3_600);
         assertThat(names(later.due())).containsExactly("n4", "n2", "n3");
-        assertThat(names(later.spared())).containsExactly("n1");
+        assertThat(names(later.skipped())).containsExactly("n1");
         assertThat(names(RestartPlan.of(all, List.of("n3", "n1"), 3_600).due())).containsExactly("n3");
     }
 
     @Test
     void stopsNoNodeWhileAnotherIsDown() {
-        List<RestartStatus> all = List.of(node("n1", 60), away("n2", "is dead"));
-        assertThat(RestartPlan.hindrance(all, "n1")).isEqualTo("n2 is dead");
-        assertThat(RestartPlan.hindrance(all, "n2")).isEmpty();
+        List<RestartStatus> all = List.of(node("n1", 60), unavailable("n2", "is dead"));
+        assertThat(RestartPlan.blocker(all, "n1")).isEqualTo("n2 is dead");
+        assertThat(RestartPlan.blocker(all, "n2")).isEmpty();
     }
 
     @Test
     void continuesOnceTheNodeHasRestartedAndAllAreServing() {
-        assertThat(RestartPlan.isTheSame(node("n1", 100), 20)).isTrue();
-        assertThat(RestartPlan.isTheSame(node("n1", 10), 20)).isFalse();
-        assertThat(RestartPlan.isTheSame(away("n1", "is dead"), 20)).isFalse();
-        assertThat(RestartPlan.missing(List.of(away("n1", "is waiting for: a ring"), away("n2", "is dead")), "n1"))
+        assertThat(RestartPlan.isSameProcess(node("n1", 100), 20)).isTrue();
+        assertThat(RestartPlan.isSameProcess(node("n1", 10), 20)).isFalse();
+        assertThat(RestartPlan.isSameProcess(unavailable("n1", "is dead"), 20)).isFalse();
+        assertThat(RestartPlan.missing(
+                        List.of(unavailable("n1", "is waiting for: a ring"), unavailable("n2", "is dead")), "n1"))
                 .isEqualTo("n1 is waiting for: a ring");
-        assertThat(RestartPlan.missing(List.of(node("n1", 9), away("n2", "is suspect")), "n1"))
+        assertThat(RestartPlan.missing(List.of(node("n1", 9), unavailable("n2", "is suspect")), "n1"))
                 .isEqualTo("n2 is suspect");
         assertThat(RestartPlan.missing(List.of(node("n1", 9), node("n2", 900)), "n1"))
                 .isEmpty();
@@ -59,7 +62,7 @@ class RestartPlanTest {
                 .put("id", "c274")
                 .put("data", "[fd00::1]:7070")
                 .put("admin", "10.0.0.1:7071");
-        assertThat(new CommandTemplate("ssh {host} x {node} {admin} ${USER} {a,b} 'awk {}'").of(member))
+        assertThat(new CommandTemplate("ssh {host} x {node} {admin} ${USER} {a,b} 'awk {}'").of(Member.of(member)))
                 .isEqualTo("ssh fd00::1 x 'it'\"'\"'s n1' 10.0.0.1:7071 ${USER} {a,b} 'awk {}'");
         assertThatThrownBy(() -> new CommandTemplate("ssh {ip}")).hasMessageContaining("{ip}");
         assertThatThrownBy(() -> new CommandTemplate(" ")).hasMessageContaining("empty");

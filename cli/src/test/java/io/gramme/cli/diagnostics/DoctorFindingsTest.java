@@ -3,15 +3,16 @@ package io.gramme.cli.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.output.Json;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the doctor makes of what nodes say of each other. */
+/** The findings that the doctor derives from the nodes' reports. */
 class DoctorFindingsTest {
     @Test
-    void namesWhatIsWrongAndWhoFindsItSo() {
+    void namesEachProblemAndTheNodesThatReportIt() {
         List<Finding> findings = ClusterChecks.health(Map.of("n2 flaps", List.of("n1", "n3")));
         assertThat(findings).singleElement().satisfies(finding -> {
             assertThat(finding.verdict()).isEqualTo(Finding.Verdict.WARN);
@@ -23,7 +24,7 @@ class DoctorFindingsTest {
     }
 
     @Test
-    void tellsMembersWhoseFilesNameOtherClusters() {
+    void warnsIfMembersAreConfiguredWithDifferentClusterNames() {
         assertThat(ClusterChecks.names(Map.of("shop", List.of("n1", "n2"))).verdict())
                 .isEqualTo(Finding.Verdict.OK);
         Finding differ = ClusterChecks.names(Map.of("shop", List.of("n1"), "test", List.of("n2")));
@@ -41,11 +42,11 @@ class DoctorFindingsTest {
         });
     }
 
-    private static ObjectNode cluster(int nodes, int partitionsEach) {
+    private static ClusterStatus cluster(int nodes, int partitionsEach) {
         ObjectNode cluster = Json.object().put("n", 3);
         for (int i = 0; i < nodes; i++) {
             cluster.withArrayProperty("members").addObject().put("partitions", partitionsEach);
         }
-        return cluster;
+        return ClusterStatus.of(cluster);
     }
 }
