@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and drops the {@link Removal} entries of a document, which {@link OverwriteCycles} reads. */
@@ -70,14 +71,23 @@ final class Removals {
         return false;
     }
 
-    /** Returns the entry for what a patch has dropped without overwriting it, or {@code null} if none is needed. */
+    /**
+     * Returns the entry for what a patch has removed without overwriting it, or {@code null} if none is needed.
+     *
+     * <p>An entry that the patch's context had not seen counts too: it may have overwritten one that the context had seen,
+     * and another copy of that one can still arrive. A delete cannot know the subjects of such entries, so it lists none.
+     */
     static @Nullable Removal of(PatchEffect effect, DocumentEditor.Edit edit, List<Sibling> receipts) {
-        List<Dot> seen = effect.dropped.isEmpty() ? List.of() : newestWrites(receipts, edit.context());
+        boolean removes = !effect.dropped.isEmpty() || !effect.unseen.isEmpty();
+        List<Dot> seen = removes ? newestWrites(receipts, edit.context()) : List.of();
         if (seen.isEmpty()) {
             return null;
         }
+        if (!effect.unseen.isEmpty() && edit.patch().equals(Patch.DELETE)) {
+            return new Removal(List.of(), seen, false);
+        }
         Set<Long> subjects = new TreeSet<>();
-        effect.dropped.stream()
+        Stream.concat(effect.dropped.stream(), effect.unseen.stream())
                 .map(Sibling::entry)
                 .filter(Removals::hasSubject)
                 .forEach(entry -> subjects.add(subjectOf(entry)));

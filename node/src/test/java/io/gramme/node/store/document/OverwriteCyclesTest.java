@@ -5,6 +5,7 @@ import static io.gramme.node.store.document.DocumentReplica.id;
 import static io.gramme.node.store.document.DocumentReplica.parse;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.DocumentEntry;
 import org.junit.jupiter.api.Test;
 
@@ -102,6 +103,26 @@ class OverwriteCyclesTest {
         c.receive(set(a, 1)).receive(set(b, 2)).delete();
         set(a, 2);
         set(b, 1);
+        assertMerged(DocumentReplica.ABSENT);
+    }
+
+    @Test
+    void aRemovalLastsIfAnUnseenPatchHasOverwrittenWhatItsContextSaw() {
+        set(a, 1);
+        CausalContext sawFirst = set(b, 2).record().context();
+        set(a, 2);
+        set(b, 1).apply(edit(parse(Patch.Format.MERGE, "{'f':null}"), sawFirst, null));
+        assertMerged("{'s':['e']}");
+    }
+
+    @Test
+    void aDeleteLastsIfAnUnseenPutHasReplacedWhatItsContextSaw() {
+        put(a, "{'f':1}");
+        put(b, "{'g':2}");
+        CausalContext sawFirst = b.record().context();
+        put(a, "{'g':2}");
+        put(b, "{'f':1}");
+        b.apply(edit(Patch.DELETE, sawFirst, null));
         assertMerged(DocumentReplica.ABSENT);
     }
 
