@@ -68,10 +68,11 @@
     <!-- This BOM also manages the versions of Netty and Jackson. -->
     <vertx.version>5.2.3</vertx.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <kryo.version>5.6.2</kryo.version>
+    <kryo.version>5.7.1</kryo.version>
     <dropwizard.metrics.version>4.2.40</dropwizard.metrics.version>
+    <!-- The version of Spring Boot 3.5, because the starter must work with it. -->
     <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.63.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <!-- Boot's Log4j version takes precedence over the one from Vert.x. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.boot.log4j.version>2.24.3</spring.boot.log4j.version>
@@ -82,10 +83,10 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.6.0</jline.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -100,8 +101,8 @@
     <checkstyle.version>10.26.1</checkstyle.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- Pins transitive dependencies whose versions are unbounded or outdated. docs/adr/0002 gives the reasons. -->
-    <kotlin.version>1.9.25</kotlin.version>
-    <lz4.version>1.13.0</lz4.version>
+    <kotlin.version>2.4.21</kotlin.version>
+    <lz4.version>1.14.1</lz4.version>
   </properties>
 
   <dependencyManagement>

@@ -12,10 +12,8 @@
   <description>Builds and tests the sources of examples/spring-boot on Spring Boot 4, and runs the starter's tests there.</description>
 
   <properties>
-    <!-- The parent manages these directly, which takes precedence over a BOM. They must be at least Boot's. -->
+    <!-- The parent manages this directly, which takes precedence over a BOM. It must be at least Boot's. -->
     <micrometer.version>1.18.1</micrometer.version>
-    <logback.version>1.6.8</logback.version>
-    <snakeyaml.version>2.7</snakeyaml.version>
     <!-- examples/spring-boot checks the same sources. -->
     <spotless.check.skip>true</spotless.check.skip>
   </properties>

@@ -1,5 +1,5 @@
 /**
- * The wire encoding of messages, using Kryo 5.6.2.
+ * The wire encoding of messages, using Kryo 5.
  *
  * <p>Kryo trusts its input (Kryo issue #1282), so none of its count-reading methods are used. Every message has its own
  * serializer, permanent number and limits ({@link io.gramme.node.cluster.transport.kryo.BoundedInput}). Class names are never
