@@ -59,6 +59,15 @@ public sealed interface AntiEntropyMessage extends Message {
                 throw new IllegalArgumentException("invalid length of Merkle tree nodes: " + nodes.length + " bytes");
             }
         }
+
+        /** The reply to a {@link CompareRoot} whose root equals the receiver's. */
+        public static TreeNodes ofEqualRoots() {
+            return new TreeNodes(new byte[0]);
+        }
+
+        public boolean reportsEqualRoots() {
+            return nodes.length == 0;
+        }
     }
 
     /**

@@ -93,21 +93,27 @@ public sealed interface TransferMessage extends Message {
     /**
      * Requests Merkle tree sums. The reply is {@link TreeSums}.
      *
-     * @param branch the branch whose leaves are requested, {@link #BRANCHES} or {@link #PURGE_HORIZON}
+     * @param branch the branch whose leaves are requested, or {@link #BRANCHES}
      */
     record TreeSumsRequest(int partition, Epoch epoch, int branch) implements TransferMessage, Request {
         public static final int BRANCHES = -1;
-        /**
-         * Requests the partition's purge horizon, as 8 big-endian bytes in place of the sums. No tree has this branch,
-         * so releases up to 0.3.0 reply with no bytes. An owner that votes for strong keys adds a ninth byte.
-         */
-        public static final int PURGE_HORIZON = Partitions.MAX - 1;
+        /** No tree has this branch, so it can stand for another request. */
+        private static final int PURGE_HORIZON = Partitions.MAX - 1;
 
         public TreeSumsRequest {
             WireLimits.partition(partition);
             if (branch < BRANCHES || branch >= Partitions.MAX) {
                 throw new IllegalArgumentException("invalid branch " + branch);
             }
+        }
+
+        /** Requests the partition's purge horizon instead of sums; see {@link PurgeHorizonReply}. */
+        public static TreeSumsRequest ofPurgeHorizon(int partition, Epoch epoch) {
+            return new TreeSumsRequest(partition, epoch, PURGE_HORIZON);
+        }
+
+        public boolean isForPurgeHorizon() {
+            return branch == PURGE_HORIZON;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.purge;
 
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Invariants;
@@ -121,16 +122,14 @@ public final class LedgerCopy {
     /** The horizon comes last, so that it covers the entries that the owner has dropped during the copy. */
     private void copyHorizon(Job job) {
         Ring ring = Invariants.present(ports.views().current().ring(), "a ring is never forgotten");
-        TreeSumsRequest request = new TreeSumsRequest(job.partition, ring.epoch(), TreeSumsRequest.PURGE_HORIZON);
+        TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(job.partition, ring.epoch());
         peers.ask(
                 ring,
                 job.owner,
                 request,
                 reply -> unlessStopped(() -> {
                     if (reply instanceof TreeSums sums) {
-                        long horizon = sums.sums().length < Long.BYTES
-                                ? 0
-                                : ByteBuffer.wrap(sums.sums()).getLong();
+                        long horizon = PurgeHorizonReply.decode(sums).horizon();
                         adoptHorizon(job.partition, horizon, () -> job.onEnd.accept(true));
                     } else {
                         job.onEnd.accept(false);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
@@ -93,20 +94,12 @@ final class TransferServer {
         }
         PartitionTree tree = open.trees().tree(ask.partition());
         byte[] sums = NOTHING;
-        if (ask.branch() == TreeSumsRequest.PURGE_HORIZON) {
-            sums = ByteBuffer.allocate(open.votes().test(ask.partition()) ? Long.BYTES + 1 : Long.BYTES)
-                    .putLong(open.horizons().of(ask.partition()))
-                    .array();
+        if (ask.isForPurgeHorizon()) {
+            sums = PurgeHorizonReply.encode(open.horizons().of(ask.partition()), open.votes().test(ask.partition()));
         } else if (tree != null && ask.branch() < tree.fanOut()) {
-            sums = encode(ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch()));
+            sums = (ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch())).encode();
         }
         responder.reply(new TreeSums(ports.boot(), roles.missed(ask.partition()), sums));
-    }
-
-    static byte[] encode(Sums sums) {
-        ByteBuffer bytes = ByteBuffer.allocate(sums.size() * Sums.NODE_BYTES);
-        sums.encode(bytes);
-        return bytes.array();
     }
 
     private void onPage(TransferPageRequest ask, Responder responder) {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
@@ -27,10 +28,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adopts one owner's purge horizon of a partition, and verifies this node's copy against its Merkle tree: first the branches, then the leaves of
- * differing branches, then the keys of differing leaves. Differing keys are checked again after a short delay, because
- * writes in flight reach the two nodes at different times. Keys that still differ are fetched and merged. Confined to
- * the shard's event loop.
+ * Adopts one owner's purge horizon of a partition, and verifies this node's copy against its Merkle tree: first the
+ * branches, then the leaves of differing branches, then the keys of differing leaves. Differing keys are checked again
+ * after a short delay, because writes in flight reach the two nodes at different times. Keys that still differ are
+ * fetched and merged. Confined to the shard's event loop.
  *
  * <p>A clean result proves that this node has everything that the owner had at the start, because each leaf, or each of
  * its keys, was equal. The owner's count of missed writes is read before the first hash sum, so any write that the
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * found to be covered already.
  */
 final class TransferVerification {
-    private static final long SECOND_LOOK_MILLIS = 100;
+    private static final long RECHECK_MILLIS = 100;
     private static final int PAGE_BYTES = 256 * 1024;
     /** The limit on differing keys. Beyond it, the comparison only repairs and must be repeated. */
     private static final int MAX_DIFFERING = 4096;
@@ -52,10 +53,10 @@ final class TransferVerification {
     private final Deque<Integer> leaves = new ArrayDeque<>();
     private final Deque<Item> differing = new ArrayDeque<>();
     private @Nullable Proof proof;
-    private int news;
+    private int newVersions;
     private boolean votes;
     private long horizonBoot;
-    private boolean cutShort;
+    private boolean truncated;
     private boolean over;
 
     /** The result of a verification. */
@@ -105,7 +106,7 @@ final class TransferVerification {
             Predicate<Key> wanted,
             Consumer<Result> onEnd) {
         TransferVerification check = new TransferVerification(peer, ports, store, wanted, onEnd);
-        check.askHorizon();
+        check.requestHorizon();
         return check;
     }
 
@@ -117,7 +118,7 @@ final class TransferVerification {
         over = true;
     }
 
-    private <R extends Reply> Consumer<@Nullable R> still(Consumer<R> next) {
+    private <R extends Reply> Consumer<@Nullable R> unlessOver(Consumer<R> next) {
         return reply -> {
             if (over) {
                 return;
@@ -136,21 +137,19 @@ final class TransferVerification {
     }
 
     /** Runs after the ledger was copied, so that an entry that the owner has dropped meanwhile is behind the horizon. */
-    private void askHorizon() {
-        TreeSumsRequest ask = new TreeSumsRequest(peer.partition(), peer.epoch(), TreeSumsRequest.PURGE_HORIZON);
-        peer.ask(ask, TreeSums.class, this.<TreeSums>still(reply -> {
-            votes = reply.sums().length > Long.BYTES;
+    private void requestHorizon() {
+        TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(peer.partition(), peer.epoch());
+        peer.ask(request, TreeSums.class, this.<TreeSums>unlessOver(reply -> {
+            PurgeHorizonReply owner = PurgeHorizonReply.decode(reply);
+            votes = owner.votes();
             horizonBoot = reply.boot();
-            long horizon = reply.sums().length >= Long.BYTES
-                    ? ByteBuffer.wrap(reply.sums()).getLong()
-                    : 0;
-            store.horizons().adopt(peer.partition(), horizon, () -> askSums(TreeSumsRequest.BRANCHES));
+            store.horizons().adopt(peer.partition(), owner.horizon(), () -> requestSums(TreeSumsRequest.BRANCHES));
         }));
     }
 
-    private void askSums(int branch) {
-        TreeSumsRequest ask = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
-        peer.ask(ask, TreeSums.class, this.<TreeSums>still(sums -> {
+    private void requestSums(int branch) {
+        TreeSumsRequest request = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
+        peer.ask(request, TreeSums.class, this.<TreeSums>unlessOver(sums -> {
             if (branch == TreeSumsRequest.BRANCHES) {
                 onBranches(sums);
             } else {
@@ -163,7 +162,7 @@ final class TransferVerification {
         proof = new Proof(peer.node(), reply.boot(), reply.marks());
         votes &= reply.boot() == horizonBoot;
         PartitionTree mine = store.trees().tree(peer.partition());
-        Sums theirs = decode(reply);
+        Sums theirs = Sums.decode(reply.sums());
         if (theirs.size() > 0) {
             int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.branches());
             for (int branch : differ) {
@@ -185,23 +184,18 @@ final class TransferVerification {
         return all;
     }
 
-    private static Sums decode(TreeSums reply) {
-        int nodes = reply.sums().length / Sums.NODE_BYTES;
-        return Sums.decode(ByteBuffer.wrap(reply.sums()), nodes);
-    }
-
     private void nextBranch() {
         Integer branch = branches.poll();
         if (branch == null) {
             nextLeaf();
         } else {
-            askSums(branch);
+            requestSums(branch);
         }
     }
 
     private void onLeaves(int branch, TreeSums reply) {
         PartitionTree mine = store.trees().tree(peer.partition());
-        Sums theirs = decode(reply);
+        Sums theirs = Sums.decode(reply.sums());
         int[] differ = mine == null ? all(theirs.size()) : differences(theirs, mine.leaves(branch));
         for (int position : differ) {
             if (theirs.counts()[position] != 0) {
@@ -214,16 +208,16 @@ final class TransferVerification {
     private void nextLeaf() {
         Integer leaf = leaves.poll();
         if (leaf == null) {
-            look();
+            recheckAfterDelay();
         } else {
-            askKeys(leaf, null);
+            requestKeys(leaf, null);
         }
     }
 
-    private void askKeys(int leaf, @Nullable Key after) {
-        TransferPageRequest ask =
+    private void requestKeys(int leaf, @Nullable Key after) {
+        TransferPageRequest request =
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
-        peer.ask(ask, Page.class, this.<Page>still(page -> {
+        peer.ask(request, Page.class, this.<Page>unlessOver(page -> {
             for (Item item : page.items()) {
                 if (wanted.test(item.key()) && !isHeld(item)) {
                     keep(item);
@@ -232,7 +226,7 @@ final class TransferVerification {
             if (page.last() || page.items().isEmpty()) {
                 nextLeaf();
             } else {
-                askKeys(leaf, page.items().get(page.items().size() - 1).key());
+                requestKeys(leaf, page.items().get(page.items().size() - 1).key());
             }
         }));
     }
@@ -241,7 +235,7 @@ final class TransferVerification {
         if (differing.size() < MAX_DIFFERING) {
             differing.add(item);
         } else {
-            cutShort = true;
+            truncated = true;
         }
     }
 
@@ -251,11 +245,11 @@ final class TransferVerification {
                 && found.header().versionHash() == item.versionHash();
     }
 
-    private void look() {
+    private void recheckAfterDelay() {
         if (differing.isEmpty()) {
             conclude();
         } else {
-            ports.timers().schedule(SECOND_LOOK_MILLIS, this::fetchNext);
+            ports.timers().schedule(RECHECK_MILLIS, this::fetchNext);
         }
     }
 
@@ -274,7 +268,7 @@ final class TransferVerification {
         Key key = item.key();
         ReplicaRead read =
                 new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
-        peer.ask(read, ReadRecord.class, this.<ReadRecord>still(reply -> merge(key, reply)));
+        peer.ask(read, ReadRecord.class, this.<ReadRecord>unlessOver(reply -> merge(key, reply)));
     }
 
     private void merge(Key key, ReadRecord reply) {
@@ -287,7 +281,7 @@ final class TransferVerification {
                 return;
             }
             // Later changes of a strong key reach a majority of the target replica set without this node.
-            news += key.isStrong() ? 0 : result.news();
+            newVersions += key.isStrong() ? 0 : result.news();
             ports.loop().execute(this::fetchNext);
         });
     }
@@ -295,7 +289,7 @@ final class TransferVerification {
     private void conclude() {
         Proof clean = proof;
         Result result =
-                news > 0 || cutShort || clean == null ? new Repaired(!cutShort, votes) : new Clean(clean, votes);
+                newVersions > 0 || truncated || clean == null ? new Repaired(!truncated, votes) : new Clean(clean, votes);
         Ring ring = ports.views().current().ring();
         if (ring == null || !ring.hasStrongKeys()) {
             end(result);

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.Outcome;
@@ -66,14 +67,15 @@ final class LedgerFill {
                 running.clear(partition);
                 return;
             }
-            TreeSumsRequest request = new TreeSumsRequest(partition, ring.epoch(), TreeSumsRequest.PURGE_HORIZON);
+            TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(partition, ring.epoch());
             ports.transport().request(source.id(), request, ASK_MILLIS, outcome -> onHorizon(partition, outcome));
         });
     }
 
     private void onHorizon(int partition, Outcome outcome) {
-        if (outcome instanceof TreeSums reply && reply.sums().length >= Long.BYTES) {
-            parts.horizon().raise(partition, ByteBuffer.wrap(reply.sums()).getLong(), () -> {
+        PurgeHorizonReply reply = outcome instanceof TreeSums sums ? PurgeHorizonReply.decode(sums) : null;
+        if (reply != null && reply.supported()) {
+            parts.horizon().raise(partition, reply.horizon(), () -> {
                 running.clear(partition);
                 copied.set(partition);
             });

@@ -95,17 +95,13 @@ final class PushRound {
             end(Ending.COMPLETE);
             return;
         }
-        compare(new CompareRoot(terms.partition, terms.epoch, RoundService.encode(root)), Reply.class, reply -> {
+        compare(new CompareRoot(terms.partition, terms.epoch, root.encode()), Reply.class, reply -> {
             if (reply instanceof TreeNodes nodes) {
-                onBranches(decode(nodes));
+                onBranches(Sums.decode(nodes.nodes()));
             } else {
                 end(reply instanceof RoundAck ? Ending.COMPLETE : Ending.FAILED);
             }
         });
-    }
-
-    private static Sums decode(TreeNodes nodes) {
-        return Sums.decode(ByteBuffer.wrap(nodes.nodes()), nodes.nodes().length / Sums.NODE_BYTES);
     }
 
     private Sums ownLeaves(int[] leaves) {
@@ -124,7 +120,7 @@ final class PushRound {
             return;
         }
         compare(new LeavesRequest(terms.partition, terms.epoch, choice.doubtful()), TreeNodes.class, nodes -> {
-            Sums leaves = decode(nodes);
+            Sums leaves = Sums.decode(nodes.nodes());
             if (leaves.size() == choice.doubtful().length) {
                 compareKeys(choice.resolve(ownLeaves(choice.doubtful()), leaves));
             } else {

@@ -74,12 +74,6 @@ final class RoundService {
         confirmations.stop();
     }
 
-    static byte[] encode(Sums sums) {
-        ByteBuffer encoded = ByteBuffer.allocate(sums.size() * Sums.NODE_BYTES);
-        sums.encode(encoded);
-        return encoded.array();
-    }
-
     private void onRequest(RoundRequest request, Responder responder) {
         Ring ring = ports.views().current().ring();
         OpenRecords open = store;
@@ -137,10 +131,10 @@ final class RoundService {
 
     private void onRoot(OpenRecords open, CompareRoot root, int from, Responder responder) {
         int partition = root.partition();
-        if (Arrays.equals(encode(open.contents().root(partition)), root.root())) {
+        if (Arrays.equals(open.contents().root(partition).encode(), root.root())) {
             confirm(open, partition, from, responder);
         } else if (leases.acquire(partition, from, ports.nowMillis())) {
-            responder.reply(new TreeNodes(encode(open.contents().branches(partition))));
+            responder.reply(new TreeNodes(open.contents().branches(partition).encode()));
         } else {
             responder.refuse(new NotServed(Reason.BUSY));
         }
@@ -149,7 +143,7 @@ final class RoundService {
     private static void onCompare(PartitionContents contents, AntiEntropyRequest question, Responder responder) {
         try {
             if (question instanceof LeavesRequest ask && contents.hasLeaves(ask.leaves())) {
-                responder.reply(new TreeNodes(encode(contents.leaves(ask.partition(), ask.leaves()))));
+                responder.reply(new TreeNodes(contents.leaves(ask.partition(), ask.leaves()).encode()));
             } else if (question instanceof LeafKeysRequest ask && contents.hasLeaves(ask.leaves())) {
                 responder.reply(contents.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
             } else {

@@ -79,9 +79,12 @@ public final class ExchangeCore {
         state = to;
     }
 
-    /** @param theirs empty if the roots are equal */
+    ExchangeEffect onEqualRoots() {
+        return equal(State.BRANCHES);
+    }
+
     ExchangeEffect onBranches(Sums mine, Sums theirs) {
-        int[] differing = theirs.size() == 0 ? new int[0] : mine.differences(theirs);
+        int[] differing = mine.differences(theirs);
         if (differing.length == 0) {
             return equal(State.BRANCHES);
         }

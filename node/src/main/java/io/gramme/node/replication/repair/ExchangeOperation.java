@@ -121,7 +121,7 @@ final class ExchangeOperation {
         }
         if (effect instanceof AskBranches) {
             Sums root = contents.root(terms.partition);
-            ask(new CompareRoot(terms.partition, terms.epoch, encode(root)), this::onBranches);
+            ask(new CompareRoot(terms.partition, terms.epoch, root.encode()), this::onBranches);
         } else if (effect instanceof AskLeafSums wanted) {
             differing = true;
             LeavesRequest question = new LeavesRequest(terms.partition, terms.epoch, wanted.leaves());
@@ -150,24 +150,16 @@ final class ExchangeOperation {
         onRest.run();
     }
 
-    static byte[] encode(Sums sums) {
-        ByteBuffer encoded = ByteBuffer.allocate(sums.size() * Sums.NODE_BYTES);
-        sums.encode(encoded);
-        return encoded.array();
-    }
-
-    private static Sums decode(TreeNodes nodes) {
-        return Sums.decode(ByteBuffer.wrap(nodes.nodes()), nodes.nodes().length / Sums.NODE_BYTES);
-    }
-
     private void onBranches(Outcome reply) {
         if (!(reply instanceof TreeNodes nodes)) {
             fail("unexpected response");
             return;
         }
-        Sums theirs = decode(nodes);
+        Sums theirs = Sums.decode(nodes.nodes());
         Sums mine = contents.branches(terms.partition);
-        if (theirs.size() != 0 && theirs.size() != mine.size()) {
+        if (nodes.reportsEqualRoots()) {
+            run(core.onEqualRoots());
+        } else if (theirs.size() != mine.size()) {
             fail("the peer's Merkle trees have a different size");
         } else {
             run(core.onBranches(mine, theirs));
@@ -175,8 +167,8 @@ final class ExchangeOperation {
     }
 
     private void onLeaves(int[] leaves, Outcome reply) {
-        if (reply instanceof TreeNodes nodes && decode(nodes).size() == leaves.length) {
-            run(core.onLeaves(contents.leaves(terms.partition, leaves), decode(nodes)));
+        if (reply instanceof TreeNodes nodes && Sums.decode(nodes.nodes()).size() == leaves.length) {
+            run(core.onLeaves(contents.leaves(terms.partition, leaves), Sums.decode(nodes.nodes())));
         } else {
             fail("unexpected response");
         }

@@ -87,16 +87,16 @@ final class ExchangeService {
             return;
         }
         Sums root = held.root(partition);
-        if (Arrays.equals(ExchangeOperation.encode(root), ask.root())) {
+        if (Arrays.equals(root.encode(), ask.root())) {
             own.onRoundOf(partition, from.index());
             rounds.equal(partition, from.index());
-            send(new TreeNodes(new byte[0]), responder);
+            send(TreeNodes.ofEqualRoots(), responder);
         } else if (rounds.isOther(partition, from.index(), now()) || own.differsFromAnother(partition, from.index())) {
             responder.refuse(new NotServed(Refusal.Reason.BUSY));
         } else {
             own.onRoundOf(partition, from.index());
             rounds.differs(partition, from.index(), now());
-            send(new TreeNodes(ExchangeOperation.encode(held.branches(partition))), responder);
+            send(new TreeNodes(held.branches(partition).encode()), responder);
         }
     }
 
@@ -108,7 +108,7 @@ final class ExchangeService {
         answer(
                 ask,
                 responder,
-                held -> new TreeNodes(ExchangeOperation.encode(held.leaves(ask.partition(), ask.leaves()))));
+                held -> new TreeNodes(held.leaves(ask.partition(), ask.leaves()).encode()));
     }
 
     private void onKeys(LeafKeysRequest ask, Responder responder) {

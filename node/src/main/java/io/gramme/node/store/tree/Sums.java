@@ -39,15 +39,22 @@ public record Sums(long[] sums, int[] counts) {
         return Arrays.copyOf(found, count);
     }
 
-    /** Writes {@link #NODE_BYTES} for each node, big-endian: sum, count. */
-    public void encode(ByteBuffer into) {
+    /** Returns {@link #NODE_BYTES} for each node, big-endian: sum, count. */
+    public byte[] encode() {
+        ByteBuffer bytes = ByteBuffer.allocate(size() * NODE_BYTES);
         for (int i = 0; i < size(); i++) {
-            into.putLong(sums[i]).putInt(counts[i]);
+            bytes.putLong(sums[i]).putInt(counts[i]);
         }
+        return bytes.array();
+    }
+
+    /** The inverse of {@link #encode}. */
+    public static Sums decode(byte[] bytes) {
+        return decode(ByteBuffer.wrap(bytes), bytes.length / NODE_BYTES);
     }
 
     /** Reads that many nodes. */
-    public static Sums decode(ByteBuffer from, int nodes) {
+    static Sums decode(ByteBuffer from, int nodes) {
         long[] sums = new long[nodes];
         int[] counts = new int[nodes];
         for (int i = 0; i < nodes; i++) {

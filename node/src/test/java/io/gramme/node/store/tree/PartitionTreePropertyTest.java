@@ -133,9 +133,7 @@ class PartitionTreePropertyTest {
             assertThat(loaded.count()).isEqualTo(30);
             assertThat(loaded.isConsistent()).isTrue();
 
-            ByteBuffer message = ByteBuffer.allocate(64 * Sums.NODE_BYTES);
-            tree.branches().encode(message);
-            assertThat(Sums.decode(message.flip(), 64)).isEqualTo(tree.branches());
+            assertThat(Sums.decode(tree.branches().encode())).isEqualTo(tree.branches());
         }
     }
 
