@@ -19,8 +19,34 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The highest supported level, with the first release that supported it. */
     public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.5.0");
 
-    /** The lowest level at which strong keys can be enabled. */
+    // The level that each feature needs.
+
+    /** Traffic between members must be encrypted if the cluster has a secret. */
+    public static final int ENCRYPTION = 2;
+    /** Requests between members carry a trace context. */
+    public static final int TRACING = 3;
+    /** Buckets have availability and latency objectives. */
+    public static final int OBJECTIVES = 3;
+    /** Tombstones are purged while a member is down. */
+    public static final int PURGE_NOTICES = 4;
+    /** The bytes of an expired value are removed from its record. */
+    public static final int EMPTIED_VALUES = 4;
+    /** Items with sort keys, and the name index for lists, count and clear. */
+    public static final int COLLECTIONS = 4;
+    /** Buckets with {@code siblings: merge}. */
+    public static final int DOCUMENTS = 4;
+    /** Change feeds, and the bucket setting {@code expiryEvents}. */
+    public static final int CHANGE_FEEDS = 4;
+    /** Strong keys can be enabled. */
     public static final int STRONG_KEYS = 4;
+    /** Regions can be named and added, and N can change. */
+    public static final int REGIONS = 4;
+    /** Each setting of a bucket has its own timestamp. */
+    public static final int SETTING_STAMPS = 5;
+    /** A forwarded write can be marked as a repeat. */
+    public static final int FORWARDED_REPEATS = 5;
+    /** A document's receipts and removals record which versions their patch had seen. */
+    public static final int PATCH_CONTEXTS = 5;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE = 64;
@@ -41,6 +67,11 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** A level without strong keys. */
     public FeatureLevel(int number, String release) {
         this(number, release, 0);
+    }
+
+    /** @param feature the level that a feature needs, such as {@link #REGIONS} */
+    public boolean allows(int feature) {
+        return number >= feature;
     }
 
     public FeatureLevel withStrongSince(long epochNumber) {

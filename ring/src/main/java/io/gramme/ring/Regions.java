@@ -19,9 +19,6 @@ public final class Regions {
     /** Every write is sent to every region, and each serving region should have a voter. */
     public static final int MAX = 5;
 
-    /** The lowest feature level at which a cluster can name or add regions, or change N. */
-    public static final int LEVEL = 4;
-
     private final List<Region> all;
     private final List<Region> others;
     private final Region home;

@@ -36,8 +36,8 @@ public record Ring(
         if (!ownership.equals(regions.local().ownership()) || !shape.equals(shape.in(regions.local()))) {
             throw new IllegalArgumentException("N or the replica sets are not those of region " + regions.local());
         }
-        if (!regions.isPlain() && level.number() < Regions.LEVEL) {
-            throw new IllegalArgumentException("regions need feature level " + Regions.LEVEL + ", not " + level);
+        if (!regions.isPlain() && !level.allows(FeatureLevel.REGIONS)) {
+            throw new IllegalArgumentException("regions need feature level " + FeatureLevel.REGIONS + ", not " + level);
         }
         for (int node : group.nodes()) {
             if (members.at(node) == null) {
@@ -70,7 +70,7 @@ public record Ring(
             throw new IllegalArgumentException("region " + region + " changed after epoch " + epoch);
         }
         // After N was lowered, a current replica set stays larger than N until it switches.
-        int largest = level.number() < Regions.LEVEL ? region.replicas() : RingShape.MAX_REPLICAS;
+        int largest = !level.allows(FeatureLevel.REGIONS) ? region.replicas() : RingShape.MAX_REPLICAS;
         for (int p = 0; p < partitions; p++) {
             checkRow(region, members, p, region.current(p), largest);
             checkRow(region, members, p, region.target(p), region.replicas());

@@ -1,12 +1,12 @@
 package io.gramme.chaos.feed;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
@@ -120,7 +120,7 @@ public final class FeedConsumers {
     public void compareWithStore(Function<Key, @Nullable KeyRecord> agreed) {
         Ring ring = oracle.store.ring();
         // A member that died before its upgrade keeps the cluster below the level that feeds need.
-        if (consumers.isEmpty() || (ring != null && !CollectionLevel.isReached(ring))) {
+        if (consumers.isEmpty() || (ring != null && !ring.level().allows(FeatureLevel.CHANGE_FEEDS))) {
             return;
         }
         compare(agreed);

@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.NameAudit;
@@ -8,7 +9,6 @@ import io.gramme.chaos.oracle.WalkCheck;
 import io.gramme.chaos.oracle.WalkQuery;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
@@ -88,7 +88,7 @@ final class CollectionChecks {
 
     private static boolean hasLevel(RunningNode node) {
         Ring ring = node.ring();
-        return ring != null && CollectionLevel.isReached(ring);
+        return ring != null && ring.level().allows(FeatureLevel.COLLECTIONS);
     }
 
     /** Waits until every node that has reached the feature level has filled its index. */

@@ -1,8 +1,8 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.base.runtime.Randomness;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.Change;
 import io.gramme.node.replication.feed.Feed;
@@ -41,7 +41,7 @@ final class RecoveryFeed implements FeedSink {
 
     /** Connects to one of the running members, unless it is connected to one or the cluster has no feeds yet. */
     void connect(Ring ring, List<RunningNode> members, Randomness random) {
-        if ((server != null && members.contains(server)) || !CollectionLevel.isReached(ring)) {
+        if ((server != null && members.contains(server)) || !ring.level().allows(FeatureLevel.CHANGE_FEEDS)) {
             return;
         }
         if (ring.regions().byName(region).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.gossip.Announcement;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.base.background.Tasks;
@@ -226,7 +227,7 @@ public final class Node {
     }
 
     private void onRing(KnownRing ring) {
-        if (MessageRegistry.requiresEncryption(ring.ring().level())) {
+        if (ring.ring().level().allows(FeatureLevel.ENCRYPTION)) {
             transport.encryptedOnly(ring.ring().level().release());
         }
         announceHello();

@@ -48,7 +48,7 @@ class FoldThenTrimSimTest {
         long now = scene.node(A).clock.wallMillis();
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
         for (int i = 1; i <= ACTORS; i++) {
-            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), now, FeatureLevel.NEWEST);
+            DocumentEditor editor = new DocumentEditor(record, Actor.of(FORMER_MEMBER, 0, i), now, true);
             editor.apply(new DocumentEditor.Edit(increment, null, null, 0, 1_000), HybridClock.of(now) + 2 * i);
             record = editor.record();
         }

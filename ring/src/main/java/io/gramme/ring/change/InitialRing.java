@@ -69,8 +69,8 @@ public final class InitialRing {
             return Optional.of(
                     "the initial members name " + regions.size() + " regions, at most " + Regions.MAX + " are allowed");
         }
-        if (!regions.isEmpty() && level.number() < Regions.LEVEL) {
-            return Optional.of("regions need feature level " + Regions.LEVEL
+        if (!regions.isEmpty() && !level.allows(FeatureLevel.REGIONS)) {
+            return Optional.of("regions need feature level " + FeatureLevel.REGIONS
                     + ", which an initial member does not support; upgrade it");
         }
         return nodes.stream()

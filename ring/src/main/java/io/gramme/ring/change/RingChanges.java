@@ -114,7 +114,7 @@ public final class RingChanges {
         boolean wasRaised = largestTarget > largest
                 && largest < members.activeIn(region.id()).size();
         boolean wasLowered = largestTarget > 0 && largest > region.replicas();
-        boolean changesN = ring.level().number() >= Regions.LEVEL && (wasRaised || wasLowered);
+        boolean changesN = ring.level().allows(FeatureLevel.REGIONS) && (wasRaised || wasLowered);
         return (changesN ? region.withReplicas(largest) : region)
                 .withOwnership(region.ownership().with(rows, at));
     }

@@ -1,5 +1,6 @@
 package io.gramme.ring.plan;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Refusal.Reason;
@@ -35,10 +36,10 @@ final class RegionPlanner {
      * sets of the home region as a placeholder.
      */
     static Regions apply(Ring ring, List<Edit> edits) {
-        if (ring.level().number() < Regions.LEVEL && edits.stream().anyMatch(Edit.OfRegion.class::isInstance)) {
+        if (!ring.level().allows(FeatureLevel.REGIONS) && edits.stream().anyMatch(Edit.OfRegion.class::isInstance)) {
             throw new Refused(
                     Reason.INVALID_VALUE,
-                    "regions and changes of N need feature level " + Regions.LEVEL + ", but the cluster is at level "
+                    "regions and changes of N need feature level " + FeatureLevel.REGIONS + ", but the cluster is at level "
                             + ring.level() + "; upgrade all members first");
         }
         Regions regions = ring.regions();

@@ -1,5 +1,6 @@
 package io.gramme.node.base.traces;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.metrics.TraceMetrics;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
@@ -116,7 +117,8 @@ public final class SpanQueue implements Spans {
             logRejection(receipt);
             finishBatch(batch.size() - receipt.rejected());
         } catch (SpanSender.Busy busy) {
-            pause(Math.max(EVERY_MILLIS << (attempts - 1), Math.min(busy.retryAfterMillis(), LONGEST_PAUSE_MILLIS)));
+            long backoffMillis = new Backoff(EVERY_MILLIS, LONGEST_PAUSE_MILLIS).delay(attempts - 1);
+            pause(Math.max(backoffMillis, Math.min(busy.retryAfterMillis(), LONGEST_PAUSE_MILLIS)));
             if (attempts == MOST_ATTEMPTS) {
                 onFailed(batch.size(), busy);
                 finishBatch(0);

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.buckets;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketEditor.OlderMembers;
@@ -32,18 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class BucketRegistry {
     /** The gossip announcement kind for bucket settings. Must never change. */
     private static final int ANNOUNCEMENT = 0;
-
-    /** The feature level from which every node can decode availability and latency objectives. */
-    private static final int OBJECTIVES_LEVEL = 3;
-
-    /** The feature level from which every node can decode {@code siblings: merge} and store documents. */
-    private static final int DOCUMENTS_LEVEL = 4;
-
-    /** The feature level from which every node can decode {@code expiryEvents}, whether it is true or false. */
-    private static final int EXPIRY_EVENTS_LEVEL = 4;
-
-    /** The feature level from which every node can decode a timestamp per setting. */
-    private static final int SETTING_STAMPS_LEVEL = 5;
 
     private final IntSupplier replicas;
     private final IntSupplier level;
@@ -103,21 +92,21 @@ public final class BucketRegistry {
             return;
         }
         boolean fixes = before.siblings() == null && wanted.siblings() != null;
-        if (fixes && wanted.siblings() == Siblings.MERGE && level.getAsInt() < DOCUMENTS_LEVEL) {
-            onEdited.accept(olderMembers("siblings: merge", DOCUMENTS_LEVEL));
+        if (fixes && wanted.siblings() == Siblings.MERGE && level.getAsInt() < FeatureLevel.DOCUMENTS) {
+            onEdited.accept(olderMembers("siblings: merge", FeatureLevel.DOCUMENTS));
             return;
         }
-        if (wanted.expiryEvents() != null && level.getAsInt() < EXPIRY_EVENTS_LEVEL) {
-            onEdited.accept(olderMembers("expiryEvents", EXPIRY_EVENTS_LEVEL));
+        if (wanted.expiryEvents() != null && level.getAsInt() < FeatureLevel.CHANGE_FEEDS) {
+            onEdited.accept(olderMembers("expiryEvents", FeatureLevel.CHANGE_FEEDS));
             return;
         }
-        if ((wanted.readRegions() != null || wanted.writeRegions() != null) && level.getAsInt() < Regions.LEVEL) {
-            onEdited.accept(olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", Regions.LEVEL));
+        if ((wanted.readRegions() != null || wanted.writeRegions() != null) && level.getAsInt() < FeatureLevel.REGIONS) {
+            onEdited.accept(olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", FeatureLevel.REGIONS));
             return;
         }
         Set<BucketSetting> assigned = BucketSetting.matching(
                 setting -> named.contains(setting) || setting.differs(before.settings(), wanted));
-        Set<BucketSetting> stamped = level.getAsInt() < SETTING_STAMPS_LEVEL ? BucketSetting.ALL : assigned;
+        Set<BucketSetting> stamped = level.getAsInt() < FeatureLevel.SETTING_STAMPS ? BucketSetting.ALL : assigned;
         BucketEntry after = before.assign(stamped, wanted, map.stamp());
         SortedMap<BucketName, BucketEntry> edited = map.copy();
         edited.put(name, after);
@@ -162,9 +151,9 @@ public final class BucketRegistry {
         if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MOST_BUCKETS) {
             return BucketCodec.MOST_BUCKETS + " buckets already have settings, which is the limit";
         }
-        if (wanted.hasObjective() && level.getAsInt() < OBJECTIVES_LEVEL) {
+        if (wanted.hasObjective() && level.getAsInt() < FeatureLevel.OBJECTIVES) {
             return "availability and latency can be set once all nodes run this release and the cluster is at feature level "
-                    + OBJECTIVES_LEVEL + "; run gramme cluster upgrade";
+                    + FeatureLevel.OBJECTIVES + "; run gramme cluster upgrade";
         }
         BucketSettings old = before.settings();
         String count = count("r", old.r(), wanted.r(), 1);

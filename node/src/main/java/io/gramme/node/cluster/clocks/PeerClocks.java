@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.clocks;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.Timers;
@@ -37,9 +38,7 @@ public final class PeerClocks {
     private static final int ANSWER_MILLIS = 1_000;
     private static final long PAUSE_MILLIS = 5_000;
     /** The polling interval until the first response. It grows, because there may be no peers. */
-    private static final long FIRST_PAUSE_MILLIS = 100;
-
-    private static final long ALONE_PAUSE_MILLIS = 500;
+    private static final Backoff FIRST_PAUSES_MILLIS = new Backoff(100, 500);
 
     private static final long FRESH_MILLIS = 60_000;
     private static final long KEPT_MILLIS = 3_600_000;
@@ -47,7 +46,8 @@ public final class PeerClocks {
     private final Ports ports;
     private final TreeMap<NodeId, ClockReading> heard = new TreeMap<>();
     private Bounds bounds = Bounds.NONE;
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int polls;
+    private boolean hasResponse;
     private boolean known;
     private long distanceMillis;
     private Runnable onHeard = () -> {};
@@ -174,10 +174,7 @@ public final class PeerClocks {
         }
         settle();
         askSome();
-        ports.timers().schedule(pauseMillis, this::ask);
-        if (pauseMillis < PAUSE_MILLIS) {
-            pauseMillis = Math.min(ALONE_PAUSE_MILLIS, 2 * pauseMillis);
-        }
+        ports.timers().schedule(hasResponse ? PAUSE_MILLIS : FIRST_PAUSES_MILLIS.delay(polls++), this::ask);
     }
 
     private void askSome() {
@@ -201,7 +198,7 @@ public final class PeerClocks {
                         .filter(member -> !ring.isLocal(member.index()))
                         .isPresent();
         heard.put(peer, new ClockReading(wallMillis - middle, remote ? now - middle : 0, now));
-        pauseMillis = PAUSE_MILLIS;
+        hasResponse = true;
         settle();
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.Meta;
 import io.gramme.ring.Region;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 record AnnouncedLocation(String region, String zone) {
     /** Omits the region while older releases may be members, because they would take it for a part of the zone. */
     static AnnouncedLocation of(NodeProfile own, @Nullable Ring ring) {
-        boolean understood = ring != null && ring.level().number() >= Regions.LEVEL;
+        boolean understood = ring != null && ring.level().allows(FeatureLevel.REGIONS);
         return new AnnouncedLocation(understood ? own.region() : "", own.zone());
     }
 

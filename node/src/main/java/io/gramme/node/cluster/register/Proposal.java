@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.register;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.cluster.register.ProposalEffect.Finish;
 import io.gramme.node.cluster.register.ProposalEffect.Send;
 import io.gramme.node.cluster.register.ProposalEffect.Wake;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * times out without any refusal doubles the phase timeout, because the cause may be slow disks.
  */
 public final class Proposal {
+    private static final Backoff BACKOFF_MILLIS = new Backoff(10, 500);
+
     private enum Phase {
         PREPARING,
         ACCEPTING,
@@ -35,7 +38,7 @@ public final class Proposal {
     private final ProposalPlan plan;
     private final DoubleSupplier jitter;
     private final long deadlineMillis;
-    private final Backoff backoff = new Backoff();
+    private int retries;
     private final SortedSet<Integer> votes = new TreeSet<>();
     private final SortedSet<Integer> refusals = new TreeSet<>();
     private final List<ProposalEffect> effects = new ArrayList<>();
@@ -177,7 +180,12 @@ public final class Proposal {
 
     private void retryLater(long nowMillis) {
         phase = Phase.WAITING;
-        wakeAt(nowMillis + backoff.next(jitter.getAsDouble()));
+        wakeAt(nowMillis + retryDelayMillis(retries++, jitter.getAsDouble()));
+    }
+
+    /** @param draw a random number, 0 (inclusive) to 1 (exclusive), which gives the backoff full jitter */
+    static long retryDelayMillis(int earlierRetries, double draw) {
+        return (long) (draw * (BACKOFF_MILLIS.delay(earlierRetries) + 1));
     }
 
     private void wakeAt(long atMillis) {

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
@@ -103,7 +104,7 @@ final class ClusterRecovery {
 
     private void loseRegion(Ring ring, String name, Consumer<PlanResult> onAnswer) {
         Region region = ring.regions().byName(name).orElse(null);
-        if (ring.level().number() < Regions.LEVEL) {
+        if (!ring.level().allows(FeatureLevel.REGIONS)) {
             onAnswer.accept(EditResolver.olderMembers(ring));
             return;
         }

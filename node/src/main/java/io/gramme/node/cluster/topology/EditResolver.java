@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
@@ -88,7 +89,7 @@ final class EditResolver {
     }
 
     private PlanResult.@Nullable Refused ofRegion(PlanEdit.OfRegion edit) {
-        if (ring.level().number() < Regions.LEVEL) {
+        if (!ring.level().allows(FeatureLevel.REGIONS)) {
             return olderMembers(ring);
         }
         if (edit instanceof PlanEdit.AddRegion add) {
@@ -165,7 +166,7 @@ final class EditResolver {
     static PlanResult.Refused olderMembers(Ring ring) {
         return new PlanResult.Refused(
                 "older-members",
-                "regions and changes of N need feature level " + Regions.LEVEL + ", but the cluster is at level "
+                "regions and changes of N need feature level " + FeatureLevel.REGIONS + ", but the cluster is at level "
                         + ring.level() + "; upgrade all nodes, then run gramme cluster upgrade");
     }
 }

@@ -149,7 +149,7 @@ public final class PlanService {
         Ring ring = changer.ring();
         if (ring == null) {
             onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
-        } else if (ring.level().number() < FeatureLevel.STRONG_KEYS) {
+        } else if (!ring.level().allows(FeatureLevel.STRONG_KEYS)) {
             onAnswer.accept(new PlanResult.Refused(
                     "older-members",
                     "strong keys need feature level " + FeatureLevel.STRONG_KEYS + ", but the cluster is at level "

@@ -53,7 +53,7 @@ public final class RingStore {
                         + " in this node's configuration, but the cluster was bootstrapped" + " with " + q;
             }
             // Once a plan can change N, the setting applies only to bootstrap.
-            return n == replicas || ring.level().number() >= Regions.LEVEL
+            return n == replicas || ring.level().allows(FeatureLevel.REGIONS)
                     ? null
                     : "replication.n is " + replicas
                             + " in this node's configuration, but the cluster was bootstrapped with " + n;

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.expiry;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * once. Nothing is saved. Confined to the shard's event loop.
  */
 public final class ExpiryService {
-    /** The feature level from which all members can decode an emptied value. */
-    private static final int LEVEL = 4;
-
     private static final long PASS_MILLIS = 5_000;
     private static final long TURN_MILLIS = 1;
     /** The charges to the budget. Values are not charged, so that emptying keeps up with writes of any size. */
@@ -110,7 +108,7 @@ public final class ExpiryService {
             return false;
         }
         Ring ring = ports.views().current().ring();
-        return ring != null && ring.level().number() >= LEVEL;
+        return ring != null && ring.level().allows(FeatureLevel.EMPTIED_VALUES);
     }
 
     /** Scans the next partition that needs it, from the given position on, or pauses if there is none. */

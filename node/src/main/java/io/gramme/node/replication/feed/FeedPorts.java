@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.metrics.FeedMetrics;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.replication.coordinator.Coordinator;
@@ -12,8 +13,7 @@ record FeedPorts(
         Coordinator coordinator,
         MemberLogs logs,
         FeedAllowance allowance) {
-    private static final long FIRST_RETRY_MILLIS = 10;
-    private static final long LAST_RETRY_MILLIS = 1_000;
+    private static final Backoff RETRY_MILLIS = new Backoff(10, 1_000);
 
     long nowNanos() {
         return shard.clock().monotonicNanos();
@@ -29,6 +29,6 @@ record FeedPorts(
 
     /** Runs a task after a delay that doubles with the number of earlier failures. */
     void retry(int failures, Runnable task) {
-        shard.timers().schedule(Math.min(LAST_RETRY_MILLIS, FIRST_RETRY_MILLIS << Math.min(failures, 10)), task);
+        shard.timers().schedule(RETRY_MILLIS.delay(failures), task);
     }
 }

@@ -1,8 +1,9 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -60,8 +61,8 @@ public final class Feeds {
             return notAMember();
         } else if (ports.shard().gate().isDraining()) {
             return draining();
-        } else if (!CollectionLevel.isReached(ring)) {
-            return CollectionLevel.notReached(ring, "change feeds");
+        } else if (!ring.level().allows(FeatureLevel.CHANGE_FEEDS)) {
+            return UnavailableFeature.changeFeeds(ring);
         }
         int partitions = ring.shape().partitions().count();
         if (request.selection().parts() > partitions) {

@@ -1,10 +1,10 @@
 package io.gramme.node.replication.names;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.store.storage.Names;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ public final class NameFill {
     /** Begins the fill if the store is open and the level has been reached. */
     public void onView() {
         Ring ring = views.current().ring();
-        if (!begun && names != null && ring != null && CollectionLevel.isReached(ring)) {
+        if (!begun && names != null && ring != null && ring.level().allows(FeatureLevel.COLLECTIONS)) {
             begun = true;
             step(names);
         }

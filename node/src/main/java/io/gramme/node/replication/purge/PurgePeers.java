@@ -1,5 +1,7 @@
 package io.gramme.node.replication.purge;
 
+import java.util.function.Predicate;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Failure;
@@ -30,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PurgePeers {
     private static final int BUDGET_MILLIS = 10_000;
-    private static final byte[] NO_DELTA = {};
 
     private final Transport transport;
     private final ClusterViews views;
+    private final EpochGuard guard;
     private @Nullable PurgeReplica replica;
     private @Nullable Witness witness;
 
@@ -47,11 +49,12 @@ public final class PurgePeers {
     public PurgePeers(Transport transport, ClusterViews views) {
         this.transport = transport;
         this.views = views;
+        this.guard = new EpochGuard(views, Refusal.Reason.MALFORMED, Refusal.Reason.NOT_READY);
     }
 
     /** Starts handling requests. Peers receive "not ready" until {@link #serve} is called. */
     public void listen() {
-        listenToRecalls();
+        listenToChecks();
         transport.handle(WitnessRequest.class, this::onWitnessRequest);
         transport.handle(PurgePrepare.class, (message, responder) -> {
             PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
@@ -79,7 +82,7 @@ public final class PurgePeers {
         });
     }
 
-    private void listenToRecalls() {
+    private void listenToChecks() {
         transport.handle(PurgeCheckRequest.class, (message, responder) -> {
             if (!views.current().isDiskConfirmed()) {
                 // Just after startup, this node cannot tell a purged record from one that its own disk has lost.
@@ -126,24 +129,9 @@ public final class PurgePeers {
     }
 
     /** Returns the replica that serves a request, or {@code null} if the request was rejected. */
-    private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean owner, Responder responder) {
-        Ring ring = views.current().ring();
-        PurgeReplica ready = replica;
-        if (ring == null || ready == null) {
-            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-            return null;
-        }
-        if (epoch.isAfter(ring.epoch())) {
-            views.wantRing(epoch, responder.from());
-            responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
-            return null;
-        }
-        boolean settledOwner = PurgeScope.isSettled(ring, partition) && isOwner(partition);
-        if (epoch.packed() < ring.changedAt(partition) || (owner && !settledOwner)) {
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), NO_DELTA));
-            return null;
-        }
-        return ready;
+    private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean ownersOnly, Responder responder) {
+        Predicate<Ring> ownership = ring -> !ownersOnly || (PurgeScope.isSettled(ring, partition) && isOwner(partition));
+        return guard.admit(replica, partition, epoch, responder, ownership);
     }
 
     /**

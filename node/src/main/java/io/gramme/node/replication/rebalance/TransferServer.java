@@ -1,5 +1,6 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Refusal;
@@ -51,12 +52,14 @@ final class TransferServer {
     private final ShardRebalancePorts ports;
     private final PartitionRoles roles;
     private final Supplier<@Nullable TransferStore> store;
+    private final EpochGuard guard;
 
     /** @param store supplies the current store, or {@code null} if none is open */
     TransferServer(ShardRebalancePorts ports, PartitionRoles roles, Supplier<@Nullable TransferStore> store) {
         this.ports = ports;
         this.roles = roles;
         this.store = store;
+        this.guard = new EpochGuard(ports.views(), Reason.NOT_READY, Reason.NOT_READY);
     }
 
     void listen() {
@@ -67,73 +70,63 @@ final class TransferServer {
 
     /** Returns the store to serve a request from, or {@code null} if the request was rejected. */
     private @Nullable TransferStore admit(int partition, Epoch epoch, Responder responder) {
-        Ring ring = ports.views().current().ring();
-        TransferStore open = store.get();
-        if (open == null
-                || ring == null
-                || partition >= ring.shape().partitions().count()) {
+        TransferStore open = guard.admit(store.get(), partition, epoch, responder, ring -> true);
+        if (open != null
+                && (roles.of(partition).state() != State.OWNER
+                        || !open.trust().allows(partition, ReplicaUse.SEND_RECORDS))) {
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else if (epoch.packed() < ring.changedAt(partition)) {
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), NOTHING));
-        } else if (epoch.isAfter(ring.epoch())) {
-            ports.views().wantRing(epoch, responder.from());
-            responder.refuse(new NotServed(Reason.NOT_READY));
-        } else if (roles.of(partition).state() != State.OWNER
-                || !open.trust().allows(partition, ReplicaUse.SEND_RECORDS)) {
-            responder.refuse(new NotServed(Reason.NOT_READY));
-        } else {
-            return open;
+            return null;
         }
-        return null;
+        return open;
     }
 
-    private void onSums(TreeSumsRequest ask, Responder responder) {
-        TransferStore open = admit(ask.partition(), ask.epoch(), responder);
+    private void onSums(TreeSumsRequest request, Responder responder) {
+        TransferStore open = admit(request.partition(), request.epoch(), responder);
         if (open == null) {
             return;
         }
-        PartitionTree tree = open.trees().tree(ask.partition());
+        PartitionTree tree = open.trees().tree(request.partition());
         byte[] sums = NOTHING;
-        if (ask.isForPurgeHorizon()) {
-            sums = PurgeHorizonReply.encode(open.horizons().of(ask.partition()), open.votes().test(ask.partition()));
-        } else if (tree != null && ask.branch() < tree.fanOut()) {
-            sums = (ask.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(ask.branch())).encode();
+        if (request.isForPurgeHorizon()) {
+            sums = PurgeHorizonReply.encode(open.horizons().of(request.partition()), open.votes().test(request.partition()));
+        } else if (tree != null && request.branch() < tree.fanOut()) {
+            sums = (request.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(request.branch())).encode();
         }
-        responder.reply(new TreeSums(ports.boot(), roles.missed(ask.partition()), sums));
+        responder.reply(new TreeSums(ports.boot(), roles.missed(request.partition()), sums));
     }
 
-    private void onPage(TransferPageRequest ask, Responder responder) {
-        TransferStore open = admit(ask.partition(), ask.epoch(), responder);
+    private void onPage(TransferPageRequest request, Responder responder) {
+        TransferStore open = admit(request.partition(), request.epoch(), responder);
         if (open == null) {
             return;
         }
-        if (ask.kind() != PageKind.RECORDS) {
-            answer(open, ask, responder);
+        if (request.kind() != PageKind.RECORDS) {
+            sendPage(open, request, responder);
             return;
         }
         TransferPageRequest step = new TransferPageRequest(
-                ask.partition(),
-                ask.epoch(),
-                ask.kind(),
-                ask.leaf(),
-                ask.after(),
+                request.partition(),
+                request.epoch(),
+                request.kind(),
+                request.leaf(),
+                request.after(),
                 Math.min(
-                        ask.maxBytes(),
+                        request.maxBytes(),
                         isRemote(responder)
                                 ? RemoteRefill.MAX_PAGE_BYTES
                                 : ports.pacing().stepBytes()));
         long estimate = bytesAhead(open, step);
-        boolean waits = whenReady(estimate, step, () -> {
+        boolean queued = whenReady(estimate, step, () -> {
             // The ring may have changed meanwhile.
-            TransferStore still = admit(ask.partition(), ask.epoch(), responder);
-            if (still != null) {
-                long unpaid = answer(still, step, responder) - estimate;
+            TransferStore current = admit(request.partition(), request.epoch(), responder);
+            if (current != null) {
+                long unpaid = sendPage(current, step, responder) - estimate;
                 if (unpaid > 0) {
                     ports.pacing().request(unpaid, () -> {});
                 }
             }
         });
-        if (!waits) {
+        if (!queued) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         }
     }
@@ -144,24 +137,24 @@ final class TransferServer {
     }
 
     /** Waits for the budget, and then for the records of the page to be in the page cache. */
-    private boolean whenReady(long bytes, TransferPageRequest ask, Runnable respond) {
+    private boolean whenReady(long bytes, TransferPageRequest request, Runnable respond) {
         return ports.pacing().request(bytes, () -> {
             TransferStore open = store.get();
             if (open == null) {
                 respond.run();
             } else {
                 Storage storage = open.records().storage();
-                storage.prefetcher().whenAllCached(() -> keysAhead(storage, ask), respond);
+                storage.prefetcher().whenAllCached(() -> keysAhead(storage, request), respond);
             }
         });
     }
 
-    private static List<Key> keysAhead(Storage storage, TransferPageRequest ask) {
+    private static List<Key> keysAhead(Storage storage, TransferPageRequest request) {
         List<Key> keys = new ArrayList<>();
         long bytes = 0;
-        try (Cursor cursor = storage.scan(Space.LIVE, ask.partition(), ask.after())) {
+        try (Cursor cursor = storage.scan(Space.LIVE, request.partition(), request.after())) {
             // The stored form is slightly larger than the one that is sent.
-            while (keys.size() < TransferMessage.MAX_ITEMS && bytes < ask.maxBytes() && cursor.next()) {
+            while (keys.size() < TransferMessage.MAX_ITEMS && bytes < request.maxBytes() && cursor.next()) {
                 keys.add(cursor.key());
                 bytes += Math.max(0, cursor.payloadBytes() - RecordStore.MARKER_BYTES);
             }
@@ -170,17 +163,17 @@ final class TransferServer {
     }
 
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
-    private static long bytesAhead(TransferStore open, TransferPageRequest ask) {
-        PartitionTree tree = open.trees().tree(ask.partition());
-        return tree == null ? ask.maxBytes() : Math.min(ask.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
+    private static long bytesAhead(TransferStore open, TransferPageRequest request) {
+        PartitionTree tree = open.trees().tree(request.partition());
+        return tree == null ? request.maxBytes() : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
     /** Responds with a page and returns the size of its records. */
-    private long answer(TransferStore open, TransferPageRequest ask, Responder responder) {
+    private long sendPage(TransferStore open, TransferPageRequest request, Responder responder) {
         Partitions partitions = Invariants.present(ports.views().current().ring(), "admitted")
                 .shape()
                 .partitions();
-        Page page = page(open.records().storage(), partitions, ask);
+        Page page = page(open.records().storage(), partitions, request);
         if (page == null) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return 0;
@@ -190,22 +183,22 @@ final class TransferServer {
     }
 
     /** Reads a page. Returns {@code null} if a disk error interrupts the scan. */
-    private static @Nullable Page page(Storage storage, Partitions partitions, TransferPageRequest ask) {
-        Space space = ask.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
+    private static @Nullable Page page(Storage storage, Partitions partitions, TransferPageRequest request) {
+        Space space = request.kind() == PageKind.LEDGER ? Space.LEDGER : Space.LIVE;
         List<Item> items = new ArrayList<>();
         long bytes = 0;
-        boolean oneLeaf = ask.leaf() != TransferPageRequest.ALL_LEAVES;
-        try (Cursor cursor = oneLeaf && ask.after() == null
-                ? storage.scanLeaf(ask.partition(), ask.leaf())
-                : storage.scan(space, ask.partition(), ask.after())) {
+        boolean oneLeaf = request.leaf() != TransferPageRequest.ALL_LEAVES;
+        try (Cursor cursor = oneLeaf && request.after() == null
+                ? storage.scanLeaf(request.partition(), request.leaf())
+                : storage.scan(space, request.partition(), request.after())) {
             while (cursor.next()) {
-                if (oneLeaf && partitions.leaf(cursor.key().hash()) != ask.leaf()) {
+                if (oneLeaf && partitions.leaf(cursor.key().hash()) != request.leaf()) {
                     return new Page(items, true);
                 }
-                if (items.size() >= TransferMessage.MAX_ITEMS || (!items.isEmpty() && bytes >= ask.maxBytes())) {
+                if (items.size() >= TransferMessage.MAX_ITEMS || (!items.isEmpty() && bytes >= request.maxBytes())) {
                     return new Page(items, false);
                 }
-                Item item = item(cursor, ask.kind());
+                Item item = item(cursor, request.kind());
                 if (item != null) {
                     items.add(item);
                     bytes += item.record().length + cursor.key().nameField().length;

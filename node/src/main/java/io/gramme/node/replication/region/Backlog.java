@@ -1,5 +1,6 @@
 package io.gramme.node.replication.region;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.RoundMessage.Lag;
 import java.util.BitSet;
@@ -21,8 +22,7 @@ final class Backlog {
     /** The time of a mark that does not exist. */
     static final long NONE = Long.MAX_VALUE;
 
-    private static final long REST_MILLIS = 1_000;
-    private static final int MOST_DOUBLINGS = 5;
+    private static final Backoff BACKOFF_MILLIS = new Backoff(1_000, 32_000);
 
     private final Map<Integer, Entry> entries = new LinkedHashMap<>();
     private final LongSupplier intervalMillis;
@@ -45,7 +45,7 @@ final class Backlog {
         private long handedOverSince = NONE;
         private long handedOverAt;
         private long periodicAt;
-        private long restsUntil = Long.MIN_VALUE;
+        private long notBeforeMillis = Long.MIN_VALUE;
         private int failures;
         private boolean running;
         private boolean neverPushed;
@@ -128,7 +128,7 @@ final class Backlog {
             Entry entry = each.getValue();
             boolean better = entry.waitingSince < bestSince
                     || (best < 0 && entry.periodicAt <= nowMillis && periodic.test(each.getKey()));
-            if (better && !entry.running && entry.restsUntil <= nowMillis && possible.test(each.getKey())) {
+            if (better && !entry.running && entry.notBeforeMillis <= nowMillis && possible.test(each.getKey())) {
                 best = each.getKey();
                 bestSince = entry.waitingSince;
             }
@@ -148,7 +148,7 @@ final class Backlog {
     void ended(int partition, Result result, long nowMillis) {
         Entry entry = entry(partition);
         entry.running = false;
-        entry.restsUntil = nowMillis + REST_MILLIS;
+        entry.notBeforeMillis = nowMillis + BACKOFF_MILLIS.first();
         if (result == Result.HANDED_OVER) {
             entry.handedOverSince = Math.min(entry.handedOverSince, entry.coveredSince);
             entry.handedOverAt = nowMillis;
@@ -161,7 +161,7 @@ final class Backlog {
         } else {
             entry.waitingSince = entry.since();
             if (result == Result.FAILED) {
-                entry.restsUntil = nowMillis + (REST_MILLIS << Math.min(entry.failures++, MOST_DOUBLINGS));
+                entry.notBeforeMillis = nowMillis + BACKOFF_MILLIS.delay(entry.failures++);
             }
         }
         entry.coveredSince = NONE;
@@ -176,7 +176,7 @@ final class Backlog {
     void retryAt(long millis) {
         for (Entry entry : entries.values()) {
             entry.failures = 0;
-            entry.restsUntil = millis;
+            entry.notBeforeMillis = millis;
         }
     }
 

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.region;
 
+import java.util.function.Predicate;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
@@ -41,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  * has been checked after any restore. Confined to the shard's event loop.
  */
 final class RoundService {
-    private static final byte[] NO_DELTA = {};
 
     private final RegionPorts ports;
     private final ShardParts parts;
     private final RoundLeases leases = new RoundLeases();
+    private final EpochGuard guard;
     private final IncomingRecords incoming;
     private final Confirmations confirmations;
     private @Nullable OpenRecords store;
@@ -54,6 +56,7 @@ final class RoundService {
     RoundService(RegionPorts ports, ShardParts parts) {
         this.ports = ports;
         this.parts = parts;
+        this.guard = new EpochGuard(ports.views(), Reason.MALFORMED, Reason.BUSY);
         this.incoming = new IncomingRecords(ports, parts.coordinator().gateway());
         this.confirmations = new Confirmations(ports, parts.exchanges());
         ports.transport().handle(RoundCompare.class, this::onRequest);
@@ -76,18 +79,28 @@ final class RoundService {
 
     private void onRequest(RoundRequest request, Responder responder) {
         Ring ring = ports.views().current().ring();
-        OpenRecords open = store;
-        if (ring == null || open == null) {
+        if (ring == null || store == null) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return;
         }
+        if (!isWithinPartition(ring, request)) {
+            responder.refuse(new NotServed(Reason.MALFORMED));
+            return;
+        }
+        int partition = request.partition();
         int from = ring.members().byId(responder.from()).map(Member::index).orElse(ClusterView.NOT_JOINED);
-        Refusal refusal = refusal(ring, request, from, responder);
-        if (refusal != null) {
-            responder.refuse(refusal);
+        Predicate<Ring> ownership = known -> from != ClusterView.NOT_JOINED
+                && known.isOwnerAnywhere(partition, from)
+                && known.isOwner(partition, ports.views().current().selfIndex());
+        OpenRecords open = guard.admit(store, partition, request.epoch(), responder, ownership);
+        if (open == null) {
+            return;
+        }
+        if (!parts.isChecked(partition)) {
+            responder.refuse(new NotServed(Reason.NOT_READY));
         } else if (request instanceof RoundCompare compare && compare.question() instanceof CompareRoot root) {
             onRoot(open, root, from, responder);
-        } else if (!leases.renew(request.partition(), from, ports.nowMillis())) {
+        } else if (!leases.renew(partition, from, ports.nowMillis())) {
             responder.refuse(new NotServed(Reason.BUSY));
         } else if (request instanceof RoundCompare compare) {
             onCompare(open.contents(), compare.question(), responder);
@@ -98,27 +111,8 @@ final class RoundService {
             boolean fills = ring.region().state() == RegionState.FILLING;
             incoming.add(batch.records(), fills ? WriteKind.TRANSFER : WriteKind.ANTI_ENTROPY, responder);
         } else {
-            confirm(open, request.partition(), from, responder);
+            confirm(open, partition, from, responder);
         }
-    }
-
-    private @Nullable Refusal refusal(Ring ring, RoundRequest request, int from, Responder responder) {
-        ClusterView view = ports.views().current();
-        int partition = request.partition();
-        if (partition >= ring.shape().partitions().count() || !isWithinPartition(ring, request)) {
-            return new NotServed(Reason.MALFORMED);
-        }
-        if (request.epoch().isAfter(ring.epoch())) {
-            ports.views().wantRing(request.epoch(), responder.from());
-            return new NotServed(Reason.BUSY);
-        }
-        boolean owners = from != ClusterView.NOT_JOINED
-                && ring.isOwnerAnywhere(partition, from)
-                && ring.isOwner(partition, view.selfIndex());
-        if (!owners || request.epoch().packed() < ring.changedAt(partition)) {
-            return new Refusal.StaleRing(ring.epoch(), NO_DELTA);
-        }
-        return parts.isChecked(partition) ? null : new NotServed(Reason.NOT_READY);
     }
 
     /** A key of another partition may belong to another shard. */

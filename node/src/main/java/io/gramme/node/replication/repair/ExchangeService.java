@@ -1,5 +1,7 @@
 package io.gramme.node.replication.repair;
 
+import java.util.function.Predicate;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
@@ -28,11 +30,10 @@ import org.jspecify.annotations.Nullable;
  * to the shard's event loop.
  */
 final class ExchangeService {
-    private static final byte[] NO_DELTA = {};
-
     private final ExchangePorts ports;
     private final OwnRounds own;
     private final ActivePeerExchanges rounds = new ActivePeerExchanges();
+    private final EpochGuard guard;
     private IntPredicate mayCompare = partition -> true;
     private @Nullable PartitionContents contents;
 
@@ -51,6 +52,7 @@ final class ExchangeService {
 
     ExchangeService(ExchangePorts ports, OwnRounds own) {
         this.ports = ports;
+        this.guard = new EpochGuard(ports.views(), Refusal.Reason.MALFORMED, Refusal.Reason.NOT_READY, partition -> mayCompare.test(partition));
         this.own = own;
     }
 
@@ -79,15 +81,15 @@ final class ExchangeService {
         return ports.clock().monotonicNanos();
     }
 
-    private void onCompare(CompareRoot ask, Responder responder) {
-        int partition = ask.partition();
-        PartitionContents held = held(ask, responder);
+    private void onCompare(CompareRoot request, Responder responder) {
+        int partition = request.partition();
+        PartitionContents held = admit(request, responder);
         Member from = memberOf(responder);
         if (held == null || from == null) {
             return;
         }
         Sums root = held.root(partition);
-        if (Arrays.equals(root.encode(), ask.root())) {
+        if (Arrays.equals(root.encode(), request.root())) {
             own.onRoundOf(partition, from.index());
             rounds.equal(partition, from.index());
             send(TreeNodes.ofEqualRoots(), responder);
@@ -100,42 +102,42 @@ final class ExchangeService {
         }
     }
 
-    private void onLeaves(LeavesRequest ask, Responder responder) {
-        if (contents != null && !contents.hasLeaves(ask.leaves())) {
+    private void onLeaves(LeavesRequest request, Responder responder) {
+        if (contents != null && !contents.hasLeaves(request.leaves())) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
         answer(
-                ask,
+                request,
                 responder,
-                held -> new TreeNodes(held.leaves(ask.partition(), ask.leaves()).encode()));
+                held -> new TreeNodes(held.leaves(request.partition(), request.leaves()).encode()));
     }
 
-    private void onKeys(LeafKeysRequest ask, Responder responder) {
-        if (contents != null && !contents.hasLeaves(ask.leaves())) {
+    private void onKeys(LeafKeysRequest request, Responder responder) {
+        if (contents != null && !contents.hasLeaves(request.leaves())) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
-        answer(ask, responder, held -> held.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
+        answer(request, responder, held -> held.keys(request.partition(), request.leaves(), request.resumes(), request.after()));
     }
 
-    private void onRecords(RecordsRequest ask, Responder responder) {
-        PartitionContents now = held(ask, responder);
+    private void onRecords(RecordsRequest request, Responder responder) {
+        PartitionContents now = admit(request, responder);
         if (now != null) {
             now.prefetcher()
                     .whenAllCached(
-                            () -> now.keysAhead(ask.partition(), ask.keyHashes()),
-                            () -> answer(ask, responder, held -> held.records(ask.partition(), ask.keyHashes())));
+                            () -> now.keysAhead(request.partition(), request.keyHashes()),
+                            () -> answer(request, responder, held -> held.records(request.partition(), request.keyHashes())));
         }
     }
 
-    private void answer(AntiEntropyRequest ask, Responder responder, Answer answer) {
-        PartitionContents held = held(ask, responder);
+    private void answer(AntiEntropyRequest request, Responder responder, Answer answer) {
+        PartitionContents held = admit(request, responder);
         Member from = memberOf(responder);
         if (held == null || from == null) {
             return;
         }
-        rounds.goesOn(ask.partition(), from.index(), now());
+        rounds.goesOn(request.partition(), from.index(), now());
         try {
             send(answer.answer(held), responder);
         } catch (Interrupted damaged) {
@@ -144,14 +146,13 @@ final class ExchangeService {
     }
 
     /** Returns the data to serve a request from, or {@code null} if the request was rejected. */
-    private @Nullable PartitionContents held(AntiEntropyRequest ask, Responder responder) {
-        Refusal refusal = refusal(ask.partition(), ask.epoch(), responder);
-        PartitionContents held = contents;
-        if (refusal != null || held == null) {
-            responder.refuse(refusal == null ? new NotServed(Refusal.Reason.NOT_READY) : refusal);
-            return null;
-        }
-        return held;
+    private @Nullable PartitionContents admit(AntiEntropyRequest request, Responder responder) {
+        int partition = request.partition();
+        Member from = memberOf(responder);
+        Predicate<Ring> ownership = ring -> from != null
+                && ring.isOwnerOrTarget(partition, from.index())
+                && ring.isOwnerOrTarget(partition, ports.views().current().selfIndex());
+        return guard.admit(contents, partition, request.epoch(), responder, ownership);
     }
 
     /** Sends a reply. Records wait for the background budget; hashes and key lists are small and do not. */
@@ -175,31 +176,5 @@ final class ExchangeService {
     private @Nullable Member memberOf(Responder responder) {
         Ring ring = ports.views().current().ring();
         return ring == null ? null : ring.members().byId(responder.from()).orElse(null);
-    }
-
-    private @Nullable Refusal refusal(int partition, Epoch epoch, Responder responder) {
-        ClusterView view = ports.views().current();
-        Ring ring = view.ring();
-        if (ring == null || contents == null) {
-            return new NotServed(Refusal.Reason.NOT_READY);
-        }
-        if (partition >= ring.shape().partitions().count()) {
-            return new NotServed(Refusal.Reason.MALFORMED);
-        }
-        if (!mayCompare.test(partition)) {
-            return new NotServed(Refusal.Reason.NOT_READY);
-        }
-        if (epoch.isAfter(ring.epoch())) {
-            ports.views().wantRing(epoch, responder.from());
-            return new NotServed(Refusal.Reason.NOT_READY);
-        }
-        Member from = memberOf(responder);
-        boolean both = from != null
-                && ring.isOwnerOrTarget(partition, from.index())
-                && ring.isOwnerOrTarget(partition, view.selfIndex());
-        if (!both || epoch.packed() < ring.changedAt(partition)) {
-            return new Refusal.StaleRing(ring.epoch(), NO_DELTA);
-        }
-        return null;
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.runtime.Randomness;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * partitions times replicas.
  */
 final class RepairSchedule {
-    private static final long FIRST_REST_NANOS = 2_000_000_000L;
-    private static final int MOST_DOUBLINGS = 5;
+    private static final Backoff BACKOFF_NANOS = new Backoff(2_000_000_000L, 64_000_000_000L);
 
     private final long intervalNanos;
     private final Randomness randomness;
@@ -39,13 +39,13 @@ final class RepairSchedule {
         private boolean running;
         private boolean dueAgain;
         private int failures;
-        private long restsUntilNanos;
+        private long notBeforeNanos;
         private @Nullable ExchangeResult last;
 
         State(boolean begins, long lastRoundNanos) {
             this.begins = begins;
             this.lastRoundNanos = lastRoundNanos;
-            this.restsUntilNanos = lastRoundNanos;
+            this.notBeforeNanos = lastRoundNanos;
         }
     }
 
@@ -111,7 +111,7 @@ final class RepairSchedule {
         State bestState = null;
         for (var each : pairs.entrySet()) {
             State state = each.getValue();
-            boolean may = !state.running && state.restsUntilNanos - nowNanos <= 0 && wants(state, nowNanos);
+            boolean may = !state.running && state.notBeforeNanos - nowNanos <= 0 && wants(state, nowNanos);
             if (may && (bestState == null || isBefore(state, bestState)) && possible.test(each.getKey())) {
                 best = each.getKey();
                 bestState = state;
@@ -150,10 +150,10 @@ final class RepairSchedule {
         state.running = false;
         state.last = how;
         if (how.failure() != null) {
-            state.restsUntilNanos = nowNanos + (FIRST_REST_NANOS << Math.min(state.failures++, MOST_DOUBLINGS));
+            state.notBeforeNanos = nowNanos + BACKOFF_NANOS.delay(state.failures++);
         } else {
             state.failures = 0;
-            state.restsUntilNanos = how.isPostponed() ? nowNanos + FIRST_REST_NANOS : nowNanos;
+            state.notBeforeNanos = how.isPostponed() ? nowNanos + BACKOFF_NANOS.first() : nowNanos;
         }
         if (how.complete()) {
             state.lastRoundNanos = nowNanos;

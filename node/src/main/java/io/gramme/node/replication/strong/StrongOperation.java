@@ -1,5 +1,6 @@
 package io.gramme.node.replication.strong;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.Phases.ReplicaAction;
 import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
@@ -48,8 +49,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** How long to try again while no proposer finds a majority. The SDK must get the failure within its 1 s. */
     private static final long PERSIST_NANOS = 500_000_000;
 
-    private static final int FIRST_BACKOFF_MILLIS = 8;
-    private static final int LAST_BACKOFF_MILLIS = 256;
+    private static final Backoff BACKOFF_MILLIS = new Backoff(8, 256);
     private static final int NO_NODE = -1;
 
     private final Parts parts;
@@ -60,7 +60,7 @@ final class StrongOperation implements RequestTimer.Timed {
     private final BitSet tried = new BitSet(0);
     private Proposal proposal;
     private Obstacle obstacle = Obstacle.NO_MAJORITY;
-    private int backoffMillis = FIRST_BACKOFF_MILLIS;
+    private int restarts;
     private @Nullable Attempt attempt;
     /** Whether an attempt of this operation may have been applied, or may still be. */
     private boolean open;
@@ -146,8 +146,8 @@ final class StrongOperation implements RequestTimer.Timed {
 
     private void startOver() {
         tried.clear();
+        int backoffMillis = (int) BACKOFF_MILLIS.delay(restarts++);
         parts.shard().ports.timers().schedule(parts.shard().ports.randomness().nextInt(backoffMillis), this::next);
-        backoffMillis = Math.min(LAST_BACKOFF_MILLIS, 2 * backoffMillis);
     }
 
     /** Returns the first usable owner in the partition's order that has not been tried, or {@link #NO_NODE}. */

@@ -79,16 +79,16 @@ public final class DocumentEditor {
 
     /**
      * @param actor an actor whose dots, if it has issued any, the record covers completely
-     * @param featureLevel the cluster's level, which limits the kinds of entries
+     * @param recordsSeen whether the cluster's feature level lets receipts and removals record what a patch had seen
      */
-    public DocumentEditor(KeyRecord base, long actor, long nowMillis, int featureLevel) {
+    public DocumentEditor(KeyRecord base, long actor, long nowMillis, boolean recordsSeen) {
         this.base = base;
         this.document = new Document(base, nowMillis);
         this.actor = actor;
         this.nowMillis = nowMillis;
         this.counter = base.context().greatestCounter(actor);
         this.hlc = base.hlc();
-        this.recordsSeen = featureLevel >= Removals.LEVEL;
+        this.recordsSeen = recordsSeen;
         this.evictedUntilMillis = PatchReceipts.evictedUntilMillis(document.receipts);
     }
 

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates and drops the {@link Removal} entries of a document, which {@link OverwriteCycles} reads. */
 final class Removals {
-    /** The feature level from which receipts and removals record what their patch had seen. */
-    static final int LEVEL = 5;
     /** The most removals that a record keeps, and separately the most that concern a doubled patch. */
     static final int MAX_REMOVALS = 64;
 

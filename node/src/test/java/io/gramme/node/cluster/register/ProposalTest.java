@@ -133,12 +133,11 @@ class ProposalTest {
 
     @Test
     void backOffDoublesFromTenToFiveHundredMilliseconds() {
-        Backoff backoff = new Backoff();
         long[] ceilings = {10, 20, 40, 80, 160, 320, 500, 500};
-        for (long ceiling : ceilings) {
-            assertThat(backoff.next(0.999999)).isEqualTo(ceiling);
+        for (int retries = 0; retries < ceilings.length; retries++) {
+            assertThat(Proposal.retryDelayMillis(retries, 0.999999)).isEqualTo(ceilings[retries]);
         }
-        assertThat(backoff.next(0)).isZero();
+        assertThat(Proposal.retryDelayMillis(ceilings.length, 0)).isZero();
     }
 
     @Test

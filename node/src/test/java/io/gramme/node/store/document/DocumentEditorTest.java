@@ -74,8 +74,8 @@ class DocumentEditorTest {
         Patch unfit = parse(
                 Format.OPERATIONS,
                 "{'merge':{'n':null,'new':{}},'remove':{'/s':['p']},'add':{'/s':['q']},'inc':{'/m':1,'/text':1}}");
-        DocumentEditor with = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
-        DocumentEditor without = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
+        DocumentEditor with = new DocumentEditor(base, 7, time.millis, true);
+        DocumentEditor without = new DocumentEditor(base, 7, time.millis, true);
 
         assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
         assertThat(with.hasChanged()).isFalse();
@@ -287,7 +287,7 @@ class DocumentEditorTest {
     @Test
     void aPatchDoesNotInheritTheExpiryOfOneThatExpiredWhileItWaitedForTheSameCommit() {
         KeyRecord base = a.record();
-        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
+        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, true);
         Patch late = parse(Format.OPERATIONS, "{'inc':{'/n':1}}");
         Patch fresh = parse(Format.OPERATIONS, "{'inc':{'/m':1}}");
 

@@ -34,7 +34,7 @@ class PatchReceiptsTest {
 
     /** Commits increments with consecutive ids together, and returns the editor. */
     private DocumentEditor commit(KeyRecord base, int firstId, int count) {
-        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, FeatureLevel.NEWEST);
+        DocumentEditor editor = new DocumentEditor(base, 7, time.millis, true);
         for (int i = 0; i < count; i++) {
             editor.apply(edit(PARSED, null, id(firstId + i)), editor.stampFloor() + 1);
         }

@@ -1,5 +1,7 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -10,7 +12,6 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.cluster.membership.ClusterView;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.Explanation.Replica;
@@ -18,7 +19,6 @@ import io.gramme.node.replication.coordinator.Explanation.Role;
 import io.gramme.node.replication.coordinator.KeyReplicaState;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Copy;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Version;
-import io.gramme.node.replication.coordinator.StrongLevel;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.SiblingTag;
@@ -69,10 +69,10 @@ public final class ExplainRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter("a strong key has no sort key; omit either sort or strong"));
         } else if (ready == null || ring == null) {
             exchange.problem(Problem.noRing());
-        } else if (named.key().isItem() && !CollectionLevel.isReached(ring)) {
-            exchange.problem(Problem.of(CollectionLevel.notReached(ring)));
+        } else if (named.key().isItem() && !ring.level().allows(FeatureLevel.COLLECTIONS)) {
+            exchange.problem(Problem.of(UnavailableFeature.collections(ring)));
         } else if (strong && !ring.hasStrongKeys()) {
-            exchange.problem(Problem.of(StrongLevel.notEnabled(ring)));
+            exchange.problem(Problem.of(UnavailableFeature.strongKeys(ring)));
         } else {
             Key key = strong ? named.key().strong() : named.key();
             int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.admin;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
 import io.gramme.ring.Regions;
 import io.gramme.ring.ReplicaSet;
@@ -28,7 +29,7 @@ final class ReplicaSetHealth {
             long small = countBelow(ring, size, region::current);
             String lack = " partitions with fewer than " + size + " owners";
             if (stalled > 0) {
-                String upgrade = ring.level().number() < Regions.LEVEL ? "gramme cluster upgrade, then " : "";
+                String upgrade = !ring.level().allows(FeatureLevel.REGIONS) ? "gramme cluster upgrade, then " : "";
                 reasons.add(new HealthReason(
                         name,
                         "under-replicated",

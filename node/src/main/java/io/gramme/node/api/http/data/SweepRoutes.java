@@ -1,5 +1,7 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -9,7 +11,6 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListRequest.Detail;
@@ -143,8 +144,8 @@ public final class SweepRoutes {
             exchange.problem(asked.problem());
         } else if (ring == null) {
             exchange.problem(Problem.noRing());
-        } else if (!CollectionLevel.isReached(ring)) {
-            exchange.problem(Problem.of(CollectionLevel.notReached(ring)));
+        } else if (!ring.level().allows(FeatureLevel.COLLECTIONS)) {
+            exchange.problem(Problem.of(UnavailableFeature.collections(ring)));
         } else {
             byte[] bucket = asked.selection().bucket();
             return asked.request(

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.base.runtime.Clock;
@@ -23,8 +24,7 @@ public final class Watches {
     /** The longest wait; shorter than the idle timeout of connections. */
     public static final int LONGEST_SECONDS = 60;
 
-    private static final int FIRST_MILLIS = 50;
-    private static final int LAST_MILLIS = 1_000;
+    private static final Backoff POLL_MILLIS = new Backoff(50, 1_000);
 
     private final Timers timers;
     private final Clock clock;
@@ -71,7 +71,7 @@ public final class Watches {
     final class Watch {
         private final HttpExchange exchange;
         private final long endNanos;
-        private int intervalMillis = FIRST_MILLIS;
+        private int polls;
         private boolean left;
 
         Watch(HttpExchange exchange, long endNanos) {
@@ -85,14 +85,13 @@ public final class Watches {
             if (millisLeft <= 0) {
                 return false;
             }
-            timers.schedule(Math.min(millisLeft, intervalMillis), () -> {
+            timers.schedule(Math.min(millisLeft, POLL_MILLIS.delay(polls++)), () -> {
                 if (exchange.isOver() || !Access.goesOn(exchange)) {
                     leave();
                 } else {
                     task.accept(this);
                 }
             });
-            intervalMillis = Math.min(LAST_MILLIS, intervalMillis * 2);
             return true;
         }
 

@@ -1,5 +1,12 @@
 package io.gramme.node.cluster.transport.kryo;
 
+import static io.gramme.ring.FeatureLevel.CHANGE_FEEDS;
+import static io.gramme.ring.FeatureLevel.COLLECTIONS;
+import static io.gramme.ring.FeatureLevel.PURGE_NOTICES;
+import static io.gramme.ring.FeatureLevel.REGIONS;
+import static io.gramme.ring.FeatureLevel.STRONG_KEYS;
+import static io.gramme.ring.FeatureLevel.TRACING;
+
 import com.esotericsoftware.kryo.Kryo;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.AccessTokenMessage.AccessTokensPush;
@@ -100,8 +107,6 @@ import java.util.stream.Collectors;
  * 241 are newer than level 1 but are sent at any level: their senders handle the refusal of an older release.
  */
 public final class MessageRegistry {
-    private static final int ENCRYPTED_LEVEL = 2;
-
     /** One message type, with the lowest feature level at which a node may send it. */
     record Entry<M extends Message>(
             int number, Class<M> type, WireSerializer.Writer<M> writer, WireSerializer.Reader<M> reader, int level) {
@@ -147,11 +152,11 @@ public final class MessageRegistry {
             new Entry<>(164, HoldingsReport.class, PurgeWire::writeReport, PurgeWire::readReport),
             new Entry<>(165, PurgeCheckRequest.class, PurgeWire::writeRecall, PurgeWire::readRecall),
             new Entry<>(166, PurgeCheckReply.class, PurgeWire::writeRecalled, PurgeWire::readRecalled),
-            new Entry<>(167, PurgeNotice.class, PurgeWire::writeNotice, PurgeWire::readNotice).fromLevel(4),
+            new Entry<>(167, PurgeNotice.class, PurgeWire::writeNotice, PurgeWire::readNotice).fromLevel(PURGE_NOTICES),
             new Entry<>(312, WitnessRequest.class, PurgeWire::writeWitnessRequest, PurgeWire::readWitnessRequest)
-                    .fromLevel(4),
+                    .fromLevel(REGIONS),
             new Entry<>(313, WitnessReport.class, PurgeWire::writeWitnessReport, PurgeWire::readWitnessReport)
-                    .fromLevel(4),
+                    .fromLevel(REGIONS),
             new Entry<>(144, MovesRequest.class, TransferWire::writeMovesAsk, TransferWire::readMovesAsk),
             new Entry<>(145, MovesState.class, TransferWire::writeMovesState, TransferWire::readMovesState),
             new Entry<>(146, SealRequest.class, TransferWire::writeSealAsk, TransferWire::readSealAsk),
@@ -166,7 +171,7 @@ public final class MessageRegistry {
             new Entry<>(177, Explained.class, AdminWire::writeExplained, AdminWire::readExplained),
             new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
             new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
-            new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames).fromLevel(4),
+            new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames).fromLevel(COLLECTIONS),
             new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
             new Entry<>(129, LeavesRequest.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
             new Entry<>(130, TreeNodes.class, AntiEntropyWire::writeNodes, AntiEntropyWire::readNodes),
@@ -184,37 +189,37 @@ public final class MessageRegistry {
             new Entry<>(227, HashKeysReply.class, ClusterWire::writeKeys, ClusterWire::readKeys),
             new Entry<>(240, AccessTokensPush.class, AccessTokenWire::writePush, AccessTokenWire::readPush),
             new Entry<>(241, AccessTokensReply.class, AccessTokenWire::writeReply, AccessTokenWire::readReply),
-            new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(3),
-            new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(4),
-            new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(4),
-            new Entry<>(274, Accept.class, StrongWire::writeAccept, StrongWire::readAccept).fromLevel(4),
-            new Entry<>(275, Outbid.class, StrongWire::writeOutbid, StrongWire::readOutbid).fromLevel(4),
-            new Entry<>(276, Peek.class, StrongWire::writePeek, StrongWire::readPeek).fromLevel(4),
-            new Entry<>(277, Peeked.class, StrongWire::writePeeked, StrongWire::readPeeked).fromLevel(4),
-            new Entry<>(278, Propose.class, StrongWire::writePropose, StrongWire::readPropose).fromLevel(4),
-            new Entry<>(296, Relay.class, RelayWire::writeRelay, RelayWire::readRelay).fromLevel(4),
-            new Entry<>(297, Relayed.class, RelayWire::writeRelayed, RelayWire::readRelayed).fromLevel(4),
-            new Entry<>(298, RelayRead.class, RelayWire::writeRead, RelayWire::readRead).fromLevel(4),
-            new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(4),
+            new Entry<>(256, Traced.class, TraceWire::write, TraceWire::read).fromLevel(TRACING),
+            new Entry<>(272, Prepare.class, StrongWire::writePrepare, StrongWire::readPrepare).fromLevel(STRONG_KEYS),
+            new Entry<>(273, Promise.class, StrongWire::writePromise, StrongWire::readPromise).fromLevel(STRONG_KEYS),
+            new Entry<>(274, Accept.class, StrongWire::writeAccept, StrongWire::readAccept).fromLevel(STRONG_KEYS),
+            new Entry<>(275, Outbid.class, StrongWire::writeOutbid, StrongWire::readOutbid).fromLevel(STRONG_KEYS),
+            new Entry<>(276, Peek.class, StrongWire::writePeek, StrongWire::readPeek).fromLevel(STRONG_KEYS),
+            new Entry<>(277, Peeked.class, StrongWire::writePeeked, StrongWire::readPeeked).fromLevel(STRONG_KEYS),
+            new Entry<>(278, Propose.class, StrongWire::writePropose, StrongWire::readPropose).fromLevel(STRONG_KEYS),
+            new Entry<>(296, Relay.class, RelayWire::writeRelay, RelayWire::readRelay).fromLevel(REGIONS),
+            new Entry<>(297, Relayed.class, RelayWire::writeRelayed, RelayWire::readRelayed).fromLevel(REGIONS),
+            new Entry<>(298, RelayRead.class, RelayWire::writeRead, RelayWire::readRead).fromLevel(REGIONS),
+            new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(REGIONS),
             new Entry<>(304, RoundMessage.RoundCompare.class, RoundWire::writeCompare, RoundWire::readCompare)
-                    .fromLevel(4),
-            new Entry<>(305, RoundMessage.RoundOffer.class, RoundWire::writeOffer, RoundWire::readOffer).fromLevel(4),
+                    .fromLevel(REGIONS),
+            new Entry<>(305, RoundMessage.RoundOffer.class, RoundWire::writeOffer, RoundWire::readOffer).fromLevel(REGIONS),
             new Entry<>(306, RoundMessage.RoundRecords.class, RoundWire::writeRecords, RoundWire::readRecords)
-                    .fromLevel(4),
-            new Entry<>(307, RoundMessage.RoundEnd.class, RoundWire::writeEnd, RoundWire::readEnd).fromLevel(4),
-            new Entry<>(308, RoundMessage.RoundAck.class, RoundWire::writeAck, RoundWire::readAck).fromLevel(4),
-            new Entry<>(309, RoundMessage.MarkDue.class, RoundWire::writeDue, RoundWire::readDue).fromLevel(4),
+                    .fromLevel(REGIONS),
+            new Entry<>(307, RoundMessage.RoundEnd.class, RoundWire::writeEnd, RoundWire::readEnd).fromLevel(REGIONS),
+            new Entry<>(308, RoundMessage.RoundAck.class, RoundWire::writeAck, RoundWire::readAck).fromLevel(REGIONS),
+            new Entry<>(309, RoundMessage.MarkDue.class, RoundWire::writeDue, RoundWire::readDue).fromLevel(REGIONS),
             new Entry<>(310, RoundMessage.LagRequest.class, RoundWire::writeRequest, RoundWire::readRequest)
-                    .fromLevel(4),
-            new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport).fromLevel(4),
-            new Entry<>(320, ListAtHome.class, StrongWire::writeList, StrongWire::readList).fromLevel(4),
-            new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover).fromLevel(4),
-            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver).fromLevel(4),
-            new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(4),
-            new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(4),
-            new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(4),
-            new Entry<>(291, Held.class, FeedWire::writeHeld, FeedWire::readHeld).fromLevel(4),
-            new Entry<>(292, DurableRead.class, FeedWire::writeDurableRead, FeedWire::readDurableRead).fromLevel(4));
+                    .fromLevel(REGIONS),
+            new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport).fromLevel(REGIONS),
+            new Entry<>(320, ListAtHome.class, StrongWire::writeList, StrongWire::readList).fromLevel(STRONG_KEYS),
+            new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover).fromLevel(STRONG_KEYS),
+            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver).fromLevel(STRONG_KEYS),
+            new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(CHANGE_FEEDS),
+            new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(CHANGE_FEEDS),
+            new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(CHANGE_FEEDS),
+            new Entry<>(291, Held.class, FeedWire::writeHeld, FeedWire::readHeld).fromLevel(CHANGE_FEEDS),
+            new Entry<>(292, DurableRead.class, FeedWire::writeDurableRead, FeedWire::readDurableRead).fromLevel(CHANGE_FEEDS));
 
     private static final Map<Class<?>, Integer> LEVELS =
             ENTRIES.stream().collect(Collectors.toMap(Entry::type, Entry::level));
@@ -224,10 +229,5 @@ public final class MessageRegistry {
     /** Whether a node may send this type of message in a cluster at the given feature level. */
     public static boolean maySend(Class<? extends Message> type, FeatureLevel level) {
         return level.number() >= Invariants.present(LEVELS.get(type), "the message type is not registered");
-    }
-
-    /** Whether all traffic between members must be encrypted at the given feature level, if there is a secret. */
-    public static boolean requiresEncryption(FeatureLevel level) {
-        return level.number() >= ENCRYPTED_LEVEL;
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.common.time.Backoff;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.Failure.Overloaded;
@@ -334,7 +335,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         // Initial members start together, so the first one must keep retrying quickly.
         boolean eager = node == null || shard.nowMillis() - restartedMillis < RESTART_MILLIS;
         int longest = eager ? Math.min(SEED_BACKOFF_MAX_MILLIS, times.backoffMax()) : times.backoffMax();
-        long wait = Math.min(longest, (long) times.backoffMin() << Math.min(failures - 1, 16));
+        long wait = new Backoff(times.backoffMin(), longest).delay(failures - 1);
         long half = wait / 2;
         redial = shard.ports().timers().schedule(half + shard.ports().jitter().nextInt((int) half + 1), this::dial);
     }

@@ -1,7 +1,8 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.cluster.buckets.RegionQuorum;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListPosition.Order;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -13,7 +14,6 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
-import io.gramme.node.replication.coordinator.StrongLevel;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
 import io.gramme.node.replication.coordinator.range.ScanQuorum;
@@ -99,8 +99,8 @@ public final class BucketListing {
     public static void start(
             Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
         if (((Selection.OfBucket) request.selection()).strong() && !ring.hasStrongKeys()) {
-            onListed.accept(StrongLevel.notEnabled(ring));
-        } else if (CollectionLevel.isReached(ring)) {
+            onListed.accept(UnavailableFeature.strongKeys(ring));
+        } else if (ring.level().allows(FeatureLevel.COLLECTIONS)) {
             new BucketListing(shard, neighbours, ring, request, onListed).turn();
         } else if (request.from().order() == Order.HASH && request.from().name().length == 0) {
             new HashListing(shard, neighbours, ring, request, onListed)

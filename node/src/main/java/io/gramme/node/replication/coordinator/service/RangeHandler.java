@@ -1,7 +1,8 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.Listed;
@@ -22,8 +23,8 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
 
     @Override
     public void start(RangeRequest request, Route route, Consumer<ListResult> onResult) {
-        if (!CollectionLevel.isReached(route.ring())) {
-            onResult.accept(CollectionLevel.notReached(route.ring()));
+        if (!route.ring().level().allows(FeatureLevel.COLLECTIONS)) {
+            onResult.accept(UnavailableFeature.collections(route.ring()));
             return;
         }
         NameRange rest = request.list().from().restOf(request.selection().range());

@@ -1,12 +1,13 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.Explanation;
 import io.gramme.node.replication.coordinator.KeyReplicaState;
@@ -19,7 +20,6 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.ServingCheck;
-import io.gramme.node.replication.coordinator.StrongLevel;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.BucketListing;
 import io.gramme.node.replication.coordinator.list.OtherShards;
@@ -248,10 +248,10 @@ public final class ShardCoordinator {
             finish.accept(request.failed(Admission.starting()));
         } else if (closed != null) {
             finish.accept(request.failed(closed));
-        } else if (request.key().isItem() && !CollectionLevel.isReached(route.ring())) {
-            finish.accept(request.failed(CollectionLevel.notReached(route.ring())));
+        } else if (request.key().isItem() && !route.ring().level().allows(FeatureLevel.COLLECTIONS)) {
+            finish.accept(request.failed(UnavailableFeature.collections(route.ring())));
         } else if (request.key().isStrong() && !route.ring().hasStrongKeys()) {
-            finish.accept(request.failed(StrongLevel.notEnabled(route.ring())));
+            finish.accept(request.failed(UnavailableFeature.strongKeys(route.ring())));
         } else {
             handlerOf(request).start(request, route, finish);
         }

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.replication.coordinator.UnavailableFeature;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
@@ -11,7 +13,6 @@ import io.gramme.node.cluster.transport.ForwardMessage.Forwarded;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Transport.Responder;
-import io.gramme.node.replication.coordinator.CollectionLevel;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -81,8 +82,8 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
             // The setting proves that the cluster has reached the level, even if the new ring has not arrived here.
             return null;
         }
-        return !CollectionLevel.isReached(route.ring())
-                ? CollectionLevel.notReached(route.ring(), "documents")
+        return !route.ring().level().allows(FeatureLevel.DOCUMENTS)
+                ? UnavailableFeature.documents(route.ring())
                 : Failures.refused(
                         Reason.WRONG_TYPE,
                         "only a bucket with the setting siblings=merge accepts patches; "

@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ForwardCodec {
-    /** The feature level from which a forwarded write can be marked as a repeat. */
-    static final int REPEAT_LEVEL = 5;
-
     private static final int VERSION = 1;
     private static final int VERSION_WITH_REGIONS = 2;
     private static final int VERSION_OF_REPEAT = 3;

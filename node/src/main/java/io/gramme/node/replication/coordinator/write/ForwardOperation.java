@@ -219,7 +219,7 @@ public final class ForwardOperation {
     /** Omits the options that members may not know at the cluster's feature level. */
     private WriteRequest forOtherMembers() {
         FeatureLevel level = route.ring().level();
-        WriteRequest.Options options = level.number() >= ForwardCodec.REPEAT_LEVEL
+        WriteRequest.Options options = level.allows(FeatureLevel.FORWARDED_REPEATS)
                 ? nextOptions()
                 : request.options().withAttempt(Attempt.FIRST);
         return request.withOptions(MessageRegistry.maySend(Relay.class, level) ? options : options.withRegions(null));

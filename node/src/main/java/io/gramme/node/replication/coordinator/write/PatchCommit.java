@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -284,7 +285,7 @@ final class PatchCommit {
         long wall = shard.ports.clock().wallMillis();
         Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
-                base.record(), marker.actor(), wall, route.ring().level().number());
+                base.record(), marker.actor(), wall, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
         WriteCore core = new WriteCore(lead.level, route.preferences());
         QuorumResult impossible = core.refusal();
         if (impossible != null) {

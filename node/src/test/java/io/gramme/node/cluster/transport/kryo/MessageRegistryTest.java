@@ -38,8 +38,8 @@ class MessageRegistryTest {
 
     @Test
     void requiresEncryptionFromLevelTwo() {
-        assertThat(MessageRegistry.requiresEncryption(level(1))).isFalse();
-        assertThat(MessageRegistry.requiresEncryption(level(2))).isTrue();
+        assertThat(level(1).allows(FeatureLevel.ENCRYPTION)).isFalse();
+        assertThat(level(2).allows(FeatureLevel.ENCRYPTION)).isTrue();
     }
 
     private static FeatureLevel level(int number) {
