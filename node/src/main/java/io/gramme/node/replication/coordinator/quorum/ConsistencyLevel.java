@@ -33,4 +33,9 @@ public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean ma
                 ? this
                 : new ConsistencyLevel(countThere, ownersThere, sloppy, majority, minimum);
     }
+
+    /** This level, with at least one owner among the replicas. */
+    public ConsistencyLevel withAnOwner() {
+        return new ConsistencyLevel(count, Math.max(1, owners), sloppy, majority);
+    }
 }

@@ -77,8 +77,7 @@ public final class Quorums {
      */
     public static ConsistencyLevel relayedWrite(
             NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        ConsistencyLevel level = writeLevel(new Named(asked.count(), asked.owners()), bucket, settings, route);
-        return new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy(), level.majority());
+        return writeLevel(new Named(asked.count(), asked.owners()), bucket, settings, route).withAnOwner();
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the writes that this node coordinates. Confined to the shard's event loop. */
 public final class LocalWrites {
-
     final Shard shard;
     final Relays relays;
     private final PatchQueues patches;
@@ -51,10 +52,16 @@ public final class LocalWrites {
     }
 
     void coordinate(ClientWrite write, Route route) {
-        if (write.request().changesDocument(write.bucket())) {
-            patches.submit(write, route);
+        Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
+        ConsistencyLevel level = quorum.level();
+        RequestFailure refusal =
+                level == null ? quorum.failure() : WriteConditions.lackOfContext(write.request(), route);
+        if (level == null || refusal != null) {
+            write.onResult().accept(Invariants.present(refusal, "a quorum without level and failure"));
+        } else if (write.request().changesDocument(write.bucket())) {
+            patches.submit(write, route, level);
         } else {
-            new WriteOperation(write, route, () -> patches.submit(write, route)).start();
+            new WriteOperation(write, route, level, patches).start();
         }
     }
 

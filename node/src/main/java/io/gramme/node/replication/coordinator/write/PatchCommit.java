@@ -44,10 +44,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * One commit of patches to a document: it reads other replicas if necessary, applies the patches to this owner's copy in
  * one event loop task, and passes the record to a {@link Replication}. Confined to the shard's event loop.
- *
- * <p>Only owners coordinate patches, so a read to which all owners responded shows every patch that was applied. Old
- * receipts are dropped only after such a read. It also proves that whatever a client's context covers beyond the record
- * has been purged or trimmed. With several regions, only {@link CrossRegionReads} reaches all owners.
  */
 final class PatchCommit {
     private static final int BUSY_MILLIS = 100;
@@ -65,30 +61,24 @@ final class PatchCommit {
     private final FullReads fullReads;
     private final Runnable onEnd;
     private final LocalCopy copy;
+    private final WritePreparation preparation;
+    private State state = State.NEW;
     /** Whether another owner's copy was read in place of the unreadable local one. */
-    private boolean recovers;
-    /** The wall-clock time at which a read began to which all owners responded, or 0. */
+    private boolean recovered;
+    /** The wall-clock time at which a read began to which all owners responded, or 0; see {@link FullReads}. */
     private long fullReadMillis;
 
-    /** Pauses a shard's optional reads from all owners after one has failed, so that a slow owner delays few patches. */
-    static final class FullReads {
-        private static final long PAUSE_NANOS = 5_000_000_000L;
-        final CrossRegionReads acrossRegions;
-        private boolean failed;
-        private long failedNanos;
-
-        FullReads(CrossRegionReads acrossRegions) {
-            this.acrossRegions = acrossRegions;
-        }
-
-        boolean arePaused(long nowNanos) {
-            return failed && nowNanos - failedNanos < PAUSE_NANOS;
-        }
-
-        void onFailed(long nowNanos) {
-            failed = true;
-            failedNanos = nowNanos;
-        }
+    /** A commit skips the reads that it does not need. It goes back only to recover a copy that became unreadable. */
+    private enum State {
+        NEW,
+        READING_ALL_OWNERS,
+        READING_QUORUM,
+        /** Reading a quorum with another owner's copy, because the local one is unreadable. */
+        RECOVERING,
+        READING_ALL_REGIONS,
+        READING_RECEIPTS,
+        /** Rejected, or handed over to replication. */
+        OVER
     }
 
     /** @param patches one patch, or several that can share a commit */
@@ -105,6 +95,7 @@ final class PatchCommit {
         this.fullReads = fullReads;
         this.onEnd = onEnd;
         this.copy = shard.ownedCopy(store, route.partition(), lead.write.key());
+        this.preparation = new WritePreparation(lead.write, route);
     }
 
     void start() {
@@ -112,7 +103,7 @@ final class PatchCommit {
             return;
         }
         StoredRecord local = copy.lookup();
-        if (local != null && wantsAllOwners(local.record())) {
+        if (local != null && fullReads.isWantedBeforeCommit(route, local.record(), lacksContext(local.record()))) {
             readAllOwners();
         } else if (local == null || lead.needsRead()) {
             readQuorum(local == null);
@@ -121,6 +112,12 @@ final class PatchCommit {
         } else {
             apply(local);
         }
+    }
+
+    private void become(State next) {
+        boolean legal = state != State.OVER && (next.compareTo(state) > 0 || (next == State.RECOVERING && !recovered));
+        Invariants.check(legal, "patches of %s: %s after %s", lead.write.key(), next, state);
+        state = next;
     }
 
     /** Returns {@code true}, or refuses the patches. It must be called again after every wait. */
@@ -132,7 +129,7 @@ final class PatchCommit {
         } else if (!shard.mayIssueDots(now)) {
             refuse(Reason.OVERLOADED, "this node cannot coordinate writes now");
         } else if (!store.mayBaseWrite(lead.write.key())) {
-            refuse(Reason.OVERLOADED, WriteOperation.UNCHECKED);
+            refuse(Reason.OVERLOADED, WritePreparation.UNCHECKED);
         } else if (store.epochs().isExhausted()) {
             refuse(Reason.OVERLOADED, "waiting for a new counter range to be reserved");
         } else {
@@ -141,45 +138,21 @@ final class PatchCommit {
         return false;
     }
 
-    private boolean wantsAllOwners(KeyRecord local) {
-        if (route.ring().regions().isSeveral()) {
-            return false;
-        }
-        boolean wanted = lacksContext(local)
-                || (route.ring().target(route.partition()).isEmpty()
-                        && !fullReads.arePaused(shard.nowNanos())
-                        && PatchReceipts.areDue(local, shard.ports.clock().wallMillis()));
-        return wanted && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
-    }
-
-    /** Uses the key's last background read from all owners, or starts one for a later commit. */
-    private void ageReceiptsAcrossRegions(KeyRecord local) {
-        CrossRegionReads reads = fullReads.acrossRegions;
-        Key key = lead.write.key();
-        fullReadMillis = reads.take(store, route, key);
-        if (fullReadMillis == 0
-                && !fullReads.arePaused(shard.nowNanos())
-                && reads.mayBegin(route, key)
-                && PatchReceipts.areDue(local, shard.ports.clock().wallMillis())) {
-            reads.begin(store, route, key, () -> fullReads.onFailed(shard.nowNanos()));
-        }
-    }
-
     private boolean lacksContext(KeyRecord record) {
         CausalContext context = lead.request().context();
         return context != null && lead.patch.removes() && !record.context().covers(context);
     }
 
     private void readAllOwners() {
-        int owners = route.preferences().current().size();
+        become(State.READING_ALL_OWNERS);
         long wall = shard.ports.clock().wallMillis();
-        read(new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, optionalReadMillis(), outcome -> {
+        preparation.readOwners(route.preferences().current().size(), optionalReadMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 fullReadMillis = wall;
                 onRead(read.merged());
                 return;
             }
-            fullReads.onFailed(shard.nowNanos());
+            fullReads.onFailed();
             if (lead.needsRead()) {
                 readQuorum(false);
             } else {
@@ -202,10 +175,11 @@ final class PatchCommit {
             onRead(known);
             return;
         }
+        become(State.READING_RECEIPTS);
         int majority = route.preferences().current().size() / 2 + 1;
-        read(new ConsistencyLevel(majority, majority, false), ReadCore.Options.PLAIN, optionalReadMillis(), outcome -> {
+        preparation.readOwners(majority, optionalReadMillis(), outcome -> {
             KeyRecord found = outcome instanceof QuorumRead.Merged read ? read.merged() : null;
-            onRead(found == null ? known : known == null ? found : KeyRecord.merge(known, found));
+            onRead(WritePreparation.merge(known, found));
         });
     }
 
@@ -215,22 +189,10 @@ final class PatchCommit {
 
     /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
     private void readQuorum(boolean unreadable) {
-        WriteRequest request = lead.request();
-        ReadRequest read =
-                new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
-        Quorums.Result quorum = Quorums.read(read, lead.write.bucket(), shard.settings, route);
-        ConsistencyLevel level = quorum.level();
-        if (level == null) {
-            fail(Invariants.present(quorum.failure(), "a quorum without level and failure"));
-            return;
-        }
-        ConsistencyLevel needed = unreadable
-                ? new ConsistencyLevel(level.count(), Math.max(1, level.owners()), level.sloppy(), level.majority())
-                : level;
-        CausalContext context = lead.patch.removes() ? request.context() : null;
-        read(needed, new ReadCore.Options(false, context, true), lead.write.leftMillis(), outcome -> {
+        become(unreadable ? State.RECOVERING : State.READING_QUORUM);
+        preparation.readQuorum(lead.patch.removes() ? lead.request().context() : null, unreadable, outcome -> {
             if (outcome instanceof QuorumRead.Merged merged) {
-                recovers = unreadable;
+                recovered = unreadable;
                 readReceipts(merged.merged());
             } else {
                 onMissed(((QuorumRead.Missed) outcome).failure());
@@ -240,13 +202,12 @@ final class PatchCommit {
 
     /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
     private void onMissed(RequestFailure failure) {
-        if (failure.reason() != Reason.STALE
-                || !route.ring().regions().isSeveral()
-                || !CrossRegionReads.isPossible(route)) {
+        if (failure.reason() != Reason.STALE || !FullReads.canReadAcrossRegions(route)) {
             fail(failure);
             return;
         }
-        fullReads.acrossRegions.read(store, route, lead.write.key(), lead.write.leftMillis(), complete -> {
+        become(State.READING_ALL_REGIONS);
+        fullReads.readAcrossRegions(store, route, lead.write.key(), lead.write.leftMillis(), complete -> {
             if (complete) {
                 onRead(null);
             } else {
@@ -255,45 +216,32 @@ final class PatchCommit {
         });
     }
 
-    private void read(
-            ConsistencyLevel level, ReadCore.Options options, long budgetMillis, Consumer<QuorumRead> onRead) {
-        ReadOperation.Query query = new ReadOperation.Query(
-                lead.write.key(),
-                level,
-                options.including(lead.write.elsewhere()),
-                (int) Math.max(1, budgetMillis),
-                lead.request().phases());
-        new ReadOperation(shard, route, query, onRead).start();
-    }
-
     private void onRead(@Nullable KeyRecord merged) {
         if (!mayCoordinate()) {
             return;
         }
         StoredRecord local = copy.lookup();
-        if (local == null && !recovers) {
+        if (local == null && !recovered) {
             readQuorum(true);
         } else {
-            apply(WriteOperation.union(local, merged, store));
+            apply(preparation.base(local, merged));
         }
     }
 
     private void apply(StoredRecord base) {
-        if (route.ring().regions().isSeveral() && !recovers) {
-            ageReceiptsAcrossRegions(base.record());
+        if (fullReadMillis == 0 && !recovered) {
+            fullReadMillis = fullReads.takeBackgroundRead(store, route, lead.write.key(), base.record());
         }
         long wall = shard.ports.clock().wallMillis();
         Marker marker = store.coordination().markerFor(base, CausalContext.EMPTY);
         DocumentEditor editor = new DocumentEditor(
                 base.record(), marker.actor(), wall, route.ring().level().allows(FeatureLevel.PATCH_CONTEXTS));
         WriteCore core = new WriteCore(lead.level, route.preferences());
-        QuorumResult impossible = core.refusal();
-        if (impossible != null) {
-            shard.ports.metrics().quorumMissed(lead.request().operation(), Failures.missOf(impossible));
-            RequestFailure failure = Failures.missed(impossible, core.replicas(), route);
+        RequestFailure failure = preparation.earlyRefusal(core);
+        if (failure != null) {
             patches.forEach(
                     patch -> patch.answer(editor.knows(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
-            onEnd.run();
+            end();
             return;
         }
         List<PendingPatch> contained = new ArrayList<>(patches.size());
@@ -303,7 +251,7 @@ final class PatchCommit {
             }
         }
         if (contained.isEmpty()) {
-            onEnd.run();
+            end();
             return;
         }
         if (fullReadMillis != 0) {
@@ -314,9 +262,9 @@ final class PatchCommit {
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
     private boolean edit(DocumentEditor editor, PendingPatch patch, long wall) {
-        RequestFailure unwanted = editor.knows(patch.tag) ? null : judge(editor, patch, wall);
-        if (unwanted != null) {
-            patch.answer(unwanted);
+        RequestFailure refusal = editor.knows(patch.tag) ? null : checkConditions(editor, patch, wall);
+        if (refusal != null) {
+            patch.answer(refusal);
             return false;
         }
         DocumentEditor.Result result = editor.apply(
@@ -339,7 +287,7 @@ final class PatchCommit {
         return patch.dot != null;
     }
 
-    private @Nullable RequestFailure judge(DocumentEditor editor, PendingPatch patch, long wall) {
+    private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wall) {
         WriteRequest request = patch.request();
         RequestFailure unrecognised = PatchRetries.refusal(request, editor.hasEvictedRecently(), shard, route);
         if (unrecognised != null) {
@@ -352,7 +300,7 @@ final class PatchCommit {
             return null;
         }
         LiveView view = Documents.view(editor.record(), wall);
-        RequestFailure failure = WriteConditions.judgeEtags(request, view, route);
+        RequestFailure failure = WriteConditions.checkEtags(request, view, route);
         return failure == null && guarded && !view.isNotFound()
                 ? Failures.refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0, route)
                 : failure;
@@ -371,6 +319,7 @@ final class PatchCommit {
         Dot dot = Invariants.present(contained.get(0).dot, "the record contains the patch");
         ClientWrite shared = shared(contained);
         if (!editor.hasChanged()) {
+            become(State.OVER);
             Replication.ofKnown(shared, lead.level, round, new WriteOutcome.Known(record, dot, record.context()));
             return;
         }
@@ -382,6 +331,7 @@ final class PatchCommit {
                     Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route));
             return;
         }
+        become(State.OVER);
         metrics().committed(contained.size(), editor.evicted());
         WriteOutcome.Accepted accepted =
                 new WriteOutcome.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
@@ -427,6 +377,11 @@ final class PatchCommit {
     /** Ends a commit that has stored nothing. */
     private void fail(RequestFailure failure) {
         patches.forEach(patch -> patch.answer(patch.repeats ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+        end();
+    }
+
+    private void end() {
+        become(State.OVER);
         onEnd.run();
     }
 }

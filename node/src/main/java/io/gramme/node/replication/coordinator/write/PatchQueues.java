@@ -24,27 +24,19 @@ import java.util.Map;
  * record, fsync and messages. Admission control bounds the queues. Confined to the shard's event loop.
  */
 final class PatchQueues {
-    private static final int MOST_PER_COMMIT = 256;
+    private static final int MAX_PER_COMMIT = 256;
 
     private final Shard shard;
-    private final PatchCommit.FullReads fullReads;
+    private final FullReads fullReads;
     /** The waiting patches of each key that has a commit in flight. */
     private final Map<Key, List<PendingPatch>> queues = new HashMap<>();
 
     PatchQueues(Shard shard) {
         this.shard = shard;
-        this.fullReads = new PatchCommit.FullReads(new CrossRegionReads(shard));
+        this.fullReads = new FullReads(shard);
     }
 
-    void submit(ClientWrite write, Route route) {
-        Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
-        ConsistencyLevel level = quorum.level();
-        RequestFailure refusal =
-                level == null ? quorum.failure() : WriteConditions.lackOfContext(write.request(), route);
-        if (level == null || refusal != null) {
-            write.onResult().accept(Invariants.present(refusal, "a quorum without level and failure"));
-            return;
-        }
+    void submit(ClientWrite write, Route route, ConsistencyLevel level) {
         Content content = write.request().mutation().content();
         if (!content.metadata().isEmpty()) {
             refuse(write, "a document cannot have metadata; put it into a field", route);
@@ -98,7 +90,7 @@ final class PatchQueues {
         for (PendingPatch patch : Invariants.present(queues.get(key), "patches are waiting")) {
             if (!patch.isAnswered()) {
                 boolean joins =
-                        batch.isEmpty() || (batch.size() < MOST_PER_COMMIT && patch.canShareCommit(batch.get(0)));
+                        batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
                 (joins ? batch : left).add(patch);
             }
         }

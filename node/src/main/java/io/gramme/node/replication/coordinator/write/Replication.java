@@ -105,7 +105,7 @@ final class Replication implements RequestTimer.Timed {
                 write, stored.record(), fresh.write().dot(), fresh.write().context());
         Replication replication = new Replication(version, level, round);
         replication.wire =
-                round.copy.store(fresh.room(), stored, replication.onStored(round.copy, replication.askedOwn()));
+                round.copy.store(fresh.room(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
         replication.send();
     }
 
@@ -125,7 +125,7 @@ final class Replication implements RequestTimer.Timed {
         Replication replication = new Replication(subject, level, round);
         replication.wire = wire;
         replication.send();
-        replication.storeAgain();
+        replication.mergeIntoLocalCopy();
     }
 
     private void send() {
@@ -134,7 +134,7 @@ final class Replication implements RequestTimer.Timed {
         apply(round.core.start());
     }
 
-    private void storeAgain() {
+    private void mergeIntoLocalCopy() {
         int self = round.route.preferences().self();
         stored = null;
         refused = !round.copy.isWritable();
@@ -142,43 +142,43 @@ final class Replication implements RequestTimer.Timed {
             apply(round.core.onFailed(self, "not ready", false));
             return;
         }
-        Phases.PendingReplicaRequest asked = askedOwn();
-        LocalCopy.Received received = round.copy.receive(write.kind(), write.record(), onStored(round.copy, asked));
+        Phases.PendingReplicaRequest timing = startTimingLocalWrite();
+        LocalCopy.Received received = round.copy.receive(write.kind(), write.record(), onStored(round.copy, timing));
         LocalCopy.Refusal refusal = received.refusal();
         Durability reached = received.reached();
         if (refusal != null) {
             refused = true;
-            asked.failed(shard.nowNanos(), refusal.text());
+            timing.failed(shard.nowNanos(), refusal.text());
             apply(round.core.onFailed(self, refusal.text(), false));
         } else if (reached != null) {
-            asked.answered(shard.nowNanos());
-            ackOwn(reached);
+            timing.answered(shard.nowNanos());
+            onLocalAck(reached);
         }
     }
 
     /** Counts the local copy only in the role in which it was stored; a newer ring may have changed that role. */
     @SuppressWarnings("ReferenceEquality") // copies are compared by identity
-    private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest asked) {
+    private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest timing) {
         return durability -> {
-            write.store().traceFsync(asked.span());
-            asked.answered(shard.nowNanos());
+            write.store().traceFsync(timing.span());
+            timing.answered(shard.nowNanos());
             if (round.copy == copy) {
-                ackOwn(durability);
+                onLocalAck(durability);
             }
         };
     }
 
     /** Starts timing the local write, from its append to the end of its fsync. */
-    private Phases.PendingReplicaRequest askedOwn() {
+    private Phases.PendingReplicaRequest startTimingLocalWrite() {
         PreferenceList preferences = round.route.preferences();
-        return asked(preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
+        return startTiming(preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
     }
 
-    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
-        return write.phases().ask(deed, round.route.view().name(node), shard.nowNanos());
+    private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
+        return write.phases().ask(action, round.route.view().name(node), shard.nowNanos());
     }
 
-    private void ackOwn(Durability durability) {
+    private void onLocalAck(Durability durability) {
         stored = durability;
         apply(round.core.onAck(round.route.preferences().self(), durability.isDurable()));
     }
@@ -211,23 +211,23 @@ final class Replication implements RequestTimer.Timed {
                 marked,
                 write.key(),
                 wire);
-        Phases.PendingReplicaRequest asked =
-                asked(keptFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
+        Phases.PendingReplicaRequest timing =
+                startTiming(keptFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
         shard.ask(
                 current.route,
                 node,
-                Shard.traced(current.route, asked, message),
+                Shard.traced(current.route, timing, message),
                 replicaMillis(),
                 new Shard.OnAnswer() {
                     @Override
                     public void onReply(Reply reply) {
                         if (reply instanceof WriteAck ack && !ack.status().isStored()) {
-                            asked.failed(shard.nowNanos(), ack.status().text());
+                            timing.failed(shard.nowNanos(), ack.status().text());
                         } else {
-                            asked.answered(shard.nowNanos());
+                            timing.answered(shard.nowNanos());
                         }
                         if (isCurrent(current)) {
-                            apply(answered(current.core, node, marked, reply));
+                            apply(effectsOf(current.core, node, marked, reply));
                         }
                     }
 
@@ -235,7 +235,7 @@ final class Replication implements RequestTimer.Timed {
                     public void onFailure(PeerFailure failure) {
                         boolean staleRing = failure.kind() == PeerFailure.Kind.STALE_RING;
                         boolean ambiguous = failure.kind() == PeerFailure.Kind.AMBIGUOUS;
-                        asked.failed(shard.nowNanos(), failure.reason());
+                        timing.failed(shard.nowNanos(), failure.reason());
                         if (isCurrent(current) && !(staleRing && awaitRing(node))) {
                             apply(
                                     marked
@@ -251,7 +251,7 @@ final class Replication implements RequestTimer.Timed {
         return round == one;
     }
 
-    private static List<WriteEffect> answered(WriteCore core, int node, boolean marked, Reply reply) {
+    private static List<WriteEffect> effectsOf(WriteCore core, int node, boolean marked, Reply reply) {
         if (!(reply instanceof WriteAck ack)) {
             return marked ? core.onMarked(node, false) : core.onFailed(node, "sent no acknowledgement", true);
         }
@@ -328,9 +328,9 @@ final class Replication implements RequestTimer.Timed {
         write.onRoute(next, wire);
         apply(round.core.start());
         if (!keepsCopy) {
-            storeAgain();
+            mergeIntoLocalCopy();
         } else if (stored != null) {
-            ackOwn(stored);
+            onLocalAck(stored);
         }
     }
 
@@ -345,7 +345,7 @@ final class Replication implements RequestTimer.Timed {
         }
         over = round.core.isAnswered() && (round.core.isSettled() || awaitsRing);
         if (over && !refusing.isEmpty()) {
-            keepForRefusing();
+            keepHintForRefusing();
         }
         return !over;
     }
@@ -354,7 +354,7 @@ final class Replication implements RequestTimer.Timed {
      * Stores a hint for the slots of the refusing replicas, because a completed write no longer waits for the newer
      * ring.
      */
-    private void keepForRefusing() {
+    private void keepHintForRefusing() {
         int[] owners = round.core.replicas().stream()
                 .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())
                 .flatMapToInt(

@@ -79,12 +79,12 @@ final class VersionAssigner {
      * Creates the new version on top of a record.
      *
      * @param base this node's latest applied record, merged with the result of the quorum read if there was one
-     * @param shown the context from that quorum read, or {@code null} if there was none
+     * @param quorumContext the context from that quorum read, or {@code null} if there was none
      */
-    Assigned assign(StoredRecord base, @Nullable CausalContext shown) {
+    Assigned assign(StoredRecord base, @Nullable CausalContext quorumContext) {
         long wall = shard.ports.clock().wallMillis();
         KeyRecord local = base.record();
-        CausalContext context = request.context() != null ? request.context() : shown;
+        CausalContext context = request.context() != null ? request.context() : quorumContext;
         Write write = apply(local, context == null ? CausalContext.EMPTY : context, wall);
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext own = request.context();
@@ -94,13 +94,13 @@ final class VersionAssigner {
             return new Repeated(retry);
         }
         LiveView view = shard.view(local, bucket);
-        RequestFailure unwanted = WriteConditions.judge(request, view, route);
+        RequestFailure refusal = WriteConditions.check(request, view, route);
         boolean overwrites = context == null && !view.isNotFound();
-        if (unwanted == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
-            unwanted = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
+        if (refusal == null && overwrites && Boolean.TRUE.equals(bucket.requireContext())) {
+            refusal = refused(Reason.CONTEXT_REQUIRED, WriteConditions.CONTEXT_TO_OVERWRITE, 0);
         }
-        if (unwanted != null) {
-            return new Refused(unwanted);
+        if (refusal != null) {
+            return new Refused(refusal);
         }
         if (!shard.mayStamp()) {
             return new Refused(

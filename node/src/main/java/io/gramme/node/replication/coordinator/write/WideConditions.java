@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * own quorum read. Confined to the shard's event loop.
  */
 final class WideConditions {
-    private static final int AGAIN_MILLIS = 100;
+    private static final int RETRY_AFTER_MILLIS = 100;
 
     private final LocalWrites local;
     private final Shard shard;
@@ -97,7 +97,7 @@ final class WideConditions {
             write.onResult().accept(closed);
         } else if (shard.store() != write.store() || !sameRole || !shard.mayIssueDots(now)) {
             String detail = "this node cannot coordinate the write now";
-            write.onResult().accept(Failures.refused(RequestFailure.Reason.OVERLOADED, detail, AGAIN_MILLIS, now));
+            write.onResult().accept(Failures.refused(RequestFailure.Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, now));
         } else {
             local.coordinate(write.after(read.merged()), now);
         }

@@ -40,8 +40,8 @@ final class WriteConditions {
     }
 
     /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
-    static @Nullable RequestFailure judge(WriteRequest request, LiveView view, Route route) {
-        RequestFailure failure = judgeEtags(request, view, route);
+    static @Nullable RequestFailure check(WriteRequest request, LiveView view, Route route) {
+        RequestFailure failure = checkEtags(request, view, route);
         if (failure == null && request.options().preconditions().rejectSiblings() && leavesSiblings(request, view)) {
             return failed(
                     Reason.CONFLICT,
@@ -52,8 +52,8 @@ final class WriteConditions {
         return failure;
     }
 
-    /** Like {@link #judge}, for a document, which never has siblings. */
-    static @Nullable RequestFailure judgeEtags(WriteRequest request, LiveView view, Route route) {
+    /** Like {@link #check}, for a document, which never has siblings. */
+    static @Nullable RequestFailure checkEtags(WriteRequest request, LiveView view, Route route) {
         Preconditions required = request.options().preconditions();
         if (required.ifNoneMatchAny() && !view.isNotFound()) {
             return failed(Reason.PRECONDITION_FAILED, "the key exists", view, route);

@@ -31,17 +31,17 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop.
  */
 final class WriteOperation {
-    static final String UNCHECKED = "this node's restored copy of the key has not been checked yet";
-
-    private static final int AGAIN_MILLIS = 100;
+    private static final int RETRY_AFTER_MILLIS = 100;
 
     private final ClientWrite write;
     private final Shard shard;
     private final Route route;
-    private final Runnable asDocument;
+    private final ConsistencyLevel level;
+    private final PatchQueues documents;
+    private final WritePreparation preparation;
     private State state = State.NEW;
     /** The number of the pause after which the quorum read started, 0 for none. */
-    private int heardAfter;
+    private int pauseBeforeRead;
 
     private enum State {
         NEW,
@@ -53,26 +53,21 @@ final class WriteOperation {
         OVER
     }
 
-    /** @param asDocument takes over if the record is a document although this node's settings do not say so */
-    WriteOperation(ClientWrite write, Route route, Runnable asDocument) {
+    /** @param documents takes over if the record is a document although this node's settings do not say so */
+    WriteOperation(ClientWrite write, Route route, ConsistencyLevel level, PatchQueues documents) {
         this.write = write;
         this.shard = write.shard();
-        this.asDocument = asDocument;
         this.route = route;
+        this.level = level;
+        this.documents = documents;
+        this.preparation = new WritePreparation(write, route);
     }
 
     void start() {
-        Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
-        ConsistencyLevel level = quorum.level();
-        RequestFailure blind = WriteConditions.lackOfContext(write.request(), route);
-        if (level == null) {
-            refuse(Invariants.present(quorum.failure(), "a quorum without level and failure"));
-        } else if (blind != null) {
-            refuse(blind);
-        } else if (WriteConditions.needRead(write.request()) || mayBeLate()) {
-            readQuorum(level);
+        if (WriteConditions.needRead(write.request()) || mayBeLate()) {
+            readQuorum();
         } else {
-            coordinate(level, null, null);
+            coordinate(null, null);
         }
     }
 
@@ -92,55 +87,35 @@ final class WriteOperation {
             return false;
         }
         int pause = shard.pauses.latest();
-        return pause != 0 && pause != heardAfter;
+        return pause != 0 && pause != pauseBeforeRead;
     }
 
     /** Reads R replicas, to evaluate a precondition or to detect a delayed attempt. */
-    private void readQuorum(ConsistencyLevel level) {
+    private void readQuorum() {
         become(State.READING);
-        heardAfter = shard.pauses.latest();
-        WriteRequest request = write.request();
-        ReadRequest read =
-                new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
-        Quorums.Result quorum = Quorums.read(read, write.bucket(), shard.settings, route);
-        ConsistencyLevel readGoal = quorum.level();
-        if (readGoal == null) {
-            refuse(Invariants.present(quorum.failure(), "a quorum without level and failure"));
-            return;
-        }
-        read(readGoal, outcome -> {
-            if (outcome instanceof QuorumRead.Merged shown) {
-                KeyRecord merged = shown.merged();
+        pauseBeforeRead = shard.pauses.latest();
+        preparation.readQuorum(null, false, outcome -> {
+            if (outcome instanceof QuorumRead.Merged read) {
+                KeyRecord merged = read.merged();
                 CausalContext context = merged == null ? CausalContext.EMPTY : merged.context();
-                coordinate(level, merged, WriteConditions.needRead(request) ? context : null);
+                coordinate(merged, WriteConditions.needRead(write.request()) ? context : null);
             } else {
                 refuse(((QuorumRead.Missed) outcome).failure());
             }
         });
     }
 
-    private void read(ConsistencyLevel level, Consumer<QuorumRead> onRead) {
-        int budget = (int) Math.max(1, write.leftMillis());
-        ReadOperation.Query query = new ReadOperation.Query(
-                write.key(),
-                level,
-                ReadCore.Options.PLAIN.including(write.elsewhere()),
-                budget,
-                write.request().phases());
-        new ReadOperation(shard, route, query, onRead).start();
-    }
-
     /**
      * Creates and stores the new version in one event loop task.
      *
-     * @param shown the record from a quorum or another owner, which is merged into the local copy first
+     * @param quorumRecord the record from a quorum or another owner, which is merged into the local copy first
      * @param context the context to use if the client sent none
      */
-    private void coordinate(ConsistencyLevel level, @Nullable KeyRecord shown, @Nullable CausalContext context) {
+    private void coordinate(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
         if (mayBeLate()) {
             // The node paused again after the quorum read.
-            refuse(Failures.refused(
-                    Reason.OVERLOADED, "this node was paused and may have missed newer writes", AGAIN_MILLIS, route));
+            String detail = "this node was paused and may have missed newer writes";
+            refuse(Failures.refused(Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, route));
             return;
         }
         LocalCopy copy = shard.localCopy(write.store(), route, write.key(), level.count());
@@ -149,29 +124,29 @@ final class WriteOperation {
             return;
         }
         if (!write.store().mayBaseWrite(write.key())) {
-            refuse(Failures.refused(Reason.OVERLOADED, UNCHECKED, AGAIN_MILLIS, route));
+            refuse(Failures.refused(Reason.OVERLOADED, WritePreparation.UNCHECKED, RETRY_AFTER_MILLIS, route));
             return;
         }
         WriteCore core = new WriteCore(level, route.preferences());
         VersionAssigner versions = new VersionAssigner(write, route, copy);
-        QuorumResult impossible = core.refusal();
-        if (impossible != null) {
-            shard.ports.metrics().quorumMissed(write.request().mutation().operation(), Failures.missOf(impossible));
-            refuse(Failures.missed(truth(impossible, copy.lookup(), versions), core.replicas(), route));
+        RequestFailure unreachable = preparation.earlyRefusal(core);
+        StoredRecord local = copy.lookup();
+        if (unreachable != null) {
+            boolean mayBeStored = local == null || versions.knows(local);
+            refuse(mayBeStored ? unreachable.withOutcome(Outcome.UNKNOWN) : unreachable);
             return;
         }
-        StoredRecord base = copy.lookup();
-        if (base == null && state != State.RECOVERING) {
-            recover(level, shown, context);
+        if (local == null && state != State.RECOVERING) {
+            recover(quorumRecord, context);
             return;
         }
-        StoredRecord known = union(base, shown, write.store());
-        if (known.record().isDocument()) {
+        StoredRecord base = preparation.base(local, quorumRecord);
+        if (base.record().isDocument()) {
             become(State.OVER);
-            asDocument.run();
+            documents.submit(write, route, level);
             return;
         }
-        VersionAssigner.Assigned assigned = versions.assign(known, context);
+        VersionAssigner.Assigned assigned = versions.assign(base, context);
         if (assigned instanceof VersionAssigner.Refused refused) {
             refuse(refused.failure());
             return;
@@ -185,40 +160,15 @@ final class WriteOperation {
         }
     }
 
-    /** Reports an unknown outcome if an earlier attempt may already have stored the write on this node. */
-    private static QuorumResult truth(QuorumResult impossible, @Nullable StoredRecord base, VersionAssigner versions) {
-        return base == null || versions.knows(base)
-                ? new QuorumResult(impossible.failure(), impossible.needed(), impossible.got(), Outcome.UNKNOWN)
-                : impossible;
-    }
-
-    /** Merges the result of a read into the local copy, which is {@code null} if it is unreadable. */
-    static StoredRecord union(@Nullable StoredRecord base, @Nullable KeyRecord shown, ShardStore store) {
-        boolean empty = base == null
-                || (base.record().context().isEmpty()
-                        && base.record().siblings().isEmpty());
-        if (base != null && (shown == null || !empty)) {
-            return shown == null ? base : base.receive(shown, store.records().identity());
-        }
-        return StoredRecord.unmarked(shown == null ? KeyRecord.empty(SiblingsMode.KEEP) : shown);
-    }
-
     /** Fetches another owner's copy first, because writing over an unreadable local copy would lose its versions. */
-    private void recover(ConsistencyLevel level, @Nullable KeyRecord shown, @Nullable CausalContext context) {
+    private void recover(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
         become(State.RECOVERING);
-        read(new ConsistencyLevel(1, 1, false), outcome -> {
+        preparation.readOwners(1, write.leftMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
-                KeyRecord recovered = read.merged();
-                if (recovered != null && shown != null) {
-                    recovered = KeyRecord.merge(recovered, shown);
-                }
-                coordinate(level, recovered == null ? shown : recovered, context);
+                coordinate(WritePreparation.merge(read.merged(), quorumRecord), context);
             } else {
-                refuse(Failures.refused(
-                        Reason.QUORUM_FAILED,
-                        "the local copy cannot be read, and no other owner is reachable",
-                        0,
-                        route));
+                String detail = "the local copy cannot be read, and no other owner is reachable";
+                refuse(Failures.refused(Reason.QUORUM_FAILED, detail, 0, route));
             }
         });
     }

@@ -1,5 +1,7 @@
 package io.gramme.node.replication.coordinator.write;
 
+import org.jspecify.annotations.Nullable;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
@@ -30,77 +32,96 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads a document from the owners of all regions, and merges their records into this owner's copy. Any of them may
- * have coordinated a patch, so only such a read shows every copy of a retried patch.
+ * Decides when a document is read from all its owners, and reads those of other regions. Only owners coordinate
+ * patches, so such a full read shows every patch that was applied, and old receipts are dropped only after one. It also
+ * proves that whatever a client's context covers beyond the record has been purged or trimmed.
  *
- * <p>A patch must not wait for another region. The read that allows old receipts to be dropped therefore runs in the
+ * <p>A patch must not wait for another region. With several regions, the read for old receipts therefore runs in the
  * background, and the key's next commit drops them. Confined to the shard's event loop.
  */
-final class CrossRegionReads {
-    private static final int MOST_IN_FLIGHT = 64;
-    private static final int MOST_REMEMBERED = 4_096;
+final class FullReads {
+    private static final int MAX_IN_FLIGHT = 64;
+    private static final int MAX_REMEMBERED = 4_096;
     private static final long BUDGET_MILLIS = 5_000;
+    private static final long PAUSE_NANOS = 5_000_000_000L;
 
     private final Shard shard;
     private final Set<Key> inFlight = new HashSet<>();
     /** The complete reads that no commit has used yet, oldest first. */
     private final Map<Key, Completed> completed = new LinkedHashMap<>();
 
+    private @Nullable Long failedNanos;
+
     /** @param beganMillis the wall-clock time at which the read began */
     private record Completed(ShardStore store, Epoch epoch, long beganMillis) {}
 
-    CrossRegionReads(Shard shard) {
+    FullReads(Shard shard) {
         this.shard = shard;
     }
 
-    /** Whether the partition's owners are settled and up in all regions, so that a read can reach them all. */
-    static boolean isPossible(Route route) {
+    /** Whether a commit should first read all owners itself, which it does only if they are in one region. */
+    boolean isWantedBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
+        return !route.ring().regions().isSeveral()
+                && (lacksContext || (route.ring().target(route.partition()).isEmpty() && areReceiptsDue(local)))
+                && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
+    }
+
+    /** Pauses the reads for old receipts, so that a slow owner delays few patches. */
+    void onFailed() {
+        failedNanos = shard.nowNanos();
+    }
+
+    private boolean areReceiptsDue(KeyRecord local) {
+        boolean paused = failedNanos != null && shard.nowNanos() - failedNanos < PAUSE_NANOS;
+        return !paused && PatchReceipts.areDue(local, shard.ports.clock().wallMillis());
+    }
+
+    /** Whether there are several regions, and the partition's owners are settled and up in all of them. */
+    static boolean canReadAcrossRegions(Route route) {
         Ring ring = route.ring();
-        return !ring.isMovingAnywhere(route.partition())
+        return ring.regions().isSeveral()
+                && !ring.isMovingAnywhere(route.partition())
                 && ring.regions().all().stream().allMatch(Region::isServing)
                 && Arrays.stream(ring.ownersEverywhere(route.partition()))
                         .allMatch(new OwnerLiveness(route.view(), ring)::isUp);
     }
 
-    /** Whether a background read of the key may start now. */
-    boolean mayBegin(Route route, Key key) {
-        return inFlight.size() < MOST_IN_FLIGHT && !inFlight.contains(key) && isPossible(route);
+    /**
+     * Consumes the key's last background read, or starts one for a later commit if receipts are due.
+     *
+     * @return the wall-clock time at which it began, or 0 if there is none for this store and ring version
+     */
+    @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
+    long takeBackgroundRead(ShardStore store, Route route, Key key, KeyRecord local) {
+        Completed read = completed.remove(key);
+        if (read != null && read.store == store && read.epoch.equals(route.epoch())) {
+            return read.beganMillis;
+        }
+        boolean hasRoom = inFlight.size() < MAX_IN_FLIGHT && !inFlight.contains(key);
+        if (hasRoom && canReadAcrossRegions(route) && areReceiptsDue(local)) {
+            readInBackground(store, route, key);
+        }
+        return 0;
     }
 
-    /** Starts a background read, whose success {@link #take} reports. Call only if it {@link #mayBegin}. */
-    void begin(ShardStore store, Route route, Key key, Runnable onFailed) {
-        Completed result =
-                new Completed(store, route.ring().epoch(), shard.ports.clock().wallMillis());
+    private void readInBackground(ShardStore store, Route route, Key key) {
+        Completed result = new Completed(store, route.epoch(), shard.ports.clock().wallMillis());
         inFlight.add(key);
-        read(store, route, key, BUDGET_MILLIS, complete -> {
+        readAcrossRegions(store, route, key, BUDGET_MILLIS, complete -> {
             inFlight.remove(key);
             if (!complete) {
-                onFailed.run();
+                onFailed();
                 return;
             }
-            if (completed.size() == MOST_REMEMBERED) {
+            if (completed.size() == MAX_REMEMBERED) {
                 completed.remove(completed.keySet().iterator().next());
             }
             completed.put(key, result);
         });
     }
 
-    /**
-     * Consumes the key's last background read.
-     *
-     * @return the wall-clock time at which it began, or 0 if there is none for this store and ring version
-     */
-    @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
-    long take(ShardStore store, Route route, Key key) {
-        Completed read = completed.remove(key);
-        boolean valid = read != null
-                && read.store == store
-                && read.epoch.equals(route.ring().epoch());
-        return read != null && valid ? read.beganMillis : 0;
-    }
-
     /** @param onEnd receives whether all other owners responded and the local copy now contains their records */
-    void read(ShardStore store, Route route, Key key, long budgetMillis, Consumer<Boolean> onEnd) {
+    void readAcrossRegions(ShardStore store, Route route, Key key, long budgetMillis, Consumer<Boolean> onEnd) {
         Ring ring = route.ring();
         List<Integer> others = Arrays.stream(ring.ownersEverywhere(route.partition()))
                 .filter(owner -> owner != route.preferences().self())

@@ -1,0 +1,83 @@
+package io.gramme.node.replication.coordinator.write;
+
+import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.replication.coordinator.ReadRequest;
+import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
+import io.gramme.node.replication.coordinator.quorum.QuorumResult;
+import io.gramme.node.replication.coordinator.quorum.Quorums;
+import io.gramme.node.replication.coordinator.quorum.Route;
+import io.gramme.node.replication.coordinator.read.QuorumRead;
+import io.gramme.node.replication.coordinator.read.ReadCore;
+import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.causality.StoredRecord;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The reads and checks that precede both a plain write and a commit of patches. Confined to the shard's event loop. */
+record WritePreparation(ClientWrite write, Route route) {
+    static final String UNCHECKED = "this node's restored copy of the key has not been checked yet";
+
+    /**
+     * Reads R replicas.
+     *
+     * @param covering the versions that the result must include, if any
+     * @param needsOwner whether an owner must be among them, because the local copy is unreadable
+     */
+    void readQuorum(@Nullable CausalContext covering, boolean needsOwner, Consumer<QuorumRead> onRead) {
+        WriteRequest request = write.request();
+        ReadRequest read =
+                new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
+        Quorums.Result quorum = Quorums.read(read, write.bucket(), write.shard().settings, route);
+        ConsistencyLevel level = quorum.level();
+        if (level == null) {
+            onRead.accept(new QuorumRead.Missed(Invariants.present(quorum.failure(), "neither level nor failure")));
+            return;
+        }
+        ReadCore.Options options = new ReadCore.Options(false, covering, true);
+        read(needsOwner ? level.withAnOwner() : level, options, write.leftMillis(), onRead);
+    }
+
+    /** Reads the given number of owners, and no fallback. */
+    void readOwners(int count, long budgetMillis, Consumer<QuorumRead> onRead) {
+        read(new ConsistencyLevel(count, count, false), ReadCore.Options.PLAIN, budgetMillis, onRead);
+    }
+
+    private void read(ConsistencyLevel level, ReadCore.Options options, long millis, Consumer<QuorumRead> onRead) {
+        ReadCore.Options all = options.including(write.elsewhere());
+        int budget = (int) Math.max(1, millis);
+        ReadOperation.Query query = new ReadOperation.Query(write.key(), level, all, budget, write.request().phases());
+        new ReadOperation(write.shard(), route, query, onRead).start();
+    }
+
+    /** Counts and returns the failure if too few replicas are reachable for W; otherwise returns {@code null}. */
+    @Nullable
+    RequestFailure earlyRefusal(WriteCore core) {
+        QuorumResult impossible = core.refusal();
+        if (impossible == null) {
+            return null;
+        }
+        write.shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missOf(impossible));
+        return Failures.missed(impossible, core.replicas(), route);
+    }
+
+    /** Returns the record to write on: a read's result merged into the local copy, which is null if it is unreadable. */
+    StoredRecord base(@Nullable StoredRecord local, @Nullable KeyRecord read) {
+        if (read == null) {
+            return local != null ? local : StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
+        }
+        return local == null || (local.record().context().isEmpty() && local.record().siblings().isEmpty())
+                ? StoredRecord.unmarked(read)
+                : local.receive(read, write.store().records().identity());
+    }
+
+    /** Merges the results of two reads, each of which is {@code null} if it found no record. */
+    static @Nullable KeyRecord merge(@Nullable KeyRecord one, @Nullable KeyRecord other) {
+        return one == null ? other : other == null ? one : KeyRecord.merge(one, other);
+    }
+}
