@@ -40,18 +40,14 @@ final class Envelope {
     private static final int SIGNATURE_BYTES = 16;
 
     private final ClusterId cluster;
-    private Mac current;
-    private @Nullable Mac previous;
+    private final Mac current;
+    private final @Nullable Mac previous;
 
     Envelope(ClusterId cluster, Secrets secrets) {
         this.cluster = cluster;
         this.current = mac(secrets.current());
-        this.previous = optionalMac(secrets);
-    }
-
-    void rotate(Secrets secrets) {
-        current = mac(secrets.current());
-        previous = optionalMac(secrets);
+        byte[] previousKey = secrets.previous();
+        this.previous = previousKey == null ? null : mac(previousKey);
     }
 
     /** Returns a writer that starts with an unsigned envelope. Finish it with {@link #seal}. */
@@ -78,8 +74,7 @@ final class Envelope {
         if (!clusterOf(bytes).equals(cluster)) {
             return Opening.OTHER_CLUSTER;
         }
-        Mac other = previous;
-        boolean signed = isSigned(current, bytes) || (other != null && isSigned(other, bytes));
+        boolean signed = isSigned(current, bytes) || (previous != null && isSigned(previous, bytes));
         return signed ? Opening.OPENED : Opening.UNSIGNED;
     }
 
@@ -97,11 +92,6 @@ final class Envelope {
         mac.update(bytes, 0, SIGNATURE_AT);
         mac.update(bytes, BYTES, bytes.length - BYTES);
         return mac.doFinal();
-    }
-
-    private static @Nullable Mac optionalMac(Secrets secrets) {
-        byte[] key = secrets.previous();
-        return key == null ? null : mac(key);
     }
 
     private static Mac mac(byte[] key) {

@@ -206,13 +206,6 @@ public final class Gossip {
         return step(now);
     }
 
-    /** Installs the keys for one step of a key rotation. */
-    public Step onSecrets(long now, Secrets secrets) {
-        begin(now);
-        envelope.rotate(secrets);
-        return step(now);
-    }
-
     /** Announces a graceful stop, so that peers see LEFT and not a failure. Run for another second to spread it. */
     public Step onLeave(long now) {
         begin(now);

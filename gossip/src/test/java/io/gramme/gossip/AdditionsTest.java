@@ -90,12 +90,11 @@ class AdditionsTest {
 
     @Test
     void bothKeysOfARotationAreAccepted() {
-        Solo solo = new Solo();
         byte[] next = new byte[32];
+        Solo solo = new Solo(GossipConfig.lan(), new Secrets(next, SimNetwork.SECRETS.current()));
+        Envelope rotated = new Envelope(SimNetwork.CLUSTER, new Secrets(next));
         byte[] signedBefore = solo.bytes(Solo.process(1), new Message.News(), Solo.alive(1, 0));
-        solo.envelope.rotate(new Secrets(next));
-        byte[] signedAfter = solo.bytes(Solo.process(2), new Message.News(), Solo.alive(2, 0));
-        solo.did(solo.gossip.onSecrets(solo.now, new Secrets(next, SimNetwork.SECRETS.current())));
+        byte[] signedAfter = Solo.bytes(rotated, Solo.process(2), new Message.News(), Solo.alive(2, 0));
         solo.did(solo.gossip.onDatagram(solo.now, Solo.address(1), signedBefore));
         solo.did(solo.gossip.onDatagram(solo.now, Solo.address(2), signedAfter));
         assertThat(solo.state(1)).isEqualTo(MemberState.ALIVE);

@@ -23,11 +23,15 @@ final class Solo {
     }
 
     Solo(GossipConfig config) {
+        this(config, SimNetwork.SECRETS);
+    }
+
+    Solo(GossipConfig config, Secrets secrets) {
         Random random = new Random(1);
         gossip = new Gossip(
                 config,
                 new Self(SimNetwork.CLUSTER, process(0), meta(0), marks()),
-                SimNetwork.SECRETS,
+                secrets,
                 random::nextInt);
         did(gossip.onStart(now, List.of(), List.of()));
     }
@@ -102,14 +106,18 @@ final class Solo {
     }
 
     byte[] bytes(ProcessId sender, Message message, Delta... deltas) {
-        ByteSink out = envelope.open(Envelope.Form.DATAGRAM, 256);
+        return bytes(envelope, sender, message, deltas);
+    }
+
+    static byte[] bytes(Envelope signer, ProcessId sender, Message message, Delta... deltas) {
+        ByteSink out = signer.open(Envelope.Form.DATAGRAM, 256);
         PacketCodec.writeHead(out, sender, marks(), message);
         out.varint(deltas.length);
         for (Delta delta : deltas) {
             Fields.write(out, delta);
         }
         out.varint(0);
-        return envelope.seal(out);
+        return signer.seal(out);
     }
 
     void run(long millis) {

@@ -19,29 +19,6 @@ public record ActorIdentity(int nodeIndex, int generation, long run) {
         }
     }
 
-    /**
-     * The identity after a restart. It invalidates every marker, because unsynced writes may have been lost and a copy
-     * of the disk may be running elsewhere.
-     */
-    public ActorIdentity afterStop() {
-        return new ActorIdentity(nodeIndex, generation, run + 1);
-    }
-
-    /**
-     * The identity after a restore, a clone, or corruption other than a torn tail.
-     *
-     * @param greatestKnown the highest generation of this node that it or any peer knows of
-     * @throws IllegalStateException if all 4096 generations are used, so that the node needs a new index
-     */
-    public ActorIdentity afterRestore(int greatestKnown) {
-        int next = Math.max(generation, greatestKnown) + 1;
-        if (next >= Actor.GENERATION_LIMIT) {
-            throw new IllegalStateException("generation " + next + " of node index " + nodeIndex
-                    + " exceeds the limit; replace the node so that it gets a new index");
-        }
-        return new ActorIdentity(nodeIndex, next, run + 1);
-    }
-
     /** Whether the marker's actor may still be used. */
     public boolean isValid(Marker marker) {
         return marker.run() == run

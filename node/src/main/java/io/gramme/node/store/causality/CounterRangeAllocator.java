@@ -60,11 +60,6 @@ public final class CounterRangeAllocator {
         end = asked;
     }
 
-    /** Records that persisting failed, so that {@link #poll} returns the effect again. */
-    public void onPersistFailed() {
-        asked = end;
-    }
-
     /**
      * Allocates up to {@code count} numbers.
      *

@@ -110,17 +110,6 @@ public final class PartitionTree {
         return nodes.getLong(at) == 0 && nodes.getInt(at + Long.BYTES) == 0;
     }
 
-    /** The leaves in which the two trees differ, in ascending order. */
-    public int[] differingLeaves(PartitionTree other) {
-        if (other.fanOut != fanOut) {
-            throw new IllegalArgumentException("fan-out " + fanOut + " does not match " + other.fanOut);
-        }
-        return Arrays.stream(branches().differences(other.branches()))
-                .flatMap(branch -> Arrays.stream(leaves(branch).differences(other.leaves(branch)))
-                        .map(position -> branch * fanOut + position))
-                .toArray();
-    }
-
     /** Whether the root and branches equal the sums of the leaves. If not, the tree is damaged or miscounted. */
     public boolean isConsistent() {
         long rootSum = 0;

@@ -34,11 +34,10 @@ class CounterRangeAllocatorTest {
     void neverBeyondTheDurableEnd() {
         grant();
         assertThat(counterRange.take(99_990)).isEqualTo(new CounterRangeAllocator.Granted(0, 99_990));
-        counterRange.poll();
+        CounterRangeAllocator.PersistRangeEnd extension = counterRange.poll();
         assertThat(counterRange.take(1_000)).isEqualTo(new CounterRangeAllocator.Granted(99_990, 100_000));
         assertThat(counterRange.take(1)).isNull();
-        counterRange.onPersistFailed();
-        grant();
+        counterRange.onPersisted(extension);
         assertThat(counterRange.take(1)).isEqualTo(new CounterRangeAllocator.Granted(100_000, 100_001));
     }
 
@@ -118,9 +117,7 @@ class CounterRangeAllocatorTest {
         Marker marker = identity.newMarker(3);
         assertThat(marker.actor()).isEqualTo(Actor.of(7, 2, 3));
         assertThat(identity.isValid(marker)).isTrue();
-        assertThat(identity.afterStop().isValid(marker)).isFalse();
-        assertThat(identity.afterRestore(5).generation()).isEqualTo(6);
-        assertThat(identity.afterRestore(0).isValid(marker)).isFalse();
-        assertThatThrownBy(() -> identity.afterRestore(4095)).isInstanceOf(IllegalStateException.class);
+        assertThat(new ActorIdentity(7, 2, identity.run() + 1).isValid(marker)).isFalse();
+        assertThat(new ActorIdentity(7, 3, identity.run()).isValid(marker)).isFalse();
     }
 }

@@ -45,21 +45,21 @@ final class ModelReplica {
 
     /** What was applied and not synced is gone; the lease's end was durable before a number of it was used. */
     void crash() {
-        identity = identity.afterStop();
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
         load(disk, false);
         start(durableLeaseEnd);
     }
 
     void restartCleanly() {
         sync();
-        identity = identity.afterStop();
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
         load(disk, false);
         start(durableLeaseEnd);
     }
 
     /** An old copy of the directory, lease and all; peers know the generation. */
     void restore() {
-        identity = identity.afterRestore(identity.generation());
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation() + 1, identity.run() + 1);
         load(backup, true);
         start(backup.counterRangeEnd);
         sync();

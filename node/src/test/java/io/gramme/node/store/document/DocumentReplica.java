@@ -284,7 +284,7 @@ final class DocumentReplica {
 
     /** Restarts, and loses everything since the last {@link #sync}. */
     void crash() {
-        identity = identity.afterStop();
+        identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
         stored = synced;
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.store.tree;
 
+import static io.gramme.node.store.tree.TreeComparison.differingLeaves;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +51,7 @@ class PartitionTreePropertyTest {
         assertThat(tree.isConsistent()).isTrue();
         naive.forEach((key, version) -> tree.remove(partitions.leaf(key), key, version));
         assertThat(tree.isEmpty()).isTrue();
-        assertThat(tree.differingLeaves(PartitionTree.standalone(partitions.fanout(), KEY)))
+        assertThat(differingLeaves(tree, PartitionTree.standalone(partitions.fanout(), KEY)))
                 .isEmpty();
     }
 
@@ -74,7 +75,7 @@ class PartitionTreePropertyTest {
                 expected.add(partitions.leaf(key));
                 (random.nextBoolean() ? left : right).add(partitions.leaf(key), key, random.nextLong());
             }
-            assertThat(left.differingLeaves(right))
+            assertThat(differingLeaves(left, right))
                     .as("seed %s", seed)
                     .containsExactly(
                             expected.stream().mapToInt(Integer::intValue).toArray());
@@ -90,7 +91,7 @@ class PartitionTreePropertyTest {
         twice.add(5, 77, 1);
         twice.add(5, 77, 1);
         assertThat(twice.leaf(5).counts()[0]).isEqualTo(2);
-        assertThat(twice.differingLeaves(once)).containsExactly(5);
+        assertThat(differingLeaves(twice, once)).containsExactly(5);
 
         // Removals count too: a tree whose sums happen to agree is still told apart by its counts.
         Sums sums = new Sums(new long[] {9}, new int[] {1});
@@ -103,7 +104,7 @@ class PartitionTreePropertyTest {
         PartitionTree right = PartitionTree.standalone(64, new TreeKey(1, 2));
         left.add(5, 77, 1);
         right.add(5, 77, 1);
-        assertThat(left.differingLeaves(right)).containsExactly(5);
+        assertThat(differingLeaves(left, right)).containsExactly(5);
         assertThat(KEY.toString()).doesNotContain("1234").doesNotContain(Long.toString(KEY.first()));
     }
 
@@ -129,7 +130,7 @@ class PartitionTreePropertyTest {
             tree.save(saved);
             PartitionTree loaded = PartitionTree.standalone(64, KEY);
             loaded.load(saved.flip());
-            assertThat(loaded.differingLeaves(tree)).isEmpty();
+            assertThat(differingLeaves(loaded, tree)).isEmpty();
             assertThat(loaded.count()).isEqualTo(30);
             assertThat(loaded.isConsistent()).isTrue();
 
@@ -166,7 +167,7 @@ class PartitionTreePropertyTest {
             kept.add(partitions.leaf(key), key, 1);
             rebuilt.add(partitions.leaf(key), key, key == missed ? 2 : 1);
         }
-        assertThat(kept.differingLeaves(rebuilt)).containsExactly(partitions.leaf(missed));
+        assertThat(differingLeaves(kept, rebuilt)).containsExactly(partitions.leaf(missed));
     }
 
     private static Sums naiveLeaf(Partitions partitions, Map<Long, Long> naive, int leaf) {

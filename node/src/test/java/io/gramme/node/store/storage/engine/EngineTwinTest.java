@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import static io.gramme.node.store.tree.TreeComparison.differingLeaves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.Randomness;
@@ -132,7 +133,7 @@ class EngineTwinTest {
             if (tree == null) {
                 assertThat(sum.isEmpty()).isTrue();
             } else {
-                assertThat(tree.differingLeaves(sum)).isEmpty();
+                assertThat(differingLeaves(tree, sum)).isEmpty();
             }
         });
     }
