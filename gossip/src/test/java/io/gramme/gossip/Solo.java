@@ -29,10 +29,7 @@ final class Solo {
     Solo(GossipConfig config, Secrets secrets) {
         Random random = new Random(1);
         gossip = new Gossip(
-                config,
-                new Self(SimNetwork.CLUSTER, process(0), meta(0), marks()),
-                secrets,
-                random::nextInt);
+                config, new Self(SimNetwork.CLUSTER, process(0), meta(0), marks()), secrets, random::nextInt);
         did(gossip.onStart(now, List.of(), List.of()));
     }
 

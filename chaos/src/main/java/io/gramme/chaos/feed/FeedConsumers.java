@@ -1,6 +1,5 @@
 package io.gramme.chaos.feed;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Oracle;
@@ -9,6 +8,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.NameAudit;
@@ -12,6 +11,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Duration;

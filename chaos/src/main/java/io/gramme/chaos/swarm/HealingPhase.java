@@ -91,7 +91,7 @@ final class HealingPhase {
         long end = run.loop.nowNanos() + SERVE.toNanos();
         while (!coreServes()) {
             if (run.loop.nowNanos() >= end) {
-                oracle.problem("not all nodes of the core are serving " + SERVE + " after healing: " + bars());
+                oracle.problem("not all nodes of the core are serving " + SERVE + " after healing: " + writeBlocks());
                 return false;
             }
             run.faults.startDead(run.dead());
@@ -114,14 +114,14 @@ final class HealingPhase {
         return true;
     }
 
-    private String bars() {
+    private String writeBlocks() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < cluster.machines().size(); i++) {
             text.append(cluster.machine(i).name());
             if (cluster.machine(i).isRunning()) {
                 boolean ready = cluster.node(i).node().isReady();
                 text.append(ready ? " ready, writes blocked by " : " not ready, writes blocked by ")
-                        .append(cluster.node(i).node().board().bars());
+                        .append(cluster.node(i).node().publisher().writeBlocks());
             } else {
                 text.append(" is not running ")
                         .append(run.faults.refusedStarts().get(i));

@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -11,6 +10,7 @@ import io.gramme.node.replication.feed.FeedRequest;
 import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.replication.feed.FeedSink;
 import io.gramme.node.replication.feed.FeedStart;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;

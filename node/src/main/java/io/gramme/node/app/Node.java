@@ -1,6 +1,5 @@
 package io.gramme.node.app;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.gossip.Announcement;
 import io.gramme.node.api.audit.AuditLog;
 import io.gramme.node.base.background.Tasks;
@@ -32,7 +31,6 @@ import io.gramme.node.cluster.topology.RingStore;
 import io.gramme.node.cluster.transport.ClusterSecret;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.Transport;
-import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.Coordinator;
 import io.gramme.node.replication.feed.Feeds;
 import io.gramme.node.replication.handoff.HintTarget;
@@ -47,6 +45,7 @@ import io.gramme.node.store.storage.engine.RecoveryProgress;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -74,7 +73,7 @@ public final class Node {
     private final ClusterSecret secret;
     private final LocalIdentity identity;
     private final ClusterEvents events;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final NodeTransport transport;
     private final Membership membership;
     private final SharedKeys keys;
@@ -103,11 +102,11 @@ public final class Node {
         ClusterViewPublisher.Ports view =
                 new ClusterViewPublisher.Ports(ports.clock(), ports.control().timers(), ports.loops());
         NodeId self = disk.identity().node();
-        this.board = new ClusterViewPublisher(view, self, disk.identity().bootCounter() == 1);
-        MemberHandshakePolicy judge = new MemberHandshakePolicy(self);
-        this.transport = ports.transport().make(secret, HelloFactory.first(disk.ring(), identity), judge);
+        this.publisher = new ClusterViewPublisher(view, self, disk.identity().bootCounter() == 1);
+        MemberHandshakePolicy handshakes = new MemberHandshakePolicy(self);
+        this.transport = ports.transport().make(secret, HelloFactory.first(disk.ring(), identity), handshakes);
         Membership.Parts parts =
-                new Membership.Parts(identity, judge, board, events, NodeDisk.Cell.PEERS.writer(ports));
+                new Membership.Parts(identity, handshakes, publisher, events, NodeDisk.Cell.PEERS.writer(ports));
         this.membership = new Membership(
                 new Membership.Ports(
                         view,
@@ -122,9 +121,9 @@ public final class Node {
         this.keys = new SharedKeys(secret, transport.shard(0), ports.control().timers(), self, disk.keys());
         this.rings = RingWiring.make(config, ports, disk, new RingWiring.With(membership, parts, transport.shard(0)));
         this.counterRange =
-                new CounterRangeReserver(identity, board, ports.randomness().fork("lease"), membership::onMarks);
-        this.maps =
-                new NodeMaps(config, ports, disk, new NodeMaps.Shared(membership, transport.shard(0), events, board));
+                new CounterRangeReserver(identity, publisher, ports.randomness().fork("lease"), membership::onMarks);
+        this.maps = new NodeMaps(
+                config, ports, disk, new NodeMaps.Shared(membership, transport.shard(0), events, publisher));
         this.audit = new AuditLog(ports.files(), ports.cells());
         String nonce = Integer.toHexString(ports.randomness().fork("tasks").nextInt(1 << 24));
         this.tasks = new Tasks(ports.clock(), nonce);
@@ -135,7 +134,7 @@ public final class Node {
                 config,
                 ports,
                 new RebalancerWiring.With(
-                        identity, membership, board, rings, transport, hooks.budget(), disk.tenures()),
+                        identity, membership, publisher, rings, transport, hooks.budget(), disk.tenures()),
                 shards.all());
         this.regions = RegionWiring.node(config, this, shared, disk.lagReports());
         connect();
@@ -161,7 +160,7 @@ public final class Node {
         return new NodeShard.Shared(
                 ports,
                 transport,
-                board,
+                publisher,
                 maps.buckets(),
                 counterRange,
                 hooks.budget(),
@@ -178,8 +177,8 @@ public final class Node {
      */
     public void start(Addresses advertised, @Nullable FormerMembership former) {
         ports.control().loop().execute(() -> {
-            NodeProfile card = ClusterSettings.card(config, advertised, ports.speaks());
-            membership.start(card);
+            NodeProfile profile = ClusterSettings.card(config, advertised, ports.speaks());
+            membership.start(profile);
             counterRange.start();
             moves.listensAt(advertised);
             KnownRing known = rings.keeper().known();
@@ -189,14 +188,14 @@ public final class Node {
             rings.start(
                     ClusterSettings.seeds(config, advertised),
                     ClusterSettings.wish(config),
-                    card,
+                    profile,
                     ClusterSettings.guard(config, advertised, former));
         });
     }
 
     private void connect() {
         rings.keeper().onRing(this::onRing);
-        board.onRingWanted(rings::want);
+        publisher.onRingWanted(rings::want);
         membership.listener(new Membership.Listener() {
             @Override
             public void onRingHeard(NodeId member, Epoch epoch, long hash) {
@@ -214,7 +213,7 @@ public final class Node {
                 counterRange.onIdentityRaised();
                 shards.trust().onIdentityRaised(engine());
                 announceHello();
-                activation.seat(() -> board.bar(WriteBlock.RESTORED, false));
+                activation.activate(() -> publisher.setWriteBlock(WriteBlock.RESTORED, false));
             }
         });
         // The event loops are already running. This may raise the identity, so the listener must be set first.
@@ -223,7 +222,7 @@ public final class Node {
             fromSnapshot = open.wasRestored();
             shards.onStore(open);
         });
-        hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskMonitor(board, events));
+        hooks.damage().reportTo(shards.trust()::onLogDamage, new DiskMonitor(publisher, events));
     }
 
     private void onRing(KnownRing ring) {
@@ -269,8 +268,8 @@ public final class Node {
     }
 
     /** Whether coordination is blocked for the given reason. Control loop only. */
-    boolean isBarred(WriteBlock bar) {
-        return board.bars().contains(bar);
+    boolean isBlocked(WriteBlock block) {
+        return publisher.writeBlocks().contains(block);
     }
 
     /** Stops accepting requests from peers and stops coordinating. Thread-safe. */
@@ -279,7 +278,7 @@ public final class Node {
     }
 
     private void drainNow() {
-        board.bar(WriteBlock.DRAINING, true);
+        publisher.setWriteBlock(WriteBlock.DRAINING, true);
         transport.drain();
         shards.all().forEach(shard -> shard.loop().loop().execute(shard::drain));
     }
@@ -337,7 +336,7 @@ public final class Node {
 
     /** Returns a shard's cluster views, for use on its event loop. */
     public ClusterViews views(int shard) {
-        return board.views(shard);
+        return publisher.views(shard);
     }
 
     /** Returns the coordinator for client requests to any key, for use on the shard's event loop. */
@@ -429,8 +428,8 @@ public final class Node {
     }
 
     /** Returns the cluster state that is published to the shards. Control loop only. */
-    public ClusterViewPublisher board() {
-        return board;
+    public ClusterViewPublisher publisher() {
+        return publisher;
     }
 
     /** Returns the log of cluster events. Control loop only. */

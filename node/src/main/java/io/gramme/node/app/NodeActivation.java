@@ -73,7 +73,7 @@ final class NodeActivation {
     /** Handles a new ring: opens the store if necessary, and updates the shards' identity. */
     void onRing(Ring ring, SharedKeys keys) {
         if (store != null) {
-            seat(this::becomeReady);
+            activate(this::becomeReady);
         } else {
             keys.find(ring, found -> ports.cells().execute(() -> open(found)));
         }
@@ -85,7 +85,7 @@ final class NodeActivation {
             ports.control().loop().execute(() -> {
                 store = opened;
                 onStore.accept(opened.engine());
-                seat(this::becomeReady);
+                activate(this::becomeReady);
             });
         } catch (IOException fault) {
             ports.fatal().onFatal("the store could not be opened", fault);
@@ -93,7 +93,7 @@ final class NodeActivation {
     }
 
     /** Gives every shard its actor identity, then runs a task on the control loop. */
-    void seat(Runnable then) {
+    void activate(Runnable then) {
         ActorIdentity acting = actors.get();
         NodeStore open = store;
         Gather.<Boolean>onLoops(

@@ -21,33 +21,33 @@ final class NodeMaps {
     private final List<MetadataReplicator> spreads;
 
     /** The maps' dependencies. */
-    record Shared(Membership membership, Transport control, ClusterEvents events, ClusterViewPublisher board) {}
+    record Shared(Membership membership, Transport control, ClusterEvents events, ClusterViewPublisher publisher) {}
 
     NodeMaps(GrammeConfig config, NodePorts ports, NodeDisk disk, Shared shared) {
         buckets = new BucketRegistry(
                 map(ports, shared, NodeDisk.Cell.BUCKETS),
-                () -> replicas(shared.board(), config),
-                () -> level(shared.board()),
+                () -> replicas(shared.publisher(), config),
+                () -> level(shared.publisher()),
                 disk.buckets());
         tokens = new AccessTokenRegistry(
                 map(ports, shared, NodeDisk.Cell.TOKENS), config.auth().tokens(), disk.tokens(), disk.ring() != null);
         spreads = List.of(
                 new MetadataReplicator(
                         buckets.map(),
-                        BucketRegistry.kind(shared.board()),
+                        BucketRegistry.kind(shared.publisher()),
                         shared.membership(),
                         spread(ports, shared, "buckets")),
                 new MetadataReplicator(
                         tokens.map(), tokens.kind(), shared.membership(), spread(ports, shared, "tokens")));
     }
 
-    private static int replicas(ClusterViewPublisher board, GrammeConfig config) {
-        Ring ring = board.current().ring();
+    private static int replicas(ClusterViewPublisher publisher, GrammeConfig config) {
+        Ring ring = publisher.current().ring();
         return ring == null ? config.replication().n() : ring.regions().mostReplicas();
     }
 
-    private static int level(ClusterViewPublisher board) {
-        Ring ring = board.current().ring();
+    private static int level(ClusterViewPublisher publisher) {
+        Ring ring = publisher.current().ring();
         return ring == null ? 1 : ring.level().number();
     }
 
@@ -61,7 +61,7 @@ final class NodeMaps {
                 ports.control().timers(),
                 ports.randomness().fork(name),
                 shared.events(),
-                shared.board());
+                shared.publisher());
     }
 
     BucketRegistry buckets() {

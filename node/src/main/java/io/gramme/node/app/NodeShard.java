@@ -110,7 +110,7 @@ final class NodeShard {
     record Shared(
             NodePorts ports,
             NodeTransport transport,
-            ClusterViewPublisher board,
+            ClusterViewPublisher publisher,
             BucketRegistry buckets,
             CounterRangeReserver counterRange,
             BackgroundBudget budget,
@@ -131,7 +131,7 @@ final class NodeShard {
         this.ports = node.ports();
         this.loop = ports.shards().get(number);
         this.transport = node.transport().shard(number);
-        this.views = node.board().views(number);
+        this.views = node.publisher().views(number);
         this.partitions = new Partitions(config.replication().partitions());
         Shards division = new Shards(ports.shards().size());
         this.own = IntStream.range(0, partitions.count())

@@ -64,13 +64,13 @@ final class NodeShards {
                 .toList();
         List<ShardCoordinator> own = all.stream().map(NodeShard::coordinator).toList();
         for (int shard = 0; shard < all.size(); shard++) {
-            coordinators.add(new Coordinators(shard, node.board().views(shard), ports.loops(), own));
+            coordinators.add(new Coordinators(shard, node.publisher().views(shard), ports.loops(), own));
         }
         HomeLists.listen(own.get(0).shard(), coordinators.get(0));
         new ClockSkewMonitor(
                         ports.agreed(),
                         all.get(0).clocks(),
-                        node.board(),
+                        node.publisher(),
                         node.events(),
                         ports.metrics().membership())
                 .start();
@@ -96,10 +96,10 @@ final class NodeShards {
                         tasks,
                         config.repair().auditInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
-        repair.onStart(selected -> requestPushes(node.board().current(), selected));
+        repair.onStart(selected -> requestPushes(node.publisher().current(), selected));
         this.hints = new HintTotals(ports.loops(), this::hints);
         this.drain = new Drain(
-                new Drain.Ports(tasks, node.board(), ports.control().timers(), hints::view, this::turnClientsAway));
+                new Drain.Ports(tasks, node.publisher(), ports.control().timers(), hints::view, this::turnClientsAway));
         this.seatless = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
@@ -177,7 +177,7 @@ final class NodeShards {
                 new RejoinMonitor.Ports(
                         ports.loops(),
                         ports.control().timers(),
-                        node.board().controlViews(),
+                        node.publisher().controlViews(),
                         membership,
                         ports.metrics().coordinator().strong()),
                 shard -> all.get(shard).strong().status());

@@ -67,7 +67,7 @@ final class Readiness {
             return unmet("disk-check", "peers to confirm that this data directory is not an old copy");
         } else if (node.shards.drain().isDrained()) {
             return unmet("drained", "gramme node undrain");
-        } else if (node.isBarred(WriteBlock.UNANSWERED) || node.isBarred(WriteBlock.SETTINGS)) {
+        } else if (node.isBlocked(WriteBlock.UNANSWERED) || node.isBlocked(WriteBlock.SETTINGS)) {
             // Until then it forwards writes, and right after bootstrap no node would accept them.
             return unmet("settings", "a first response from other nodes, with the bucket settings");
         }

@@ -29,7 +29,7 @@ final class RebalancerWiring {
     record With(
             LocalIdentity identity,
             Membership membership,
-            ClusterViewPublisher board,
+            ClusterViewPublisher publisher,
             RingService rings,
             NodeTransport transport,
             BackgroundBudget budget,
@@ -43,7 +43,7 @@ final class RebalancerWiring {
                 ports.control().timers(),
                 with.transport().shard(0),
                 with.membership(),
-                with.board(),
+                with.publisher(),
                 ports.loops(),
                 () -> freeBytes(ports));
         Rebalancer.Parts parts = new Rebalancer.Parts(
@@ -56,7 +56,7 @@ final class RebalancerWiring {
                 config.upgrade().auto(),
                 ports.adminWorker());
         Rebalancer rebalancer = new Rebalancer(node, parts);
-        with.board().onRingOffered(with.rings()::offered);
+        with.publisher().onRingOffered(with.rings()::offered);
         for (int i = 0; i < shards.size(); i++) {
             NodeShard shard = shards.get(i);
             LoopPorts loop = shard.loop();
@@ -66,7 +66,7 @@ final class RebalancerWiring {
                     loop.loop(),
                     loop.timers(),
                     with.transport().shard(i),
-                    with.board().views(i),
+                    with.publisher().views(i),
                     Pacing.of(budget),
                     with.identity().current().bootCounter(),
                     shard::hasHints,
@@ -79,7 +79,7 @@ final class RebalancerWiring {
 
     private static void monitorHandovers(NodePorts ports, With with, List<NodeShard> shards) {
         RingProposer rings =
-                new RingProposer(with.rings().keeper(), with.rings().register(), with.membership(), with.board());
+                new RingProposer(with.rings().keeper(), with.rings().register(), with.membership(), with.publisher());
         BiConsumer<Ring, Runnable> end = (polled, onDone) -> {
             if (polled.equals(rings.ring())) {
                 rings.propose(ring -> HomeChanges.end(ring, rings.unreliable(ring)), proposed -> onDone.run());
@@ -91,7 +91,7 @@ final class RebalancerWiring {
                 new HandoverMonitor.Ports(
                         ports.loops(),
                         ports.control().timers(),
-                        with.board().controlViews(),
+                        with.publisher().controlViews(),
                         with.transport().shard(0),
                         end),
                 shard -> shards.get(shard).strong());

@@ -29,7 +29,7 @@ final class RegionWiring {
                         ports(shared, 0, "regions"),
                         node.ports.loops(),
                         node.events(),
-                        new RingProposer(node.ring(), node.register(), node.membership(), node.board())),
+                        new RingProposer(node.ring(), node.register(), node.membership(), node.publisher())),
                 node.shards.all().stream().map(NodeShard::regions).toList(),
                 new SavedReports(savedReports, NodeDisk.Cell.LAG_REPORTS.writer(node.ports)),
                 writeQuorum(config));
@@ -45,7 +45,7 @@ final class RegionWiring {
                 ports.clock(),
                 ports.shards().get(shard).timers(),
                 node.transport().shard(shard),
-                node.board().views(shard),
+                node.publisher().views(shard),
                 ports.randomness().fork(name),
                 ports.metrics().antiEntropy().regions());
     }

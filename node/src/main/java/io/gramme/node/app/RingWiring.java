@@ -30,7 +30,7 @@ final class RingWiring {
                         ports.control().timers(),
                         ports.randomness(),
                         with.control(),
-                        with.parts().board().controlViews()),
+                        with.parts().publisher().controlViews()),
                 new RingService.Parts(
                         keeper,
                         with.parts().identity(),

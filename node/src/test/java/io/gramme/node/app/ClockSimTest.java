@@ -74,11 +74,11 @@ class ClockSimTest {
         scene.run(Duration.ofSeconds(6));
         assertThat(jumped.alarms())
                 .anyMatch(text -> text.matches("this node's clock is 3(600|599) s ahead of its peers.*"));
-        assertThat(jumped.node.board().bars()).contains(WriteBlock.CLOCK);
+        assertThat(jumped.node.publisher().writeBlocks()).contains(WriteBlock.CLOCK);
 
         jumped.clock.stepWall(-HOUR_MILLIS);
         scene.run(Duration.ofSeconds(6));
-        assertThat(jumped.node.board().bars()).doesNotContain(WriteBlock.CLOCK);
+        assertThat(jumped.node.publisher().writeBlocks()).doesNotContain(WriteBlock.CLOCK);
         scene.put(0, Key.of("cart", "again"), "v");
     }
 
@@ -88,7 +88,7 @@ class ClockSimTest {
         process(scene, 1).clock.stepWall(-HOUR_MILLIS);
         scene.run(Duration.ofSeconds(10));
         for (int node = 0; node < 3; node++) {
-            assertThat(process(scene, node).node.board().bars())
+            assertThat(process(scene, node).node.publisher().writeBlocks())
                     .as("node " + node)
                     .isEmpty();
         }
@@ -98,7 +98,8 @@ class ClockSimTest {
         process(scene, 1).clock.stepWall(2 * HOUR_MILLIS);
         scene.run(Duration.ofSeconds(10));
         assertThat(List.of(0, 1, 2))
-                .filteredOn(node -> process(scene, node).node.board().bars().contains(WriteBlock.CLOCK))
+                .filteredOn(node ->
+                        process(scene, node).node.publisher().writeBlocks().contains(WriteBlock.CLOCK))
                 .containsExactly(1);
     }
 

@@ -118,7 +118,7 @@ class DrainSimTest {
         String other = drained.views(0).current().name(1);
         Drain work = new Drain(new Drain.Ports(
                 drained.tasks(),
-                drained.board(),
+                drained.publisher(),
                 drained.shards.get(0).loop().timers(),
                 () -> List.of(new HintTarget(1, 7, 700, 0)),
                 away -> {}));

@@ -115,7 +115,7 @@ class EpochSimTest {
         cluster.runUntil(
                 "restored",
                 () -> restored.node.identity().current().generation() == 1
-                        && !restored.node.board().bars().contains(WriteBlock.RESTORED));
+                        && !restored.node.publisher().writeBlocks().contains(WriteBlock.RESTORED));
         cluster.run(Duration.ofSeconds(3));
 
         cluster.cut(List.of(nodes.get(1).spec.at), List.of(nodes.get(0).spec.at, restored.spec.at));

@@ -16,7 +16,6 @@ import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.InvalidPatchException;
 import io.gramme.node.store.document.Patch;
 import io.gramme.node.store.storage.Header;
-import io.gramme.ring.FeatureLevel;
 import org.junit.jupiter.api.Test;
 
 class FoldThenTrimSimTest {

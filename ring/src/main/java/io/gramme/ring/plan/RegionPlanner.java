@@ -39,8 +39,8 @@ final class RegionPlanner {
         if (!ring.level().allows(FeatureLevel.REGIONS) && edits.stream().anyMatch(Edit.OfRegion.class::isInstance)) {
             throw new Refused(
                     Reason.INVALID_VALUE,
-                    "regions and changes of N need feature level " + FeatureLevel.REGIONS + ", but the cluster is at level "
-                            + ring.level() + "; upgrade all members first");
+                    "regions and changes of N need feature level " + FeatureLevel.REGIONS
+                            + ", but the cluster is at level " + ring.level() + "; upgrade all members first");
         }
         Regions regions = ring.regions();
         for (Edit edit : edits) {

@@ -1,6 +1,5 @@
 package io.gramme.node.cluster.buckets;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.buckets.BucketEditor.Edited;
 import io.gramme.node.cluster.buckets.BucketEditor.OlderMembers;
@@ -14,7 +13,7 @@ import io.gramme.node.cluster.metadata.MetadataMap;
 import io.gramme.node.cluster.metadata.MetadataReplicator;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
 import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
-import io.gramme.ring.Regions;
+import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,13 +71,13 @@ public final class BucketRegistry {
     }
 
     /** Describes how the map is replicated. A node does not coordinate while its settings may be stale. */
-    public static MetadataReplicator.Kind<?> kind(ClusterViewPublisher board) {
+    public static MetadataReplicator.Kind<?> kind(ClusterViewPublisher publisher) {
         return new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT,
                 SettingsPush.class,
                 SettingsPush::new,
                 SettingsReply::new,
-                behind -> board.bar(WriteBlock.SETTINGS, behind));
+                behind -> publisher.setWriteBlock(WriteBlock.SETTINGS, behind));
     }
 
     void change(
@@ -100,8 +99,10 @@ public final class BucketRegistry {
             onEdited.accept(olderMembers("expiryEvents", FeatureLevel.CHANGE_FEEDS));
             return;
         }
-        if ((wanted.readRegions() != null || wanted.writeRegions() != null) && level.getAsInt() < FeatureLevel.REGIONS) {
-            onEdited.accept(olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", FeatureLevel.REGIONS));
+        if ((wanted.readRegions() != null || wanted.writeRegions() != null)
+                && level.getAsInt() < FeatureLevel.REGIONS) {
+            onEdited.accept(
+                    olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", FeatureLevel.REGIONS));
             return;
         }
         Set<BucketSetting> assigned = BucketSetting.matching(

@@ -14,7 +14,7 @@ import io.gramme.node.store.causality.HybridClock;
 public final class ClockSkewMonitor {
     private final AgreedClock clock;
     private final PeerClocks peers;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final ClusterEvents events;
     private final MembershipMetrics metrics;
     private boolean ahead;
@@ -24,12 +24,12 @@ public final class ClockSkewMonitor {
     public ClockSkewMonitor(
             AgreedClock clock,
             PeerClocks peers,
-            ClusterViewPublisher board,
+            ClusterViewPublisher publisher,
             ClusterEvents events,
             MembershipMetrics metrics) {
         this.clock = clock;
         this.peers = peers;
-        this.board = board;
+        this.publisher = publisher;
         this.events = events;
         this.metrics = metrics;
     }
@@ -47,7 +47,7 @@ public final class ClockSkewMonitor {
         boolean now = !HybridClock.mayStamp(wall, theirs);
         if (now != ahead) {
             ahead = now;
-            board.bar(WriteBlock.CLOCK, now);
+            publisher.setWriteBlock(WriteBlock.CLOCK, now);
             if (now) {
                 events.alarm("this node's clock is " + (wall - theirs) / 1_000
                         + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");

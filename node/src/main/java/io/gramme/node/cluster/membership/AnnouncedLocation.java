@@ -1,10 +1,9 @@
 package io.gramme.node.cluster.membership;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.gossip.MemberFlag;
 import io.gramme.gossip.Meta;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
-import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnnouncedState {
     private final LocalIdentity identity;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final AnnouncedLogPosition logPosition;
     private @Nullable NodeProfile profile;
     /** Bit mask of the active conditions, excluding those derived from write blocks. */
@@ -30,9 +30,9 @@ final class AnnouncedState {
     private final EpochAnnouncements epochs;
     private @Nullable Meta last;
 
-    AnnouncedState(LocalIdentity identity, ClusterViewPublisher board, AnnouncedLogPosition logPosition) {
+    AnnouncedState(LocalIdentity identity, ClusterViewPublisher publisher, AnnouncedLogPosition logPosition) {
         this.identity = identity;
-        this.board = board;
+        this.publisher = publisher;
         this.logPosition = logPosition;
         this.epochs = new EpochAnnouncements(identity.current().node());
     }
@@ -123,7 +123,7 @@ final class AnnouncedState {
                 own.weight(),
                 version,
                 own.speaks().features(),
-                Condition.flags(board.bars())
+                Condition.flags(publisher.writeBlocks())
                         | conditions
                         | location.flags()
                         | (silent ? MemberFlag.NO_VOTE.mask() : 0));

@@ -43,13 +43,13 @@ public final class ClusterViewPublisher {
     private final List<ShardViews> shards = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private final PeerProblemDetector watch = new PeerProblemDetector();
-    private final Set<WriteBlock> bars = EnumSet.of(WriteBlock.COUNTER_RANGE, WriteBlock.UNANSWERED);
+    private final Set<WriteBlock> writeBlocks = EnumSet.of(WriteBlock.COUNTER_RANGE, WriteBlock.UNANSWERED);
     private Function<NodeId, Liveness> liveness = node -> Liveness.UNKNOWN;
     private Function<NodeId, Optional<MemberView>> members = node -> Optional.empty();
     private @Nullable ConnectivityMonitor troubles;
     private BiConsumer<Epoch, NodeId> onRingWanted = (epoch, from) -> {};
     private RingOffers onRingOffered = (epoch, delta, from) -> {};
-    private Runnable onBars = () -> {};
+    private Runnable onWriteBlocks = () -> {};
     private @Nullable Ring ring;
     private OtherClusters otherClusters = OtherClusters.NONE;
     private boolean diskConfirmed;
@@ -115,9 +115,9 @@ public final class ClusterViewPublisher {
         onRingWanted = listener;
     }
 
-    /** Sets the listener that is called after every change of {@link #bars()}. */
-    void onBars(Runnable listener) {
-        onBars = listener;
+    /** Sets the listener that is called after every change of {@link #writeBlocks()}. */
+    void onWriteBlocks(Runnable listener) {
+        onWriteBlocks = listener;
     }
 
     /** Publishes a newer ring. */
@@ -138,14 +138,14 @@ public final class ClusterViewPublisher {
     }
 
     /** Sets or clears a write block. */
-    public void bar(WriteBlock bar, boolean set) {
-        if (set ? bars.add(bar) : bars.remove(bar)) {
-            if (bar == WriteBlock.UNANSWERED && !set) {
+    public void setWriteBlock(WriteBlock block, boolean set) {
+        if (set ? writeBlocks.add(block) : writeBlocks.remove(block)) {
+            if (block == WriteBlock.UNANSWERED && !set) {
                 // The first peer to respond may not be the one that remembers a later state of this disk.
                 ports.timers().schedule(HEARING_MILLIS, this::confirmDisk);
             }
             publish();
-            onBars.run();
+            onWriteBlocks.run();
         }
     }
 
@@ -157,8 +157,8 @@ public final class ClusterViewPublisher {
     }
 
     /** The active write blocks; empty on a healthy node. {@link WriteBlock#STORE} blocks only new values. */
-    public Set<WriteBlock> bars() {
-        return Collections.unmodifiableSet(EnumSet.copyOf(bars));
+    public Set<WriteBlock> writeBlocks() {
+        return Collections.unmodifiableSet(EnumSet.copyOf(writeBlocks));
     }
 
     /** Schedules the publication of a new view to every shard. */
@@ -175,8 +175,9 @@ public final class ClusterViewPublisher {
         String lostMajority = troubles == null ? "" : troubles.lostMajority();
         Map<String, String> regions = troubles == null ? Map.of() : troubles.unreachableRegions();
         List<String> unheard = troubles == null ? List.of() : troubles.unheard();
-        boolean confirmed = (diskConfirmed || alone) && !bars.contains(WriteBlock.RESTORED);
-        boolean suspect = !confirmed && (bars.contains(WriteBlock.UNANSWERED) || bars.contains(WriteBlock.RESTORED));
+        boolean confirmed = (diskConfirmed || alone) && !writeBlocks.contains(WriteBlock.RESTORED);
+        boolean suspect = !confirmed
+                && (writeBlocks.contains(WriteBlock.UNANSWERED) || writeBlocks.contains(WriteBlock.RESTORED));
         ClusterView.Self itself = new ClusterView.Self(
                 mayCoordinate(), confirmed, suspect, lostMajority, regions, unheard, otherClusters, voteless());
         ClusterView view = new ClusterView(ring, self, peers(), itself);
@@ -188,7 +189,7 @@ public final class ClusterViewPublisher {
 
     /** A full store is gossiped but does not stop coordination: the node accepts deletes and refuses other writes. */
     private boolean mayCoordinate() {
-        return bars.stream().allMatch(bar -> bar == WriteBlock.STORE);
+        return writeBlocks.stream().allMatch(block -> block == WriteBlock.STORE);
     }
 
     private Set<Condition> conditions(NodeId node) {

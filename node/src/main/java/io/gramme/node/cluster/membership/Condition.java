@@ -47,10 +47,10 @@ public enum Condition {
     }
 
     /** Converts write blocks to a gossiped {@link MemberFlag} mask. The normal startup blocks are not reported. */
-    static int flags(Set<WriteBlock> bars) {
+    static int flags(Set<WriteBlock> writeBlocks) {
         int flags = 0;
-        for (WriteBlock bar : bars) {
-            flags |= switch (bar) {
+        for (WriteBlock block : writeBlocks) {
+            flags |= switch (block) {
                 case RESTORED -> MemberFlag.RESTORED.mask();
                 case STORE -> MemberFlag.DISK_FULL.mask();
                 case CLOCK -> MemberFlag.CLOCK_AHEAD.mask();

@@ -23,7 +23,7 @@ public final class CounterRangeReserver {
     private static final int RANGE = (int) (CounterRangeAllocator.RANGE_SIZE / 5);
 
     private final LocalIdentity identity;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final Randomness skips;
     private final Runnable onDurable;
     private final Deque<Consumer<Granted>> waiting = new ArrayDeque<>();
@@ -36,9 +36,9 @@ public final class CounterRangeReserver {
      * @param onDurable called when an extended range is durable
      */
     public CounterRangeReserver(
-            LocalIdentity identity, ClusterViewPublisher board, Randomness skips, Runnable onDurable) {
+            LocalIdentity identity, ClusterViewPublisher publisher, Randomness skips, Runnable onDurable) {
         this.identity = identity;
-        this.board = board;
+        this.publisher = publisher;
         this.skips = skips;
         this.onDurable = onDurable;
         this.counterRange = identity.current().bootCounter() == 1 ? new CounterRangeAllocator(0, 0) : begun();
@@ -57,7 +57,7 @@ public final class CounterRangeReserver {
     public void onIdentityRaised() {
         waiting.clear();
         counterRange = begun();
-        board.bar(WriteBlock.COUNTER_RANGE, true);
+        publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, true);
         extend();
     }
 
@@ -90,7 +90,7 @@ public final class CounterRangeReserver {
         }
         counterRange.onPersisted(wanted);
         onDurable.run();
-        board.bar(WriteBlock.COUNTER_RANGE, false);
+        publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, false);
         while (!waiting.isEmpty()) {
             Granted granted = counterRange.take(RANGE);
             if (granted == null) {

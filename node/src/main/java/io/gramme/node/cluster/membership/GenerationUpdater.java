@@ -60,7 +60,7 @@ final class GenerationUpdater {
             return;
         }
         raising = true;
-        parts.board().bar(WriteBlock.RESTORED, true);
+        parts.publisher().setWriteBlock(WriteBlock.RESTORED, true);
         parts.events().alarm(why);
         try {
             parts.identity().change(was -> was.raised(known.boot, known.generation, known.votesAfter), this::onDurable);

@@ -80,7 +80,7 @@ public final class Membership {
     public record Parts(
             LocalIdentity identity,
             MemberHandshakePolicy judge,
-            ClusterViewPublisher board,
+            ClusterViewPublisher publisher,
             ClusterEvents events,
             CellWriter remembered) {}
 
@@ -108,7 +108,7 @@ public final class Membership {
     public Membership(Ports ports, Parts parts) {
         this.ports = ports;
         this.announced = new AnnouncedState(
-                parts.identity(), parts.board(), new AnnouncedLogPosition(ports.opened(), ports.synced()));
+                parts.identity(), parts.publisher(), new AnnouncedLogPosition(ports.opened(), ports.synced()));
         this.parts = parts;
         this.health = new StallDetector(ports.view(), ports.watched(), this::onHealth);
         this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
@@ -121,11 +121,11 @@ public final class Membership {
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
         ports.transport()
                 .onOtherCluster(new OtherClusterMonitor(
-                        ports.view(), parts.board().controlViews(), parts.board()::otherClusters));
+                        ports.view(), parts.publisher().controlViews(), parts.publisher()::otherClusters));
         parts.judge().knows(this);
-        parts.board().livenessFrom(this::liveness);
-        parts.board().membersFrom(this::member, driver::hearsNobody, parts.events());
-        parts.board().onBars(this::tellMeta);
+        parts.publisher().livenessFrom(this::liveness);
+        parts.publisher().membersFrom(this::member, driver::hearsNobody, parts.events());
+        parts.publisher().onWriteBlocks(this::tellMeta);
     }
 
     /** Sets the listener. Call before starting. */
@@ -153,18 +153,18 @@ public final class Membership {
                 marks());
         Randomness chance = ports.randomness().fork("gossip");
         Gossip machine = new Gossip(joining.config(), self, joining.secrets(), chance::nextInt);
-        parts.board().ring(first.ring());
+        parts.publisher().ring(first.ring());
         List<io.gramme.gossip.Address> seeds =
                 joining.seeds().stream().map(GossipConversions::gossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
         tellRing();
         JoinNotices.tell(parts.events(), first.ring(), self(), profile());
         if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
-            parts.board().bar(WriteBlock.UNANSWERED, false);
+            parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         } else {
             ports.view()
                     .timers()
-                    .schedule(UNANSWERED_MILLIS, () -> parts.board().bar(WriteBlock.UNANSWERED, false));
+                    .schedule(UNANSWERED_MILLIS, () -> parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false));
         }
         memory.begin(now());
         reconnection.start();
@@ -175,7 +175,7 @@ public final class Membership {
     public void onRing(KnownRing newer) {
         known = newer;
         peers.ring(newer.ring());
-        parts.board().ring(newer.ring());
+        parts.publisher().ring(newer.ring());
         if (driver.machine() != null) {
             tellRing();
             if (announced.onRing(newer, now())) {
@@ -226,7 +226,7 @@ public final class Membership {
     public void onCondition(Condition condition, boolean holds) {
         if (announced.set(condition, holds)) {
             tellMeta();
-            parts.board().publish();
+            parts.publisher().publish();
         }
     }
 
@@ -436,7 +436,7 @@ public final class Membership {
         }
         if (after.state() == MemberState.ALIVE) {
             announced.onMemberAlive(now());
-            parts.board().bar(WriteBlock.UNANSWERED, false);
+            parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         }
         regions.onMember(after);
         peers.heard(
@@ -448,7 +448,7 @@ public final class Membership {
                 ports.transport().restarted(idOf(after), after.process().bootCounter());
             }
         }
-        parts.board().publish();
+        parts.publisher().publish();
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
             listener.onRingHeard(
@@ -461,7 +461,7 @@ public final class Membership {
     private void onForgotten(MemberView last) {
         peers.forget(idOf(last));
         regions.forget(idOf(last));
-        parts.board().publish();
+        parts.publisher().publish();
         KnownRing ring = known;
         boolean left = ring != null && ring.ring().members().hasDeparted(GossipConversions.ring(last.node()));
         parts.events()

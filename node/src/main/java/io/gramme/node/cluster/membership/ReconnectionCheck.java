@@ -28,7 +28,7 @@ public final class ReconnectionCheck {
 
     private final ClusterViewPublisher.Ports ports;
     private final NodeTransport transport;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final ClusterEvents events;
     private final Set<NodeId> outbound = new HashSet<>();
     private final Set<NodeId> inbound = new HashSet<>();
@@ -39,7 +39,7 @@ public final class ReconnectionCheck {
     ReconnectionCheck(Membership.Ports ports, Membership.Parts parts, boolean restarted) {
         this.ports = ports.view();
         this.transport = ports.transport();
-        this.board = parts.board();
+        this.publisher = parts.publisher();
         this.events = parts.events();
         this.finished = !restarted;
         transport.onPeerConnected(peer -> {
@@ -70,7 +70,7 @@ public final class ReconnectionCheck {
     }
 
     private List<String> missing() {
-        ClusterView view = board.current();
+        ClusterView view = publisher.current();
         return candidates(view).stream()
                 .filter(member -> outbound.contains(member.id())
                         ? !inbound.contains(member.id())
@@ -98,7 +98,7 @@ public final class ReconnectionCheck {
             giveUp();
             return;
         }
-        for (Member member : candidates(board.current())) {
+        for (Member member : candidates(publisher.current())) {
             if (!outbound.contains(member.id())) {
                 transport.shard(0).request(member.id(), new TcpPing(0), 2 * PING_MILLIS, outcome -> {
                     if (outcome instanceof TcpPong || outcome instanceof Failure.Refused) {

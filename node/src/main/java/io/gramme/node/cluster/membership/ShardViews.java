@@ -13,15 +13,15 @@ final class ShardViews implements ClusterViews {
     /** The minimum interval between failure reports for one peer. */
     private static final long QUIET_MILLIS = 200;
 
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final List<Listener> listeners = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
     private ClusterView current;
     /** The last epoch for which a delta was forwarded. Avoids duplicates when many requests get the same refusal. */
     private Epoch offered = Epoch.NONE;
 
-    ShardViews(ClusterViewPublisher board, ClusterView first) {
-        this.board = board;
+    ShardViews(ClusterViewPublisher publisher, ClusterView first) {
+        this.publisher = publisher;
         this.current = first;
     }
 
@@ -44,7 +44,7 @@ final class ShardViews implements ClusterViews {
     @Override
     public void wantRing(Epoch epoch, NodeId from) {
         if (current.epoch().compareTo(epoch) < 0) {
-            board.onRingWanted(epoch, from);
+            publisher.onRingWanted(epoch, from);
         }
     }
 
@@ -54,7 +54,7 @@ final class ShardViews implements ClusterViews {
             wantRing(epoch, from);
         } else if (current.epoch().compareTo(epoch) < 0 && !epoch.equals(offered)) {
             offered = epoch;
-            board.onRingOffered(epoch, delta, from);
+            publisher.onRingOffered(epoch, delta, from);
         }
     }
 
@@ -63,18 +63,18 @@ final class ShardViews implements ClusterViews {
     public void peerOutcome(NodeId peer, boolean arrived) {
         if (arrived) {
             if (failedAtMillis.remove(peer) != null) {
-                board.onPeerOutcome(peer, true);
+                publisher.onPeerOutcome(peer, true);
             }
             return;
         }
-        long now = board.nowMillis();
+        long now = publisher.nowMillis();
         Long told = failedAtMillis.get(peer);
         if (told == null && failedAtMillis.size() >= Member.MAX_INDICES) {
             return;
         }
         if (told == null || now - told >= QUIET_MILLIS) {
             failedAtMillis.put(peer, now);
-            board.onPeerOutcome(peer, false);
+            publisher.onPeerOutcome(peer, false);
         }
     }
 }

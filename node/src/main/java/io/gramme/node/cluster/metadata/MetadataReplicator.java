@@ -66,7 +66,7 @@ public final class MetadataReplicator {
             Timers timers,
             Randomness randomness,
             ClusterEvents events,
-            ClusterViewPublisher board) {}
+            ClusterViewPublisher publisher) {}
 
     /**
      * The messages and callbacks that replicate one map.
@@ -90,7 +90,7 @@ public final class MetadataReplicator {
         this.ports = ports;
         map.onEdit(this::onMap);
         map.spreadBy(this::toAll);
-        ports.board().controlViews().onChange(this::onView);
+        ports.publisher().controlViews().onChange(this::onView);
         ports.control().handle(kind.push(), this::onPush);
     }
 

@@ -1,16 +1,15 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership.RingHolder;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
-import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.Change;
 import io.gramme.ring.change.Recovery;

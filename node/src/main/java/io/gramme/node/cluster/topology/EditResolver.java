@@ -1,10 +1,9 @@
 package io.gramme.node.cluster.topology;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.cluster.membership.JoinCandidates;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Refusal;
-import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import io.gramme.ring.plan.JoiningNode;

@@ -26,13 +26,14 @@ public final class RingProposer {
     private final RingStore keeper;
     private final RingRegister register;
     private final Membership membership;
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
 
-    public RingProposer(RingStore keeper, RingRegister register, Membership membership, ClusterViewPublisher board) {
+    public RingProposer(
+            RingStore keeper, RingRegister register, Membership membership, ClusterViewPublisher publisher) {
         this.keeper = keeper;
         this.register = register;
         this.membership = membership;
-        this.board = board;
+        this.publisher = publisher;
     }
 
     @Nullable
@@ -56,7 +57,7 @@ public final class RingProposer {
 
     /** Returns the members that are dead, or restored and not named by a later ring version. */
     public Set<Integer> unreliable(Ring ring) {
-        ClusterView view = board.current();
+        ClusterView view = publisher.current();
         Set<Integer> dead = new TreeSet<>();
         for (Member member : ring.members().all()) {
             boolean other = member.index() != view.selfIndex();
@@ -73,7 +74,7 @@ public final class RingProposer {
         if (!ring.regions().isSeveral()) {
             return false;
         }
-        ClusterView view = board.current();
+        ClusterView view = publisher.current();
         List<Integer> voters = ring.group().nodes();
         long present = voters.stream()
                 .filter(node -> ring.isLocal(node) || view.peer(node).liveness() == Liveness.ALIVE)
@@ -83,7 +84,7 @@ public final class RingProposer {
 
     /** Returns the members that are not gone and report a condition, including this node. */
     Set<Integer> reporting(Condition condition) {
-        ClusterView view = board.current();
+        ClusterView view = publisher.current();
         Ring ring = view.ring();
         return ring == null
                 ? Set.of()

@@ -8,7 +8,6 @@ import io.gramme.node.cluster.membership.RingDeltas;
 import io.gramme.ring.ClusterId;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
-import io.gramme.ring.Regions;
 import io.gramme.ring.Ring;
 import io.gramme.ring.codec.Decoded;
 import io.gramme.ring.codec.DeltaCodec;

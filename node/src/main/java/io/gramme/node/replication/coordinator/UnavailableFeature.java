@@ -24,7 +24,10 @@ public final class UnavailableFeature {
     public static RequestFailure strongKeys(Ring ring) {
         String enable = "gramme cluster enable strong";
         return ring.level().allows(FeatureLevel.STRONG_KEYS)
-                ? failure(Reason.STRONG_DISABLED, "strong keys and locks are not enabled in this cluster; run " + enable, ring)
+                ? failure(
+                        Reason.STRONG_DISABLED,
+                        "strong keys and locks are not enabled in this cluster; run " + enable,
+                        ring)
                 : needsUpgrade("strong keys and locks", FeatureLevel.STRONG_KEYS, " and " + enable, ring);
     }
 

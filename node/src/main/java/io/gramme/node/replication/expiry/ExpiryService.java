@@ -1,6 +1,5 @@
 package io.gramme.node.replication.expiry;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.metrics.PurgeMetrics;
@@ -10,6 +9,7 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;

@@ -1,13 +1,13 @@
 package io.gramme.node.replication.feed;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
 import io.gramme.ring.Ring;
 import java.util.LinkedHashSet;

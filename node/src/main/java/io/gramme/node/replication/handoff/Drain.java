@@ -46,7 +46,7 @@ public final class Drain {
      */
     public record Ports(
             Tasks tasks,
-            ClusterViewPublisher board,
+            ClusterViewPublisher publisher,
             Timers timers,
             Supplier<List<HintTarget>> hints,
             Consumer<Boolean> clients) {}
@@ -89,7 +89,7 @@ public final class Drain {
     }
 
     private ClusterView view() {
-        return ports.board().current();
+        return ports.publisher().current();
     }
 
     private String name() {
@@ -101,7 +101,7 @@ public final class Drain {
 
     private void turnAway(boolean clients) {
         drained = clients;
-        ports.board().bar(WriteBlock.DRAINING, clients);
+        ports.publisher().setWriteBlock(WriteBlock.DRAINING, clients);
         Timer running = notice;
         if (running != null) {
             running.cancel();

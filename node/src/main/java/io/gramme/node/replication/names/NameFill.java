@@ -1,11 +1,11 @@
 package io.gramme.node.replication.names;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.store.storage.Names;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 

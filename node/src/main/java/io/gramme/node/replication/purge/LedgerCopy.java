@@ -1,9 +1,9 @@
 package io.gramme.node.replication.purge;
 
-import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.transport.TransferMessage.Item;
 import io.gramme.node.cluster.transport.TransferMessage.Page;
 import io.gramme.node.cluster.transport.TransferMessage.PageKind;
@@ -13,7 +13,6 @@ import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,8 @@
 package io.gramme.node.replication.purge;
 
-import java.util.function.Predicate;
-import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.PurgeMessage.HoldingsRequest;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
@@ -24,6 +23,7 @@ import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,7 +130,8 @@ public final class PurgePeers {
 
     /** Returns the replica that serves a request, or {@code null} if the request was rejected. */
     private @Nullable PurgeReplica admit(int partition, Epoch epoch, boolean ownersOnly, Responder responder) {
-        Predicate<Ring> ownership = ring -> !ownersOnly || (PurgeScope.isSettled(ring, partition) && isOwner(partition));
+        Predicate<Ring> ownership =
+                ring -> !ownersOnly || (PurgeScope.isSettled(ring, partition) && isOwner(partition));
         return guard.admit(replica, partition, epoch, responder, ownership);
     }
 

@@ -159,7 +159,7 @@ final class MemberPoll {
 
     /** Sends the epoch barrier to the shards. Transfers for newer ring versions wait. */
     void updateBarrier() {
-        ClusterView view = ports.board().current();
+        ClusterView view = ports.publisher().current();
         Ring ring = view.ring();
         if (ring == null) {
             return;

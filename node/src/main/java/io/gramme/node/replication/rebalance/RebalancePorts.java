@@ -21,6 +21,6 @@ public record RebalancePorts(
         Timers timers,
         Transport transport,
         Membership membership,
-        ClusterViewPublisher board,
+        ClusterViewPublisher publisher,
         List<SerialExecutor> loops,
         LongSupplier freeBytes) {}

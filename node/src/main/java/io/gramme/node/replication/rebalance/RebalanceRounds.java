@@ -42,7 +42,7 @@ final class RebalanceRounds {
             return;
         }
         start();
-        ClusterView view = ports.board().current();
+        ClusterView view = ports.publisher().current();
         Ring ring = view.ring();
         if (ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;

@@ -80,8 +80,8 @@ public final class Rebalancer {
         this.shards = new LocalShards(ports);
         this.poll = new MemberPoll(ports, shards);
         this.meter = new TransferMeter(ports.clock(), ports.loops().size());
-        RingProposer rings =
-                new RingProposer(parts.rings().keeper(), parts.rings().register(), ports.membership(), ports.board());
+        RingProposer rings = new RingProposer(
+                parts.rings().keeper(), parts.rings().register(), ports.membership(), ports.publisher());
         this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
         SizeSurvey survey = new SizeSurvey(ports, shards, poll);
         this.plans = new PlanService(
@@ -142,7 +142,7 @@ public final class Rebalancer {
 
     /** Returns the current transfers to and from this node. */
     public Transfers transfers() {
-        return meter.transfers(ports.board().current().ring());
+        return meter.transfers(ports.publisher().current().ring());
     }
 
     /** Returns the service through which operators change the ring. */

@@ -33,7 +33,7 @@ final class SizeSurvey {
     }
 
     private void askRoom(Consumer<Map<Integer, Long>> onRoom) {
-        ClusterView view = ports.board().current();
+        ClusterView view = ports.publisher().current();
         Map<Integer, Long> freeBytes = new TreeMap<>();
         freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
         Ring ring = view.ring();

@@ -1,9 +1,8 @@
 package io.gramme.node.replication.rebalance;
 
+import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.PurgeHorizonReply;
-import io.gramme.node.base.runtime.Invariants;
-import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.TransferMessage;
@@ -26,12 +25,10 @@ import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.HeaderFound;
 import io.gramme.node.store.tree.PartitionTree;
-import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -88,9 +85,11 @@ final class TransferServer {
         PartitionTree tree = open.trees().tree(request.partition());
         byte[] sums = NOTHING;
         if (request.isForPurgeHorizon()) {
-            sums = PurgeHorizonReply.encode(open.horizons().of(request.partition()), open.votes().test(request.partition()));
+            sums = PurgeHorizonReply.encode(
+                    open.horizons().of(request.partition()), open.votes().test(request.partition()));
         } else if (tree != null && request.branch() < tree.fanOut()) {
-            sums = (request.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(request.branch())).encode();
+            sums = (request.branch() == TreeSumsRequest.BRANCHES ? tree.branches() : tree.leaves(request.branch()))
+                    .encode();
         }
         responder.reply(new TreeSums(ports.boot(), roles.missed(request.partition()), sums));
     }
@@ -165,7 +164,9 @@ final class TransferServer {
     /** Estimates the size of a page of records: a full page, unless the partition is smaller. */
     private static long bytesAhead(TransferStore open, TransferPageRequest request) {
         PartitionTree tree = open.trees().tree(request.partition());
-        return tree == null ? request.maxBytes() : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
+        return tree == null
+                ? request.maxBytes()
+                : Math.min(request.maxBytes(), SMALL_RECORD_BYTES * (1 + tree.count()));
     }
 
     /** Responds with a page and returns the size of its records. */

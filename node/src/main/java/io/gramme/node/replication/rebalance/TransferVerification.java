@@ -20,7 +20,6 @@ import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
@@ -288,8 +287,9 @@ final class TransferVerification {
 
     private void conclude() {
         Proof clean = proof;
-        Result result =
-                newVersions > 0 || truncated || clean == null ? new Repaired(!truncated, votes) : new Clean(clean, votes);
+        Result result = newVersions > 0 || truncated || clean == null
+                ? new Repaired(!truncated, votes)
+                : new Clean(clean, votes);
         Ring ring = ports.views().current().ring();
         if (ring == null || !ring.hasStrongKeys()) {
             end(result);

@@ -1,14 +1,13 @@
 package io.gramme.node.replication.region;
 
-import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.Outcome;
+import io.gramme.node.cluster.transport.PurgeHorizonReply;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSums;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;

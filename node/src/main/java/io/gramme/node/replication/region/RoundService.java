@@ -1,15 +1,13 @@
 package io.gramme.node.replication.region;
 
-import java.util.function.Predicate;
-import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.Keyed;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeavesRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.TreeNodes;
-import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
@@ -26,15 +24,14 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordOutline;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Space;
-import io.gramme.node.store.tree.Sums;
 import io.gramme.ring.Member;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +134,8 @@ final class RoundService {
     private static void onCompare(PartitionContents contents, AntiEntropyRequest question, Responder responder) {
         try {
             if (question instanceof LeavesRequest ask && contents.hasLeaves(ask.leaves())) {
-                responder.reply(new TreeNodes(contents.leaves(ask.partition(), ask.leaves()).encode()));
+                responder.reply(new TreeNodes(
+                        contents.leaves(ask.partition(), ask.leaves()).encode()));
             } else if (question instanceof LeafKeysRequest ask && contents.hasLeaves(ask.leaves())) {
                 responder.reply(contents.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
             } else {

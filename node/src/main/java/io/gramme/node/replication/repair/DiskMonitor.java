@@ -11,12 +11,12 @@ import io.gramme.node.store.storage.log.DiskSpaceState;
  * writes; that happens when space is reserved. Confined to the control loop.
  */
 public final class DiskMonitor {
-    private final ClusterViewPublisher board;
+    private final ClusterViewPublisher publisher;
     private final ClusterEvents events;
     private boolean full;
 
-    public DiskMonitor(ClusterViewPublisher board, ClusterEvents events) {
-        this.board = board;
+    public DiskMonitor(ClusterViewPublisher publisher, ClusterEvents events) {
+        this.publisher = publisher;
         this.events = events;
     }
 
@@ -27,7 +27,7 @@ public final class DiskMonitor {
     }
 
     void onRoom(DiskSpaceState room) {
-        board.bar(WriteBlock.STORE, room.isFull());
+        publisher.setWriteBlock(WriteBlock.STORE, room.isFull());
         if (room.isFull()) {
             events.alarm("this node's disk is full: " + room.text() + "; "
                     + (room.level() == DiskSpaceState.Level.NONE

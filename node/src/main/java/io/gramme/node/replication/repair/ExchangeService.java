@@ -1,9 +1,7 @@
 package io.gramme.node.replication.repair;
 
-import java.util.function.Predicate;
-import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
-import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.EpochGuard;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.AntiEntropyRequest;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.CompareRoot;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.LeafKeysRequest;
@@ -17,11 +15,11 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
 import io.gramme.node.store.tree.Sums;
-import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.Arrays;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +50,11 @@ final class ExchangeService {
 
     ExchangeService(ExchangePorts ports, OwnRounds own) {
         this.ports = ports;
-        this.guard = new EpochGuard(ports.views(), Refusal.Reason.MALFORMED, Refusal.Reason.NOT_READY, partition -> mayCompare.test(partition));
+        this.guard = new EpochGuard(
+                ports.views(),
+                Refusal.Reason.MALFORMED,
+                Refusal.Reason.NOT_READY,
+                partition -> mayCompare.test(partition));
         this.own = own;
     }
 
@@ -110,7 +112,8 @@ final class ExchangeService {
         answer(
                 request,
                 responder,
-                held -> new TreeNodes(held.leaves(request.partition(), request.leaves()).encode()));
+                held -> new TreeNodes(
+                        held.leaves(request.partition(), request.leaves()).encode()));
     }
 
     private void onKeys(LeafKeysRequest request, Responder responder) {
@@ -118,7 +121,10 @@ final class ExchangeService {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
-        answer(request, responder, held -> held.keys(request.partition(), request.leaves(), request.resumes(), request.after()));
+        answer(
+                request,
+                responder,
+                held -> held.keys(request.partition(), request.leaves(), request.resumes(), request.after()));
     }
 
     private void onRecords(RecordsRequest request, Responder responder) {
@@ -127,7 +133,10 @@ final class ExchangeService {
             now.prefetcher()
                     .whenAllCached(
                             () -> now.keysAhead(request.partition(), request.keyHashes()),
-                            () -> answer(request, responder, held -> held.records(request.partition(), request.keyHashes())));
+                            () -> answer(
+                                    request,
+                                    responder,
+                                    held -> held.records(request.partition(), request.keyHashes())));
         }
     }
 

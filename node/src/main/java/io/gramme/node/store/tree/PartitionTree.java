@@ -1,7 +1,6 @@
 package io.gramme.node.store.tree;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * The Merkle tree of one partition replica. It has two levels below the root: {@code fanOut} branches with

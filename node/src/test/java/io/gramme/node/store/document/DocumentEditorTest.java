@@ -16,7 +16,6 @@ import io.gramme.node.store.document.DocumentEditor.Edit;
 import io.gramme.node.store.document.DocumentEditor.Obstacle;
 import io.gramme.node.store.document.DocumentEditor.Refused;
 import io.gramme.node.store.document.Patch.Format;
-import io.gramme.ring.FeatureLevel;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

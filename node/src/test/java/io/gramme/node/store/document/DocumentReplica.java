@@ -124,7 +124,8 @@ final class DocumentReplica {
     Result apply(Edit edit, boolean afterReadOfAll) {
         StoredRecord base = new StoredRecord(stored.marker(), record());
         Marker marker = new Coordination(identity, actorNumbers).markerFor(base, CausalContext.EMPTY);
-        DocumentEditor editor = new DocumentEditor(base.record(), marker.actor(), time.millis, time.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
+        DocumentEditor editor = new DocumentEditor(
+                base.record(), marker.actor(), time.millis, time.featureLevel >= FeatureLevel.PATCH_CONTEXTS);
         lastStamp = time.stamp(skewMillis, editor.stampFloor());
         Result result = editor.apply(edit, lastStamp);
         if (editor.hasChanged()) {

@@ -7,15 +7,13 @@ import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.ring.FeatureLevel;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EntryCountsTest {
     private static KeyRecord incremented(long actor, long millis, PatchTag tag) throws InvalidPatchException {
         Patch patch = Patch.parse(Patch.Format.OPERATIONS, ValueBytes.of("{\"inc\":{\"\":1}}"));
-        DocumentEditor editor =
-                new DocumentEditor(KeyRecord.empty(SiblingsMode.KEEP), actor, millis, true);
+        DocumentEditor editor = new DocumentEditor(KeyRecord.empty(SiblingsMode.KEEP), actor, millis, true);
         editor.apply(new DocumentEditor.Edit(patch, null, tag, 0, 1_000), HybridClock.of(millis));
         return editor.record();
     }

@@ -13,7 +13,6 @@ import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.document.DocumentEditor.Obstacle;
 import io.gramme.node.store.document.DocumentEditor.Repeated;
 import io.gramme.node.store.document.Patch.Format;
-import io.gramme.ring.FeatureLevel;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

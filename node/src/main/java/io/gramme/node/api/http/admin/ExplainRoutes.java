@@ -1,7 +1,5 @@
 package io.gramme.node.api.http.admin;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -19,6 +17,7 @@ import io.gramme.node.replication.coordinator.Explanation.Role;
 import io.gramme.node.replication.coordinator.KeyReplicaState;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Copy;
 import io.gramme.node.replication.coordinator.KeyReplicaState.Version;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.store.causality.Actor;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.SiblingTag;
@@ -26,6 +25,7 @@ import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.VersionVector;
 import io.gramme.node.store.document.EntryCounts;
 import io.gramme.node.store.storage.Space;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Instant;

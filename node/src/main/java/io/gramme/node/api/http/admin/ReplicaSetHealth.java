@@ -2,7 +2,6 @@ package io.gramme.node.api.http.admin;
 
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Region;
-import io.gramme.ring.Regions;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;

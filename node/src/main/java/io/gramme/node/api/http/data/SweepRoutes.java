@@ -1,7 +1,5 @@
 package io.gramme.node.api.http.data;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Access;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -19,8 +17,10 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.SweepResult;
 import io.gramme.node.replication.coordinator.SweepResult.Step;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.Sweep;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
 import java.util.HashSet;

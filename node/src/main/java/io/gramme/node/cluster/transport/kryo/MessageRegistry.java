@@ -171,7 +171,8 @@ public final class MessageRegistry {
             new Entry<>(177, Explained.class, AdminWire::writeExplained, AdminWire::readExplained),
             new Entry<>(178, Scan.class, AdminWire::writeScan, AdminWire::readScan),
             new Entry<>(179, Scanned.class, AdminWire::writeScanned, AdminWire::readScanned),
-            new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames).fromLevel(COLLECTIONS),
+            new Entry<>(180, ScanNames.class, AdminWire::writeScanNames, AdminWire::readScanNames)
+                    .fromLevel(COLLECTIONS),
             new Entry<>(128, CompareRoot.class, AntiEntropyWire::writeRoot, AntiEntropyWire::readRoot),
             new Entry<>(129, LeavesRequest.class, AntiEntropyWire::writeLeaves, AntiEntropyWire::readLeaves),
             new Entry<>(130, TreeNodes.class, AntiEntropyWire::writeNodes, AntiEntropyWire::readNodes),
@@ -203,7 +204,8 @@ public final class MessageRegistry {
             new Entry<>(299, RegionCopy.class, RelayWire::writeCopy, RelayWire::readCopy).fromLevel(REGIONS),
             new Entry<>(304, RoundMessage.RoundCompare.class, RoundWire::writeCompare, RoundWire::readCompare)
                     .fromLevel(REGIONS),
-            new Entry<>(305, RoundMessage.RoundOffer.class, RoundWire::writeOffer, RoundWire::readOffer).fromLevel(REGIONS),
+            new Entry<>(305, RoundMessage.RoundOffer.class, RoundWire::writeOffer, RoundWire::readOffer)
+                    .fromLevel(REGIONS),
             new Entry<>(306, RoundMessage.RoundRecords.class, RoundWire::writeRecords, RoundWire::readRecords)
                     .fromLevel(REGIONS),
             new Entry<>(307, RoundMessage.RoundEnd.class, RoundWire::writeEnd, RoundWire::readEnd).fromLevel(REGIONS),
@@ -211,15 +213,21 @@ public final class MessageRegistry {
             new Entry<>(309, RoundMessage.MarkDue.class, RoundWire::writeDue, RoundWire::readDue).fromLevel(REGIONS),
             new Entry<>(310, RoundMessage.LagRequest.class, RoundWire::writeRequest, RoundWire::readRequest)
                     .fromLevel(REGIONS),
-            new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport).fromLevel(REGIONS),
+            new Entry<>(311, RoundMessage.LagReport.class, RoundWire::writeReport, RoundWire::readReport)
+                    .fromLevel(REGIONS),
             new Entry<>(320, ListAtHome.class, StrongWire::writeList, StrongWire::readList).fromLevel(STRONG_KEYS),
-            new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover).fromLevel(STRONG_KEYS),
-            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver).fromLevel(STRONG_KEYS),
-            new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest).fromLevel(CHANGE_FEEDS),
+            new Entry<>(321, TakeoverRequest.class, StrongWire::writeTakeover, StrongWire::readTakeover)
+                    .fromLevel(STRONG_KEYS),
+            new Entry<>(322, TakenOver.class, StrongWire::writeTakenOver, StrongWire::readTakenOver)
+                    .fromLevel(STRONG_KEYS),
+            new Entry<>(288, NoticeRequest.class, FeedWire::writeRequest, FeedWire::readRequest)
+                    .fromLevel(CHANGE_FEEDS),
             new Entry<>(289, Notices.class, FeedWire::writeNotices, FeedWire::readNotices).fromLevel(CHANGE_FEEDS),
-            new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest).fromLevel(CHANGE_FEEDS),
+            new Entry<>(290, HeldRequest.class, FeedWire::writeHeldRequest, FeedWire::readHeldRequest)
+                    .fromLevel(CHANGE_FEEDS),
             new Entry<>(291, Held.class, FeedWire::writeHeld, FeedWire::readHeld).fromLevel(CHANGE_FEEDS),
-            new Entry<>(292, DurableRead.class, FeedWire::writeDurableRead, FeedWire::readDurableRead).fromLevel(CHANGE_FEEDS));
+            new Entry<>(292, DurableRead.class, FeedWire::writeDurableRead, FeedWire::readDurableRead)
+                    .fromLevel(CHANGE_FEEDS));
 
     private static final Map<Class<?>, Integer> LEVELS =
             ENTRIES.stream().collect(Collectors.toMap(Entry::type, Entry::level));

@@ -1,7 +1,5 @@
 package io.gramme.node.replication.coordinator.list;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListPosition.Order;
@@ -14,11 +12,13 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
 import io.gramme.node.replication.coordinator.range.ScanQuorum;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.storage.NameRange;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
 import java.util.ArrayDeque;

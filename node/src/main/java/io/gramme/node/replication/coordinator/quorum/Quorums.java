@@ -77,7 +77,8 @@ public final class Quorums {
      */
     public static ConsistencyLevel relayedWrite(
             NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        return writeLevel(new Named(asked.count(), asked.owners()), bucket, settings, route).withAnOwner();
+        return writeLevel(new Named(asked.count(), asked.owners()), bucket, settings, route)
+                .withAnOwner();
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */

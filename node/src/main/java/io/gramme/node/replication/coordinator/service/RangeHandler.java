@@ -1,16 +1,16 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.Listed;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.range.RangeOperation;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
 import io.gramme.node.replication.coordinator.range.RangeResult;
 import io.gramme.node.store.storage.NameRange;
+import io.gramme.ring.FeatureLevel;
 import java.util.function.Consumer;
 
 /** Coordinates range queries of collections. Any node can do so. Confined to the shard's event loop. */

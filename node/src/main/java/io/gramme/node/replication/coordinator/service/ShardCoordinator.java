@@ -1,7 +1,5 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.transport.AdminMessage.Scan;
@@ -20,6 +18,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.ServingCheck;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.list.BucketListing;
 import io.gramme.node.replication.coordinator.list.OtherShards;
@@ -42,6 +41,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.Gateway;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaTrust;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.util.HashMap;

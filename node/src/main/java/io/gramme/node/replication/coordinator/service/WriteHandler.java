@@ -1,7 +1,5 @@
 package io.gramme.node.replication.coordinator.service;
 
-import io.gramme.node.replication.coordinator.UnavailableFeature;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Result;
 import io.gramme.node.base.requests.Phases;
 import io.gramme.node.base.requests.SlowRequest;
@@ -17,6 +15,7 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.ServingCheck;
+import io.gramme.node.replication.coordinator.UnavailableFeature;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
@@ -30,6 +29,7 @@ import io.gramme.node.replication.coordinator.write.ForwardedCodec;
 import io.gramme.node.replication.coordinator.write.LocalWrites;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;

@@ -1,7 +1,5 @@
 package io.gramme.node.replication.coordinator.write;
 
-import org.jspecify.annotations.Nullable;
-import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.base.runtime.Gather;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
@@ -17,6 +15,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Cause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Epoch;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a document is read from all its owners, and reads those of other regions. Only owners coordinate
@@ -105,7 +105,8 @@ final class FullReads {
     }
 
     private void readInBackground(ShardStore store, Route route, Key key) {
-        Completed result = new Completed(store, route.epoch(), shard.ports.clock().wallMillis());
+        Completed result =
+                new Completed(store, route.epoch(), shard.ports.clock().wallMillis());
         inFlight.add(key);
         readAcrossRegions(store, route, key, BUDGET_MILLIS, complete -> {
             inFlight.remove(key);

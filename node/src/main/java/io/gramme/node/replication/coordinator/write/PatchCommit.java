@@ -1,22 +1,15 @@
 package io.gramme.node.replication.coordinator.write;
 
-import io.gramme.ring.FeatureLevel;
 import io.gramme.node.base.metrics.DocumentMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
-import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
-import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
-import io.gramme.node.replication.coordinator.quorum.QuorumResult;
-import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
-import io.gramme.node.replication.coordinator.read.ReadCore;
-import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -32,13 +25,10 @@ import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.WriteOutcome;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.Documents;
-import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.ring.Key;
+import io.gramme.ring.FeatureLevel;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,11 +2,9 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.Mutation;
-import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
-import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.Shard;

@@ -104,8 +104,8 @@ final class Replication implements RequestTimer.Timed {
         Subject version = new ClientVersion(
                 write, stored.record(), fresh.write().dot(), fresh.write().context());
         Replication replication = new Replication(version, level, round);
-        replication.wire =
-                round.copy.store(fresh.room(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
+        replication.wire = round.copy.store(
+                fresh.room(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
         replication.send();
     }
 
@@ -171,7 +171,8 @@ final class Replication implements RequestTimer.Timed {
     /** Starts timing the local write, from its append to the end of its fsync. */
     private Phases.PendingReplicaRequest startTimingLocalWrite() {
         PreferenceList preferences = round.route.preferences();
-        return startTiming(preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
+        return startTiming(
+                preferences.selfIsOwner() ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, preferences.self());
     }
 
     private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {

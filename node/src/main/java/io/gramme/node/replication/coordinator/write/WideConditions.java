@@ -97,7 +97,8 @@ final class WideConditions {
             write.onResult().accept(closed);
         } else if (shard.store() != write.store() || !sameRole || !shard.mayIssueDots(now)) {
             String detail = "this node cannot coordinate the write now";
-            write.onResult().accept(Failures.refused(RequestFailure.Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, now));
+            write.onResult()
+                    .accept(Failures.refused(RequestFailure.Reason.OVERLOADED, detail, RETRY_AFTER_MILLIS, now));
         } else {
             local.coordinate(write.after(read.merged()), now);
         }

@@ -3,26 +3,17 @@ package io.gramme.node.replication.coordinator.write;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.replication.coordinator.Outcome;
-import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
-import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
-import io.gramme.node.replication.coordinator.quorum.QuorumResult;
-import io.gramme.node.replication.coordinator.quorum.Quorums;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
-import io.gramme.node.replication.coordinator.read.ReadCore;
-import io.gramme.node.replication.coordinator.read.ReadOperation;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
-import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
-import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

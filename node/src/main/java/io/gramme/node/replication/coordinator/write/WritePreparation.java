@@ -51,7 +51,8 @@ record WritePreparation(ClientWrite write, Route route) {
     private void read(ConsistencyLevel level, ReadCore.Options options, long millis, Consumer<QuorumRead> onRead) {
         ReadCore.Options all = options.including(write.elsewhere());
         int budget = (int) Math.max(1, millis);
-        ReadOperation.Query query = new ReadOperation.Query(write.key(), level, all, budget, write.request().phases());
+        ReadOperation.Query query = new ReadOperation.Query(
+                write.key(), level, all, budget, write.request().phases());
         new ReadOperation(write.shard(), route, query, onRead).start();
     }
 
@@ -71,7 +72,9 @@ record WritePreparation(ClientWrite write, Route route) {
         if (read == null) {
             return local != null ? local : StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
         }
-        return local == null || (local.record().context().isEmpty() && local.record().siblings().isEmpty())
+        return local == null
+                        || (local.record().context().isEmpty()
+                                && local.record().siblings().isEmpty())
                 ? StoredRecord.unmarked(read)
                 : local.receive(read, write.store().records().identity());
     }
