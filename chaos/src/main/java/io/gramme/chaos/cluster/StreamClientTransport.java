@@ -1,8 +1,6 @@
 package io.gramme.chaos.cluster;
 
 import io.gramme.common.stream.Frame;
-import io.gramme.common.stream.FrameReader;
-import io.gramme.common.stream.FrameWriter;
 import io.gramme.node.api.http.exchange.RequestIds;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Randomness;
@@ -20,11 +18,8 @@ import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -45,7 +40,7 @@ public final class StreamClientTransport implements ClientTransport {
     private final Cluster cluster;
     private final SimLoop time;
     private final Randomness random;
-    private final Map<Integer, Connection> connections = new HashMap<>();
+    private final Map<Integer, StreamConnection> connections = new HashMap<>();
     private final Map<RequestId, String> names = new HashMap<>();
     private final Map<Key, String> strongEtags = new HashMap<>();
     private final ClientTransport direct;
@@ -143,14 +138,14 @@ public final class StreamClientTransport implements ClientTransport {
         StrongStreamRequest sent = new StrongStreamRequest(
                 request, id == null ? null : names.get(id), watches ? strongEtags.get(request.key()) : null);
         Call<StrongResult> call = new Call<>(cluster.machine(machine).name(), time, sent.budgetMillis());
-        send(machine, new Open(sent::frame, call, (response, observed) -> {
+        send(machine, sent::frame, call, (response, observed) -> {
             StrongResult result = sent.resultOf(response, observed);
             if (result instanceof StrongResult.Read read && read.value() != null) {
                 strongEtags.put(request.key(), read.view().etag());
             }
             call.end(result);
             then.accept(result);
-        }));
+        });
         return call;
     }
 
@@ -159,102 +154,40 @@ public final class StreamClientTransport implements ClientTransport {
         EncodedContexts contexts = Invariants.present(tokens, "the request was encoded with them");
         send(
                 machine,
-                new Open(
-                        ask::frame,
-                        call,
-                        (response, observed) -> then.accept(
-                                ask.judged(response, observed, contexts),
-                                observed == null ? node.wallMillis() : observed.wallMillis())));
+                ask::frame,
+                call,
+                (response, observed) -> then.accept(
+                        ask.judged(response, observed, contexts),
+                        observed == null ? node.wallMillis() : observed.wallMillis()));
     }
 
-    private void send(int machine, Open request) {
+    private void send(
+            int machine,
+            IntFunction<Frame.Request> frame,
+            Call<?> call,
+            BiConsumer<Frame.Response, StreamService.@Nullable ObservedRequest> onResponse) {
         RunningNode node = cluster.node(machine);
-        Connection connection = connections.get(machine);
-        if (connection == null || connection.node != node || connection.ended) {
+        StreamConnection connection = connections.get(machine);
+        if (connection == null || !connection.isOpenTo(node)) {
             if (connection != null) {
                 connection.onEnd();
             }
-            connection = new Connection(node);
+            connection = new StreamConnection(time, node, random.fork(node.machine() + connections.size()));
             connections.put(machine, connection);
         }
-        connection.send(request);
+        StreamConnection.Pending request = new StreamConnection.Pending(
+                frame,
+                (response, observed) -> {
+                    onAnswer.run();
+                    onResponse.accept(response, observed);
+                },
+                () -> {
+                    call.lose();
+                    onLost.run();
+                });
+        connection.send(request, random.nextInt(CANCEL_EVERY) == 0);
         if (random.nextInt(CUT_EVERY) == 0) {
-            time.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection.link::cut);
-        }
-    }
-
-    private record Open(
-            IntFunction<Frame.Request> frame,
-            Call<?> call,
-            BiConsumer<Frame.Response, StreamService.@Nullable ObservedRequest> onResponse) {}
-
-    /** The client's end of one stream. */
-    private final class Connection implements StreamLink.Client {
-        private final RunningNode node;
-        private final StreamLink link;
-        private final FrameReader in = new FrameReader(1 << 30);
-        private final TreeMap<Integer, Open> open = new TreeMap<>();
-        private int lastId;
-        private boolean ended;
-
-        Connection(RunningNode node) {
-            this.node = node;
-            this.link =
-                    new StreamLink(time, node.loops().get(0), random.fork(node.machine() + connections.size()), this);
-            link.open(port -> node.streams().open(port));
-        }
-
-        void send(Open request) {
-            int id = ++lastId;
-            open.put(id, request);
-            FrameWriter out = new FrameWriter();
-            out.write(request.frame.apply(id));
-            if (random.nextInt(CANCEL_EVERY) == 0) {
-                out.write(new Frame.Cancel(id));
-                lose(id);
-            }
-            link.ask(out.take());
-        }
-
-        private void lose(int id) {
-            Open lost = open.remove(id);
-            if (lost != null) {
-                lost.call.lose();
-                onLost.run();
-            }
-        }
-
-        @Override
-        public void onBytes(byte[] bytes) {
-            in.feed(bytes, bytes.length);
-            for (Frame frame = in.next(); frame != null; frame = in.next()) {
-                if (frame instanceof Frame.Response answer) {
-                    onAnswer(answer);
-                } else if (frame instanceof Frame.Ping ping) {
-                    FrameWriter out = new FrameWriter();
-                    out.write(new Frame.Pong(ping.id()));
-                    link.ask(out.take());
-                } else {
-                    Invariants.check(!(frame instanceof Frame.Malformed), "a node sent a malformed frame: %s", frame);
-                }
-            }
-        }
-
-        private void onAnswer(Frame.Response answer) {
-            Open asked = open.remove(answer.id());
-            StreamService.ObservedRequest heard =
-                    node.streams().heard(String.valueOf(answer.fields().get("gramme-request-id")));
-            if (asked != null) {
-                onAnswer.run();
-                asked.onResponse.accept(answer, heard);
-            }
-        }
-
-        @Override
-        public void onEnd() {
-            ended = true;
-            List<Integer> left = new ArrayList<>(open.keySet());
-            left.forEach(this::lose);
+            time.schedule(random.nextInt(CUT_WITHIN_NANOS), "stream", connection::cut);
         }
     }
 }

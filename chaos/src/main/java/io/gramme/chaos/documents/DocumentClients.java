@@ -103,18 +103,26 @@ public final class DocumentClients {
 
     /** Whether a node has the setting of the merge bucket. */
     public static boolean knowsBucket(RunningNode node) {
-        return node.node().bucketViews(0).settings(BUCKET_BYTES).siblings() == BucketSettings.Siblings.MERGE;
+        return hasMergeBucket(node, BUCKET);
     }
 
-    /** Creates the merge bucket on a node. */
-    public static void createBucket(RunningNode node) {
+    public static boolean hasMergeBucket(RunningNode node, String bucket) {
+        byte[] name = bucket.getBytes(StandardCharsets.UTF_8);
+        return node.node().bucketViews(0).settings(name).siblings() == BucketSettings.Siblings.MERGE;
+    }
+
+    /** Sets {@code siblings: merge} on a node, unless the bucket already has a value. */
+    public static void createMergeBucket(RunningNode node, String bucket) {
         BucketSettings merge =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
         node.node()
                 .control()
                 .execute(() -> node.node()
                         .bucketEditor(0)
-                        .change(BUCKET_BYTES, before -> before.siblings() == null ? merge : before, edited -> {}));
+                        .change(
+                                bucket.getBytes(StandardCharsets.UTF_8),
+                                before -> before.siblings() == null ? merge : before,
+                                edited -> {}));
     }
 
     /** The keys that were used, in the order of their first use. */

@@ -5,14 +5,23 @@ import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.ring.Key;
+import java.util.function.Predicate;
 
 /** Passes every replicated plain record to the oracle, once regardless of the number of recipients. */
 public final class RecordTap implements MessageTap {
     private final Oracle oracle;
+    private final Predicate<Key> ignored;
     private byte[] last = {};
 
     public RecordTap(Oracle oracle) {
+        this(oracle, key -> false);
+    }
+
+    /** @param ignored selects the keys that have another oracle */
+    public RecordTap(Oracle oracle, Predicate<Key> ignored) {
         this.oracle = oracle;
+        this.ignored = ignored;
     }
 
     @Override
@@ -20,7 +29,8 @@ public final class RecordTap implements MessageTap {
     public void onMessage(String machine, Message message) {
         if (!(message instanceof ReplicaWrite write)
                 || write.record() == last
-                || write.key().isStrong()) {
+                || write.key().isStrong()
+                || ignored.test(write.key())) {
             return;
         }
         last = write.record();

@@ -26,6 +26,7 @@ public enum Aspect {
     LOCKS(CoverageEvent.LOCK_GRANTED),
     FEEDS(CoverageEvent.FEED_COMPARED),
     STREAMS(CoverageEvent.STREAM_ANSWERED),
+    SDK(CoverageEvent.SDK_CART_CHECKED),
     BUCKET_SETTINGS(CoverageEvent.SETTING_CHANGED, CoverageEvent.SETTING_PENDING),
     PURGES(CoverageEvent.PURGE_COMPLETED),
     FORGOTTEN_PURGES(CoverageEvent.LEDGER_FORGOTTEN),

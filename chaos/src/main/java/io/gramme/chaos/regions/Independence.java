@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.Replicas;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sdk.SdkClients;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage;
@@ -140,7 +141,8 @@ final class Independence {
                 || (request instanceof ReplicaMessage.ReplicaRead read
                         && !read.key().isStrong()
                         && !(read.mode() == ReplicaMessage.ReadMode.FULL && polled.contains(read.partition()))
-                        && !DocumentClients.isDocument(read.key()));
+                        && !DocumentClients.isDocument(read.key())
+                        && !SdkClients.isCounter(read.key()));
         if (local) {
             findings.problem("a " + request.getClass().getSimpleName() + " went from region " + from + " to " + to);
         }

@@ -81,7 +81,7 @@ final class DocumentTraffic {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
             if (node.serves() && ring != null && ring.level().number() >= DOCUMENTS_LEVEL) {
-                DocumentClients.createBucket(node);
+                DocumentClients.createMergeBucket(node, DocumentClients.BUCKET);
                 return true;
             }
         }

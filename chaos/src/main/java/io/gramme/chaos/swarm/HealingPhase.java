@@ -33,6 +33,7 @@ final class HealingPhase {
         run.workload.stopWalks();
         run.documents.stop();
         run.feeds.calm();
+        run.sdk.heal();
 
         run.faults.heal(plan.crippled());
         run.regions.onHealed();
@@ -41,6 +42,7 @@ final class HealingPhase {
         }
         cluster.run(Duration.ofMillis(Cluster.BUDGET_MILLIS + 500L));
         run.calls.check();
+        run.sdk.awaitCalls();
         settleRing();
     }
 

@@ -11,6 +11,7 @@ import io.gramme.chaos.oracle.RecordTap;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.regions.Findings;
 import io.gramme.chaos.regions.RegionOracles;
+import io.gramme.chaos.sdk.SdkClients;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.strong.StrongClients;
 import io.gramme.node.app.NodeMetrics;
@@ -33,6 +34,7 @@ final class RunContext {
     final StrongTraffic strong;
     final DocumentTraffic documents;
     final FeedConsumers feeds;
+    final SdkClients sdk;
     final OpenCalls calls;
     final RegionOracles regionOracles;
     final RegionOperator regions;
@@ -72,6 +74,8 @@ final class RunContext {
         this.documents = new DocumentTraffic(
                 cluster, plan, reaches, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients());
+        this.sdk = new SdkClients(
+                cluster, new SdkClients.Conditions(plan.hasStrongKeys(), plan.hasOneTime()), oracle::problem, watch);
         this.regionOracles = new RegionOracles(
                 cluster,
                 reaches,
@@ -79,7 +83,7 @@ final class RunContext {
                 new Findings(oracle::problem, watch::count));
         this.regions = new RegionOperator(
                 cluster, plan, new RegionOperator.Parties(faults, operators, strong, regionOracles, watch));
-        this.cluster.tap(watch.tap(documents.tap(new RecordTap(oracle)), cluster));
+        this.cluster.tap(watch.tap(documents.tap(new RecordTap(oracle, SdkClients::owns)), cluster));
     }
 
     /** The machine that stays dead while the others heal, or -1. */

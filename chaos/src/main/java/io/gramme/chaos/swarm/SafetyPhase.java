@@ -3,6 +3,7 @@ package io.gramme.chaos.swarm;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.Geography;
 import io.gramme.chaos.oracle.Oracle;
+import io.gramme.node.base.runtime.Randomness;
 import io.gramme.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
 final class SafetyPhase {
     private static final Duration START = Duration.ofSeconds(30);
     private static final int CHECK_EVERY = 8;
+    private static final int SDK_EVERY = 4;
 
     private final RunContext run;
     private final SwarmPlan plan;
@@ -51,6 +53,7 @@ final class SafetyPhase {
         run.documents.begin();
         long origin = run.loop.nowNanos();
         int done = 0;
+        boolean usesSdk = plan.usesSdk();
         run.strong.begin();
         for (Step step : plan.steps()) {
             if (!oracle.isContent()) {
@@ -64,6 +67,10 @@ final class SafetyPhase {
             run.simulation.trace().note("step", step.action().name(), step.number());
             onFault(step);
             apply(step);
+            Randomness random = step.randomness().fork("sdk");
+            if (usesSdk && random.nextInt(SDK_EVERY) == 0) {
+                run.sdk.turn(random);
+            }
             if (++done % CHECK_EVERY == 0) {
                 run.rings.look();
                 run.collections.look();

@@ -155,6 +155,17 @@ public record SwarmPlan(
         return purges() && !losesNodes && draw < (forgetsPurges() ? 4 : 1);
     }
 
+    /** Whether applications use the SDK beside the other clients. Their oracles allow for no loss of acknowledged data. */
+    boolean usesSdk() {
+        boolean keepsData = !losesData()
+                && !isLazy()
+                && crippled < 0
+                && steps.stream()
+                        .noneMatch(
+                                step -> step.action() == Action.REGION_LOSS || step.action() == Action.REGION_REMOVAL);
+        return keepsData && new SeededRandomness(seed).fork("sdk").nextInt(5) < 2;
+    }
+
     /** Whether the plan includes bit rot. */
     boolean rots() {
         return steps.stream().anyMatch(step -> step.action() == Action.BIT_FLIP);

@@ -54,6 +54,7 @@ final class SwarmRun {
         when(oneStaysDead, healing::revive);
         when(oneStaysDead, convergence::converge);
         then(this::checkStrongKeys);
+        then(run.sdk::audit);
         then(convergence::restDocuments);
         run.feeds.stop();
         then(run.settings::check);

@@ -1,0 +1,141 @@
+package io.gramme.chaos.cluster;
+
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.client.transport.Wire;
+import io.gramme.client.transport.WireException;
+import io.gramme.common.stream.Fields;
+import io.gramme.common.stream.Frame;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.base.runtime.sim.SimClock;
+import io.gramme.node.base.runtime.sim.SimLoop;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SDK's network and clock in a simulation. Requests reach the nodes' routes over client streams. As behind a bad
+ * proxy, some arrive after their retries, some fail although they are delivered later, and some lose their response.
+ */
+public final class SdkWire implements Wire {
+    private static final int FAULT_EVERY = 16;
+    private static final int LONGEST_DELAY_MILLIS = 2_500;
+
+    private final Cluster cluster;
+    private final SimLoop loop;
+    private final Randomness random;
+    private final Map<String, StreamConnection> connections = new HashMap<>();
+    private boolean reliable;
+    private boolean closed;
+
+    public SdkWire(Cluster cluster, Randomness random) {
+        this.cluster = cluster;
+        this.loop = cluster.simulation().loop();
+        this.random = random;
+    }
+
+    /** Ends the faults of this network. Returns the time for which delayed requests may still arrive. */
+    public Duration heal() {
+        reliable = true;
+        return Duration.ofMillis(LONGEST_DELAY_MILLIS);
+    }
+
+    @Override
+    public CompletableFuture<RawAnswer> send(URI address, RawRequest request, Duration timeout) {
+        CompletableFuture<RawAnswer> response = new CompletableFuture<>();
+        if (listening(address) == null) {
+            after(Duration.ZERO, () -> fail(response, "connection refused", false, false));
+            return response;
+        }
+        Runnable cancelTimeout = after(timeout, () -> fail(response, "timed out", true, true));
+        response.whenComplete((answer, failure) -> cancelTimeout.run());
+        Duration delay = Duration.ofMillis(1 + random.nextInt(LONGEST_DELAY_MILLIS));
+        switch (reliable ? -1 : random.nextInt(FAULT_EVERY)) {
+            case 0 -> after(delay, () -> deliver(address, request, response));
+            case 1 -> {
+                after(Duration.ZERO, () -> fail(response, "connection reset", true, false));
+                after(delay, () -> deliver(address, request, response));
+            }
+            case 2 -> deliver(address, request, new CompletableFuture<>());
+            default -> deliver(address, request, response);
+        }
+        return response;
+    }
+
+    private @Nullable RunningNode listening(URI address) {
+        return cluster.running().stream()
+                .filter(node -> node.machine().equals(address.getHost()) && node.ring() != null)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void deliver(URI address, RawRequest request, CompletableFuture<RawAnswer> response) {
+        RunningNode node = listening(address);
+        if (node == null) {
+            return;
+        }
+        StreamConnection connection = connections.get(node.machine());
+        if (connection == null || !connection.isOpenTo(node)) {
+            connection = new StreamConnection(loop, node, random.fork("stream " + random.nextLong()));
+            connections.put(node.machine(), connection);
+        }
+        Fields fields = new Fields();
+        new TreeMap<>(request.headers()).forEach((name, value) -> fields.add(name.toLowerCase(Locale.ROOT), value));
+        connection.send(
+                new StreamConnection.Pending(
+                        id -> new Frame.Request(id, request.method(), request.target(), fields, request.body()),
+                        (frame, observed) -> response.complete(answer(frame)),
+                        () -> fail(response, "connection closed", true, false)),
+                false);
+    }
+
+    private static RawAnswer answer(Frame.Response frame) {
+        Map<String, String> headers = new HashMap<>();
+        frame.fields().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
+        return new RawAnswer(frame.status(), headers, frame.body());
+    }
+
+    private static void fail(CompletableFuture<RawAnswer> response, String message, boolean sent, boolean timeout) {
+        response.completeExceptionally(new WireException(message, sent, timeout));
+    }
+
+    @Override
+    public Runnable after(Duration delay, Runnable task) {
+        return loop.schedule(delay.toNanos(), "sdk", () -> {
+            if (!closed) {
+                task.run();
+            }
+        })::cancel;
+    }
+
+    @Override
+    public long nanos() {
+        return loop.nowNanos();
+    }
+
+    @Override
+    public long wallMillis() {
+        return SimClock.START_MILLIS + loop.nowNanos() / 1_000_000;
+    }
+
+    @Override
+    public double random() {
+        return random.nextDouble();
+    }
+
+    @Override
+    public String newId() {
+        return Long.toHexString(random.nextLong()) + Long.toHexString(random.nextLong());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        new TreeMap<>(connections).values().forEach(StreamConnection::cut);
+    }
+}

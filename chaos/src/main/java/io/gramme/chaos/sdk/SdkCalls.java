@@ -1,0 +1,61 @@
+package io.gramme.chaos.sdk;
+
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.client.GrammeException;
+import io.gramme.client.InvalidRequestException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/** Tracks the calls in flight, and reports the exceptions that a future would otherwise swallow. */
+final class SdkCalls {
+    private final Consumer<String> problems;
+    private final CoverageCollector coverage;
+    private int inFlight;
+
+    SdkCalls(Consumer<String> problems, CoverageCollector coverage) {
+        this.problems = problems;
+        this.coverage = coverage;
+    }
+
+    <T> void track(CompletableFuture<T> call, Consumer<T> onResult, Consumer<GrammeException> onFailure) {
+        inFlight++;
+        call.handle((result, fault) -> {
+                    inFlight--;
+                    Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
+                    if (cause == null) {
+                        onResult.accept(result);
+                    } else if (cause instanceof GrammeException failure
+                            && (!(cause instanceof InvalidRequestException) || precedesSetup(failure))) {
+                        onFailure.accept(failure);
+                    } else {
+                        problem("a valid call failed with " + cause);
+                    }
+                    return null;
+                })
+                .exceptionally(broken -> {
+                    problem("the check of a result failed with " + broken);
+                    return null;
+                });
+    }
+
+    /** The applications start before every node knows of the upgrade, of strong keys and of the merge bucket. */
+    private static boolean precedesSetup(GrammeException failure) {
+        return Set.of("older-members", "strong-disabled", "wrong-type")
+                .contains(failure.failure().type());
+    }
+
+    boolean isIdle() {
+        return inFlight == 0;
+    }
+
+    void count(CoverageEvent event) {
+        coverage.count(event);
+    }
+
+    void problem(String text) {
+        problems.accept("SDK: " + text);
+    }
+}

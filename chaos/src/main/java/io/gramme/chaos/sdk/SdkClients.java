@@ -1,0 +1,141 @@
+package io.gramme.chaos.sdk;
+
+import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.SdkWire;
+import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.reach.CoverageCollector;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.client.Batch;
+import io.gramme.client.GrammeClient;
+import io.gramme.client.SimulatedClients;
+import io.gramme.node.base.runtime.Randomness;
+import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Runs the applications on two clients of the SDK, which may be in different regions. */
+public final class SdkClients {
+    /** The bucket of the plain and strong keys. */
+    static final String BUCKET = "sdk";
+    /** The merge bucket. */
+    static final String COUNTERS = "sdk-counters";
+
+    private static final int CLIENTS = 2;
+    private static final int DATA_PORT = 7070;
+    private static final Duration AUDIT = Duration.ofMinutes(2);
+    private static final Duration AUDIT_PAUSE = Duration.ofMillis(500);
+
+    private final Cluster cluster;
+    private final SdkCalls calls;
+    private final List<SdkWire> wires = new ArrayList<>();
+    private final List<GrammeClient> clients = new ArrayList<>();
+    private final List<Application> applications = new ArrayList<>();
+    private final boolean counts;
+    private Duration stragglers = Duration.ZERO;
+
+    /**
+     * The applications that a run can check.
+     *
+     * @param strongKeys whether the operators enable strong keys
+     * @param counters whether the clocks agree, so that receipts last for as long as the SDK retries
+     */
+    public record Conditions(boolean strongKeys, boolean counters) {}
+
+    public SdkClients(Cluster cluster, Conditions conditions, Consumer<String> problems, CoverageCollector coverage) {
+        this.cluster = cluster;
+        this.calls = new SdkCalls(problems, coverage);
+        this.counts = conditions.counters;
+        applications.add(new SharedCart(calls));
+        if (conditions.counters) {
+            applications.add(new ViewCounts(calls));
+        }
+        if (conditions.strongKeys) {
+            applications.add(new UniqueNames(calls, cluster.simulation().loop()::nowNanos));
+        }
+    }
+
+    /** Whether a key belongs to these applications, and not to the other oracles. */
+    public static boolean owns(Key key) {
+        return isCounter(key) || BUCKET.equals(new String(key.bucket(), StandardCharsets.UTF_8));
+    }
+
+    public static boolean isCounter(Key key) {
+        return COUNTERS.equals(new String(key.bucket(), StandardCharsets.UTF_8));
+    }
+
+    /** Begins one call, or a batch of several. */
+    public void turn(Randomness random) {
+        while (clients.size() < CLIENTS) {
+            connect(random.fork("client " + clients.size()));
+        }
+        if (counts) {
+            cluster.running().stream()
+                    .filter(node -> node.serves() && !DocumentClients.hasMergeBucket(node, COUNTERS))
+                    .limit(1)
+                    .forEach(node -> DocumentClients.createMergeBucket(node, COUNTERS));
+        }
+        GrammeClient client = clients.get(random.nextInt(CLIENTS));
+        Batch batch = random.nextInt(4) == 0 ? client.batch() : null;
+        for (int left = batch == null ? 1 : 1 + random.nextInt(4); left > 0; left--) {
+            applications.get(random.nextInt(applications.size())).turn(client, batch, random);
+        }
+        if (batch != null) {
+            calls.track(batch.send(), sent -> calls.count(CoverageEvent.SDK_BATCH_SENT), failure -> {});
+        }
+    }
+
+    private void connect(Randomness random) {
+        int members = cluster.shape().nodes();
+        String region = cluster.shape().geography().regionOf(random.nextInt(members));
+        GrammeClient.Builder builder =
+                GrammeClient.builder().attemptTimeout(Duration.ofMillis(random.nextInt(2) == 0 ? 50 : 1_000));
+        for (int machine = 0; machine < members; machine++) {
+            if (cluster.shape().geography().regionOf(machine).equals(region)) {
+                builder.endpoint("http://" + cluster.machine(machine).name() + ":" + DATA_PORT);
+            }
+        }
+        SdkWire wire = new SdkWire(cluster, random.fork("wire"));
+        wires.add(wire);
+        clients.add(SimulatedClients.build(builder, wire));
+    }
+
+    /** Ends the faults of the clients' network. */
+    public void heal() {
+        wires.forEach(wire -> stragglers = wire.heal());
+    }
+
+    /** Waits until no call or delayed request is in flight. */
+    public void awaitCalls() {
+        if (!clients.isEmpty()) {
+            cluster.run(stragglers);
+        }
+        if (!cluster.runUntil(AUDIT, calls::isIdle)) {
+            calls.problem("calls are still in flight " + AUDIT + " after healing");
+        }
+    }
+
+    /** Checks the applications' data in a converged cluster, and closes the clients. */
+    public void audit() {
+        if (!clients.isEmpty()) {
+            applications.forEach(this::audit);
+            clients.forEach(GrammeClient::close);
+        }
+    }
+
+    private void audit(Application application) {
+        List<Boolean> completed = new ArrayList<>();
+        for (long left = AUDIT.dividedBy(AUDIT_PAUSE); left > 0 && !completed.contains(true); left--) {
+            application.audit(clients.get(0), completed::add);
+            cluster.runUntil(AUDIT, calls::isIdle);
+            if (!completed.contains(true)) {
+                cluster.run(AUDIT_PAUSE);
+            }
+        }
+        if (!completed.contains(true)) {
+            calls.problem("the audit of " + application.getClass().getSimpleName() + " did not complete");
+        }
+    }
+}
