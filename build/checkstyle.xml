@@ -17,7 +17,7 @@
   </module>
   <module name="RegexpSingleline">
     <property name="id" value="glossary"/>
-    <property name="format" value="\b(stand-ins?|newcomers?|anew|nobody|somebody|everybody|whoever|under way|stood still)\b"/>
+    <property name="format" value="\b(stand-ins?|newcomers?|anew|nobody|somebody|everybody|whoever|under way|stood still)\b(?!\()"/>
     <property name="ignoreCase" value="true"/>
     <property name="message" value="Name the actor or use the standard term; see docs/reference/glossary.md."/>
     <property name="fileExtensions" value="java"/>

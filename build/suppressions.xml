@@ -4,6 +4,4 @@
 <suppressions>
   <!-- It implements Spring's CacheManager, and users search for that name. -->
   <suppress files="GrammeCacheManager\.java" checks="RegexpOnFilename"/>
-  <!-- Tests use arbitrary words as keys and values, and the comments of many do not follow the glossary yet. -->
-  <suppress files="[\\/]src[\\/]test[\\/]" id="glossary"/>
 </suppressions>

@@ -71,14 +71,14 @@ final class ArchiveTraining implements Runnable {
 
     /** Runs a read over TLS, to load the TLS classes. */
     private static void overTls() throws IOException {
-        CertificateAuthority authority = CertificateAuthority.make("Training", 1, Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create("Training", 1, Instant.now());
         IssuedCertificate node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 1);
         Path file = Files.createTempFile("gramme-training", ".pem");
         try {
             PrivateFiles.write(file, Pem.text(node.certificate()) + Pem.text(node.key()));
             ServerSocketFactory sockets =
                     ClientTls.USUAL.showing(file, file).context().getServerSocketFactory();
-            PrivateFiles.write(file, Pem.text(authority.own().certificate()));
+            PrivateFiles.write(file, Pem.text(authority.root().certificate()));
             try (ServerSocket listener = sockets.createServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
                 run("get", "b/k", "-e", "https://" + served(listener), "--ca", file.toString());
             }
@@ -101,7 +101,7 @@ final class ArchiveTraining implements Runnable {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         List<String> all = new ArrayList<>(Arrays.asList(words));
         CliContext tool = new CliContext(nowhere, nowhere);
-        CommandLine line = Gramme.ready(Commands.forArguments(tool, words), tool);
+        CommandLine line = Gramme.configure(Commands.forArguments(tool, words), tool);
         line.setOut(new PrintWriter(nowhere, false, StandardCharsets.UTF_8));
         line.execute(all.toArray(String[]::new));
     }

@@ -49,11 +49,11 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
         String unmatched = unmatched(wrong);
         boolean hasCommands = !command.getSubcommands().isEmpty();
         if (unmatched.startsWith("-")) {
-            sayUnknownOption(unmatched, command, err);
+            printUnknownOption(unmatched, command, err);
         } else if (!unmatched.isEmpty() && hasCommands) {
-            sayUnknownCommand(unmatched, command, err);
+            printUnknownCommand(unmatched, command, err);
         } else if (hasCommands && wrong.getClass().equals(ParameterException.class)) {
-            sayMissingCommand(command, err);
+            printMissingCommand(command, err);
         } else {
             err.println("gramme: " + wrong.getMessage());
             err.println("next: " + command.getCommandSpec().qualifiedName() + " --help");
@@ -70,31 +70,35 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
                 : "";
     }
 
-    private static void sayUnknownOption(String word, CommandLine command, PrintWriter err) {
+    private static void printUnknownOption(String word, CommandLine command, PrintWriter err) {
         String typed = word.split("=", 2)[0];
         String name = command.getCommandSpec().qualifiedName();
         err.println("gramme: unknown option '" + typed + "' for " + name);
-        List<String> meant = new ArrayList<>();
+        List<String> suggestions = new ArrayList<>();
         for (PositionalParamSpec parameter : command.getCommandSpec().positionalParameters()) {
             if (parameter.paramLabel().endsWith("=VALUE")) {
-                meant.add(typed.replaceFirst("^-+", "") + "=VALUE");
+                suggestions.add(typed.replaceFirst("^-+", "") + "=VALUE");
             }
         }
-        if (meant.isEmpty()) {
+        if (suggestions.isEmpty()) {
             List<String> names = command.getCommandSpec().optionsMap().keySet().stream()
                     .filter(option -> option.startsWith("--"))
                     .toList();
-            meant.addAll(Suggestions.closest(typed, names));
+            suggestions.addAll(Suggestions.closest(typed, names));
         }
-        err.println(meant.isEmpty() ? "next: " + name + " --help" : "did you mean: " + String.join(", ", meant));
-        if (meant.isEmpty() && !command.getCommandSpec().positionalParameters().isEmpty()) {
+        err.println(
+                suggestions.isEmpty()
+                        ? "next: " + name + " --help"
+                        : "did you mean: " + String.join(", ", suggestions));
+        if (suggestions.isEmpty()
+                && !command.getCommandSpec().positionalParameters().isEmpty()) {
             err.println("to pass it as an argument, put -- before it: " + name + " ... -- " + typed
                     + (typed.equals(word) ? "" : "=..."));
         }
     }
 
     /** Lists the subcommands of a group that was invoked without one. Omits the global options. */
-    private static void sayMissingCommand(CommandLine parent, PrintWriter err) {
+    private static void printMissingCommand(CommandLine parent, PrintWriter err) {
         String name = parent.getCommandSpec().qualifiedName();
         err.println("gramme: a command is missing after '" + name + "':");
         int width = 0;
@@ -113,17 +117,17 @@ final class CliErrorHandler implements CommandLine.IParameterExceptionHandler, C
         err.println("next: " + name + " --help");
     }
 
-    private static void sayUnknownCommand(String word, CommandLine parent, PrintWriter err) {
+    private static void printUnknownCommand(String word, CommandLine parent, PrintWriter err) {
         String before = parent.getCommandSpec().qualifiedName();
         List<String> names = parent.getSubcommands().entrySet().stream()
                 .filter(one -> !one.getValue().getCommandSpec().usageMessage().hidden())
                 .map(Map.Entry::getKey)
                 .toList();
         err.println("gramme: unknown command '" + before + " " + word + "'");
-        List<String> meant = Suggestions.closest(word, names);
+        List<String> suggestions = Suggestions.closest(word, names);
         err.println(
-                meant.isEmpty()
+                suggestions.isEmpty()
                         ? "next: " + before + " --help"
-                        : "did you mean: " + before + " " + String.join(", " + before + " ", meant));
+                        : "did you mean: " + before + " " + String.join(", " + before + " ", suggestions));
     }
 }

@@ -94,7 +94,7 @@ final class Commands {
             "archive-training");
 
     /** The global options that take a value. */
-    private static final Set<String> VALUED = Set.of(
+    private static final Set<String> OPTIONS_WITH_VALUE = Set.of(
             "-e",
             "--endpoints",
             "--admin",
@@ -167,8 +167,8 @@ final class Commands {
 
     /** Builds the command that the arguments name, or the whole tree if they name none. */
     static CommandLine forArguments(CliContext tool, String... arguments) {
-        String wanted = firstWord(arguments);
-        return tree(tool, NAMES.contains(wanted) ? List.of(wanted) : NAMES);
+        String requested = commandName(arguments);
+        return tree(tool, NAMES.contains(requested) ? List.of(requested) : NAMES);
     }
 
     private static CommandLine tree(CliContext tool, List<String> names) {
@@ -178,12 +178,12 @@ final class Commands {
     }
 
     /** The first word that is neither an option nor an option's value. */
-    private static String firstWord(String... arguments) {
+    private static String commandName(String... arguments) {
         for (int i = 0; i < arguments.length; i++) {
             if (!arguments[i].startsWith("-")) {
                 return arguments[i];
             }
-            i += VALUED.contains(arguments[i]) ? 1 : 0;
+            i += OPTIONS_WITH_VALUE.contains(arguments[i]) ? 1 : 0;
         }
         return "";
     }

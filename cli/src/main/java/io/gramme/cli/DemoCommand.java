@@ -75,7 +75,7 @@ final class DemoCommand implements Callable<Integer> {
         console.warn("the demo failed: " + failed.getMessage());
         for (LocalNode node : cluster.nodes()) {
             console.error("--- last lines of " + node.log());
-            node.folder().lastLines(LOG_LINES).forEach(console::error);
+            node.managedDirectory().lastLines(LOG_LINES).forEach(console::error);
         }
         console.next("the data and logs are kept in " + cluster.directory());
     }

@@ -19,8 +19,8 @@ public final class Gramme {
 
     private static int run(CliContext tool, String... arguments) {
         try {
-            String[] words = meant(ArgumentBytes.words(arguments));
-            return ready(Commands.forArguments(tool, words), tool).execute(words);
+            String[] args = rewriteHelp(ArgumentBytes.decodeArguments(arguments));
+            return configure(Commands.forArguments(tool, args), tool).execute(args);
         } catch (CommandFailure unreadable) {
             tool.console().fail(unreadable);
             return unreadable.exitCode();
@@ -28,22 +28,22 @@ public final class Gramme {
     }
 
     /** Rewrites {@code gramme help get} as {@code gramme get --help}. */
-    static String[] meant(String... words) {
-        if (words.length == 0 || !words[0].equals("help")) {
-            return words;
+    static String[] rewriteHelp(String... args) {
+        if (args.length == 0 || !args[0].equals("help")) {
+            return args;
         }
-        String[] asked = Arrays.copyOfRange(words, 1, words.length + 1);
-        asked[asked.length - 1] = "--help";
-        return asked;
+        String[] rewritten = Arrays.copyOfRange(args, 1, args.length + 1);
+        rewritten[rewritten.length - 1] = "--help";
+        return rewritten;
     }
 
     /** Builds and configures the whole command tree. */
     public static CommandLine commandLine(CliContext tool) {
-        return ready(Commands.all(tool), tool);
+        return configure(Commands.all(tool), tool);
     }
 
     /** Adds the help footer, parser settings and error handlers to a command tree. */
-    static CommandLine ready(CommandLine line, CliContext tool) {
+    static CommandLine configure(CommandLine line, CliContext tool) {
         line.getCommandSpec()
                 .usageMessage()
                 .footer(

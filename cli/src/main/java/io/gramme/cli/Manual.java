@@ -229,7 +229,7 @@ final class Manual {
             return spec.usageMessage().customSynopsis()[0];
         }
         StringBuilder text = new StringBuilder(spec.qualifiedName());
-        own(spec, spec.parent() != null)
+        ownOptions(spec, spec.parent() != null)
                 .forEach(option -> text.append(isRequired(option) ? " " : " [")
                         .append(named(option))
                         .append(isRequired(option) ? "" : "]"));
@@ -244,7 +244,7 @@ final class Manual {
         return option.required() && option.group() == null;
     }
 
-    private static List<OptionSpec> own(CommandSpec spec, boolean withoutInherited) {
+    private static List<OptionSpec> ownOptions(CommandSpec spec, boolean withoutInherited) {
         return spec.options().stream()
                 .filter(option -> !option.hidden() && !(withoutInherited && isCommon(option)))
                 .toList();
@@ -261,7 +261,7 @@ final class Manual {
     }
 
     private static List<String[]> options(CommandSpec spec, boolean withoutInherited) {
-        return own(spec, withoutInherited).stream()
+        return ownOptions(spec, withoutInherited).stream()
                 .map(option -> new String[] {
                     String.join(", ", option.names()) + (option.arity().max() > 0 ? " " + option.paramLabel() : ""),
                     String.join(" ", plain(option.description()))

@@ -20,31 +20,31 @@ import java.util.function.Supplier;
  * 400 ms, so the result may be incomplete, and it is empty if no node responds.
  */
 final class NameCompletions {
-    private static final Duration PATIENCE = Duration.ofMillis(400);
-    private static final int MOST = 50;
+    private static final Duration TIMEOUT = Duration.ofMillis(400);
+    private static final int MAX_NAMES = 50;
 
     private final Supplier<TargetCluster> target;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** @param target supplies the cluster's addresses when they are first needed */
     NameCompletions(Supplier<TargetCluster> target) {
-        this(target, PATIENCE);
+        this(target, TIMEOUT);
     }
 
-    /** @param patience how long to wait for a response */
-    NameCompletions(Supplier<TargetCluster> target, Duration patience) {
+    /** @param timeout how long to wait for a response */
+    NameCompletions(Supplier<TargetCluster> target, Duration timeout) {
         this.target = target;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Completes {@code bucket/key}. Before the slash, completes bucket names. */
-    List<String> keys(String begun) {
-        int slash = begun.indexOf('/');
+    List<String> keys(String prefix) {
+        int slash = prefix.indexOf('/');
         if (slash < 0) {
             return buckets().stream().map(bucket -> bucket + "/").toList();
         }
-        String bucket = begun.substring(0, slash);
-        String list = "/v1/kv/" + KeyName.escaped(bucket) + firstPage(begun.substring(slash + 1));
+        String bucket = prefix.substring(0, slash);
+        String list = "/v1/kv/" + KeyName.escaped(bucket) + firstPage(prefix.substring(slash + 1));
         List<String> names = new ArrayList<>();
         // Plain keys get a list of their own: one collection can fill a page, and older nodes reject items=true.
         for (String path : List.of(list, list + "&items=true")) {
@@ -56,9 +56,9 @@ final class NameCompletions {
     }
 
     /** Completes a sort key of a collection. */
-    List<String> sortKeys(KeyName collection, String begun) {
+    List<String> sortKeys(KeyName collection, String prefix) {
         List<String> names = new ArrayList<>();
-        asked("/v1/items/" + collection.path() + firstPage(begun).add("values", false))
+        asked("/v1/items/" + collection.path() + firstPage(prefix).add("values", false))
                 .path("items")
                 .forEach(item -> names.add(item.path("sort").asText()));
         return plain(names);
@@ -67,8 +67,8 @@ final class NameCompletions {
     private QueryStringBuilder firstPage(String prefix) {
         return new QueryStringBuilder()
                 .add("prefix", prefix)
-                .add("limit", MOST)
-                .add("timeout", patience.toMillis() + "ms");
+                .add("limit", MAX_NAMES)
+                .add("timeout", timeout.toMillis() + "ms");
     }
 
     /** The buckets that have settings. Other buckets cannot be enumerated. */
@@ -83,8 +83,8 @@ final class NameCompletions {
     private JsonNode asked(String path) {
         try {
             TargetCluster where = target.get();
-            CliResponse answer = new NodeHttp(patience, where.credentials()).send(where.bases(), CliRequest.get(path));
-            return answer.isGood() ? answer.json() : Json.object();
+            CliResponse response = new NodeHttp(timeout, where.credentials()).send(where.bases(), CliRequest.get(path));
+            return response.isSuccess() ? response.json() : Json.object();
         } catch (CommandFailure silent) {
             return Json.object();
         }

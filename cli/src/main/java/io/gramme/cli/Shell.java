@@ -73,7 +73,7 @@ public final class Shell {
                     .build();
             boolean more = true;
             while (more) {
-                more = line(reader, tree);
+                more = runNextLine(reader, tree);
             }
         }
         return lastFailure;
@@ -90,16 +90,16 @@ public final class Shell {
     }
 
     /** The history file, or {@code null} if the directory is read-only, as in some containers. */
-    static @Nullable Path history(Path folder) {
+    static @Nullable Path history(Path directory) {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException refused) {
             return null;
         }
-        return Files.isWritable(folder) ? folder.resolve("history") : null;
+        return Files.isWritable(directory) ? directory.resolve("history") : null;
     }
 
-    private boolean line(LineReader reader, CommandLine tree) {
+    private boolean runNextLine(LineReader reader, CommandLine tree) {
         try {
             String line = reader.readLine(Boolean.getBoolean("gramme.inTerminal") ? "gramme> " : "")
                     .strip();
@@ -146,7 +146,7 @@ public final class Shell {
             }
             case "help" -> {
                 if (words.size() > 1) {
-                    return execute(new ArrayList<>(List.of(Gramme.meant(words.toArray(String[]::new)))), tree);
+                    return execute(new ArrayList<>(List.of(Gramme.rewriteHelp(words.toArray(String[]::new)))), tree);
                 }
                 tree.usage(new PrintWriter(System.out, true, java.nio.charset.StandardCharsets.UTF_8));
             }
@@ -162,7 +162,7 @@ public final class Shell {
     /** Runs one command with the options of the shell as its defaults, and returns its exit code. */
     static int runCommand(CliContext shell, String... words) {
         CliContext fresh = shell.again();
-        return Gramme.ready(Commands.forArguments(fresh, words), fresh)
+        return Gramme.configure(Commands.forArguments(fresh, words), fresh)
                 .setExecutionStrategy(parsed -> {
                     fresh.inherit(shell);
                     return new CommandLine.RunLast().execute(parsed);

@@ -15,7 +15,7 @@ public final class ShellWords {
     private final String line;
     private final List<String> words = new ArrayList<>();
     private final StringBuilder word = new StringBuilder();
-    private boolean begun;
+    private boolean inWord;
     private int at;
 
     private ShellWords(String line) {
@@ -24,22 +24,22 @@ public final class ShellWords {
 
     /** @throws CommandFailure if a quote is not closed */
     public static List<String> of(String line) {
-        return new ShellWords(line).cut();
+        return new ShellWords(line).split();
     }
 
-    private List<String> cut() {
+    private List<String> split() {
         boolean mayOpen = true;
         while (at < line.length()) {
             char next = line.charAt(at);
             if (mayOpen && (next == '"' || next == '\'')) {
                 quoted(next);
-                begun = true;
+                inWord = true;
             } else if (Character.isWhitespace(next)) {
                 end();
                 mayOpen = true;
             } else {
                 word.append(next);
-                begun = true;
+                inWord = true;
                 mayOpen = next == '=' && isOptionName();
             }
             at++;
@@ -63,10 +63,10 @@ public final class ShellWords {
     }
 
     private void end() {
-        if (begun) {
+        if (inWord) {
             words.add(word.toString());
         }
         word.setLength(0);
-        begun = false;
+        inWord = false;
     }
 }

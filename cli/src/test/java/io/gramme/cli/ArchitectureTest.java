@@ -41,7 +41,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void packagesUseOnlyThoseBeforeThem() {
+    void packagesDependOnlyOnEarlierPackages() {
         classes().should().resideInAnyPackage(ORDER).check(CLI);
         for (int i = 0; i < ORDER.length - 1; i++) {
             noClasses()

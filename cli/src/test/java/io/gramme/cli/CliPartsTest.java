@@ -32,10 +32,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The pure parts that commands are made of. */
+/** Tests the pure building blocks of commands. */
 class CliPartsTest {
     @Test
-    void unionsHoldEverythingInEitherOrder() throws IOException {
+    void unionsContainAllElementsInEitherOrder() throws IOException {
         var one = Json.read("{\"items\":[1,2],\"by\":{\"a\":1}}");
         var other = Json.read("{\"items\":[2,3],\"by\":{\"b\":2},\"note\":\"x\"}");
         var united = UnionMerge.json(List.of(one, other)).orElseThrow();
@@ -49,7 +49,7 @@ class CliPartsTest {
         assertThat(UnionMerge.lines(List.of("a", "b"))).isEqualTo("a\nb");
     }
 
-    /** The naive twin keeps every piece and looks for the first gap. */
+    /** The naive model keeps every piece and searches for the first gap. */
     @Test
     void acknowledgedOffsetsNeverPassAGap() {
         for (long seed = 1; seed <= 10_000; seed++) {
@@ -62,7 +62,7 @@ class CliPartsTest {
             for (int step = 0; step < 20; step++) {
                 if (open.isEmpty() || random.nextBoolean()) {
                     end += 1 + random.nextInt(9);
-                    acknowledged.onBegun(ends.size(), end);
+                    acknowledged.onStarted(ends.size(), end);
                     open.add(ends.size());
                     ends.add(end);
                     done.add(false);
@@ -115,15 +115,15 @@ class CliPartsTest {
     }
 
     @Test
-    void aProgressLineSaysShareRateAndTimeLeft() {
+    void aProgressLineShowsPercentageRateAndTimeLeft() {
         assertThat(ProgressBar.line("import", "bytes", 50, 200, 2))
                 .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░  25%  50/200 bytes  25 bytes/s  ETA 0:06");
         assertThat(ProgressBar.line("export", "keys", 1000, 0, 4)).isEqualTo("export  1,000 keys  250 keys/s");
     }
 
     @Test
-    void linesKnowTheirOffsets(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("lines");
+    void tracksTheOffsetOfEachLine(@TempDir Path dir) throws IOException {
+        Path file = dir.resolve("lines");
         Files.writeString(file, "äb\n\nlast");
         try (LineInput in = new LineInput(Files.newInputStream(file), 0, 0)) {
             assertThat(in.next()).isEqualTo("äb");
@@ -143,7 +143,7 @@ class CliPartsTest {
     }
 
     @Test
-    void whatADoctorFindsHasLimits() {
+    void machineChecksApplyTheirThresholds() {
         assertThat(MachineChecks.files(1024).verdict()).isEqualTo(Finding.Verdict.WARN);
         assertThat(MachineChecks.files(65_536).verdict()).isEqualTo(Finding.Verdict.OK);
         Path here = Path.of("/data");
@@ -177,7 +177,7 @@ class CliPartsTest {
     @Test
     void theShellCompletesCommandsAndOptions() {
         Shell.TreeCompleter completer = completer(() -> {
-            throw new CommandFailure(ExitCodes.UNAVAILABLE, "nobody");
+            throw new CommandFailure(ExitCodes.UNAVAILABLE, "no node responds");
         });
         assertThat(completer.candidates(List.of(), "lo")).containsExactly("local", "locate", "lock");
         assertThat(completer.candidates(List.of("local"), "st")).containsExactly("start", "status", "stop");
@@ -185,7 +185,7 @@ class CliPartsTest {
         assertThat(completer.candidates(List.of("patch", "b/k"), "--me")).containsExactly("--merge", "--merge-file");
         assertThat(completer.candidates(List.of(), "archive")).isEmpty();
         assertThat(completer.candidates(List.of("get"), "b/"))
-                .as("nobody answers")
+                .as("no node responds")
                 .isEmpty();
     }
 }

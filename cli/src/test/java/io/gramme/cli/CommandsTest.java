@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** The command tree, and the part of it that a start makes. */
+/** The command tree, and the part of it that is built at startup. */
 class CommandsTest {
     private static CommandLine tree(String... words) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
@@ -31,21 +31,21 @@ class CommandsTest {
     }
 
     @Test
-    void aStartMakesOnlyTheCommandAskedFor() {
+    void buildsOnlyTheRequestedCommand() {
         assertThat(tree("get", "b/k").getSubcommands()).containsOnlyKeys("get");
         assertThat(tree("-e", "http://version", "-q", "put", "b/k").getSubcommands())
                 .containsOnlyKeys("put");
     }
 
     @Test
-    void wordsThatNameNoCommandMakeAll() {
+    void buildsAllCommandsIfTheArgumentsNameNone() {
         assertThat(tree("gte", "b/k").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
         assertThat(tree("--help").getSubcommands().keySet()).containsExactlyElementsOf(Commands.NAMES);
     }
 
     /** Two letters in the wrong order, at every level of the tree. */
     @Test
-    void aWrongCommandSaysWhatWasMeant() {
+    void suggestsTheIntendedCommandForATypo() {
         List<String> silent = new ArrayList<>();
         for (CommandLine.Model.CommandSpec spec : Manual.commands(tree())) {
             List<String> words = new ArrayList<>(List.of(spec.qualifiedName().split(" ", -1)));

@@ -17,31 +17,35 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Links lead somewhere, names exist, every page of docs/ can be reached, and the first documents keep their length. */
+/**
+ * Checks that links resolve, names exist, every page of docs/ is reachable, and the introductory documents stay short.
+ */
 class DocumentLinksTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern LINK = Pattern.compile("(?<!!)\\[[^\\]]*]\\(([^)\\s]+)\\)");
-    /** A class in code marks, with or without its package ({@code `storage.RecordStore`}), or as a test to run. */
+    /**
+     * Matches a class in backticks, with or without its package ({@code `storage.RecordStore`}), or as a test to run.
+     */
     private static final Pattern TYPE = Pattern.compile("(?<=`|-Dtest=)((?:[a-z]+\\.)*[A-Z][a-z]+[A-Za-z]*)(?=`| -D)");
 
     private static final Pattern METRIC = Pattern.compile("\\bgramme_[a-z_]*[a-z]\\b");
-    /** In the names of packages and images, and for Maven. */
+    /** Matches versions in package names, image names and Maven coordinates. */
     private static final Pattern COPIED_VERSION =
             Pattern.compile("(?:gramme[-_:]|gramme-client</artifactId>\\s*<version>)(\\d+\\.[\\d.]*\\d)");
 
     private static final Set<String> NO_SOURCES = Set.of("target", ".dev", ".git", "node_modules");
 
-    private static final int MOST_README_LINES = 150;
-    private static final int MOST_ARCHITECTURE_LINES = 250;
+    private static final int MAX_README_LINES = 150;
+    private static final int MAX_ARCHITECTURE_LINES = 250;
 
     private static List<Path> documents() throws IOException {
         return files(ROOT, ".md");
     }
 
-    /** Does not enter what builds make: files come and go there while other modules are built. */
-    private static List<Path> files(Path folder, String ending) throws IOException {
+    /** Skips build output directories, whose files change while other modules are built. */
+    private static List<Path> files(Path dir, String ending) throws IOException {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> all = Files.list(folder)) {
+        try (Stream<Path> all = Files.list(dir)) {
             for (Path path : all.sorted().toList()) {
                 String name = path.getFileName().toString();
                 if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !NO_SOURCES.contains(name)) {
@@ -77,7 +81,7 @@ class DocumentLinksTest {
         return links;
     }
 
-    /** Anchors as GitHub makes them of headings. */
+    /** Returns the anchors that GitHub generates from headings. */
     private static Set<String> anchors(Path document) throws IOException {
         Set<String> anchors = new HashSet<>();
         for (String line : Files.readAllLines(document)) {
@@ -92,7 +96,7 @@ class DocumentLinksTest {
     }
 
     @Test
-    void everyLinkLeadsSomewhere() throws IOException {
+    void everyLinkResolves() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path document : documents()) {
             for (String link : links(document)) {
@@ -134,7 +138,7 @@ class DocumentLinksTest {
     }
 
     @Test
-    void everyClassThatDevelopersAreToldOfExists() throws IOException {
+    void everyClassNamedInDeveloperDocumentsExists() throws IOException {
         Set<String> types = new HashSet<>();
         files(ROOT, ".java").stream()
                 .map(path -> ROOT.relativize(path).toString())
@@ -169,7 +173,7 @@ class DocumentLinksTest {
     }
 
     @Test
-    void everyVersionThatPeopleCopyIsThatOfTheBuild() throws IOException {
+    void versionsInExamplesMatchTheBuild() throws IOException {
         Matcher build = Pattern.compile("<revision>(.+)</revision>").matcher(Files.readString(ROOT.resolve("pom.xml")));
         assertThat(build.find()).isTrue();
         Set<String> named = new TreeSet<>();
@@ -184,8 +188,8 @@ class DocumentLinksTest {
 
     @Test
     void theFirstDocumentsStayShort() throws IOException {
-        assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(MOST_README_LINES);
+        assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(MAX_README_LINES);
         assertThat(Files.readAllLines(ROOT.resolve("ARCHITECTURE.md")))
-                .hasSizeLessThanOrEqualTo(MOST_ARCHITECTURE_LINES);
+                .hasSizeLessThanOrEqualTo(MAX_ARCHITECTURE_LINES);
     }
 }

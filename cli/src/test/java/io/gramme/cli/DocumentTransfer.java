@@ -18,11 +18,11 @@ final class DocumentTransfer {
     private static final String FIELDS = "\"big\":9007199254740993,\"price\":1.10,\"tiny\":1E-400";
 
     private final String endpoint;
-    private final Path folder;
+    private final Path dir;
 
-    DocumentTransfer(String endpoint, Path folder) {
+    DocumentTransfer(String endpoint, Path dir) {
         this.endpoint = endpoint;
-        this.folder = folder;
+        this.dir = dir;
     }
 
     void run() throws IOException {
@@ -32,14 +32,14 @@ final class DocumentTransfer {
         assertThat(ok("inc docs/hits -2 --w 3")).isEqualTo("5\n");
         ok("patch docs/post --merge '{" + FIELDS + "}' --add /to=b --add /to=a --inc /views=3");
         ok("patch docs/post --sort item --add =x");
-        String file = folder.resolve("docs.ndjson").toString();
+        String file = dir.resolve("docs.ndjson").toString();
         ok("export docs " + file);
 
         assertThat(ok("import " + file + " --bucket docs-copy --w 3")).startsWith("3 values written, 0 skipped");
         assertThat(ok("import " + file + " --bucket docs-copy")).startsWith("0 values written, 3 skipped");
         assertThat(ok("import " + file)).startsWith("0 values written, 3 skipped");
         checkCopy("docs-copy");
-        neverOverwritesUnlessAsked(file);
+        overwritesOnlyOnRequest(file);
 
         Ran early = gramme("import " + file + " --bucket docs-late --w 3");
         assertThat(early.code()).isZero();
@@ -63,7 +63,7 @@ final class DocumentTransfer {
         return Instant.parse(Json.read(read).at("/siblings/0/expires").asText());
     }
 
-    private void neverOverwritesUnlessAsked(String file) {
+    private void overwritesOnlyOnRequest(String file) {
         String command = "import " + file + " --bucket docs-copy";
         Ran refused = gramme(command);
         assertThat(refused.code()).isEqualTo(ExitCodes.CONFLICT);
@@ -87,7 +87,7 @@ final class DocumentTransfer {
 
     private Ran importLine(String value) throws IOException {
         String line = "{\"bucket\":\"docs\",\"key\":\"typed\"," + value + "}\n";
-        return gramme("import " + Files.writeString(folder.resolve("line.ndjson"), line));
+        return gramme("import " + Files.writeString(dir.resolve("line.ndjson"), line));
     }
 
     private String ok(String command) {

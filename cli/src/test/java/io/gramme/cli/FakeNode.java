@@ -16,9 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node that says what the test wrote down, and keeps what it was asked. */
+/** A fake node that returns scripted responses and records the requests that it receives. */
 public final class FakeNode implements AutoCloseable {
-    /** @param node the id of the node that an admin request names, or nothing; not part of the line */
+    /** @param node the id of the target node of an admin request, or an empty string; not part of the line */
     public record Request(String line, Map<String, String> headers, String body, String node) {}
 
     private static final Pattern NODE = Pattern.compile("(?:^|&)node=([^&]*)");
@@ -33,7 +33,7 @@ public final class FakeNode implements AutoCloseable {
     private final HttpServer server;
     private volatile boolean older;
     private volatile boolean hung;
-    private volatile String cutFrom = "nobody";
+    private volatile String cutFrom = "none";
     private volatile String dropped = "";
     private final Map<String, Reply> replies = new TreeMap<>();
     private final Map<String, Deque<Reply>> later = new TreeMap<>();
@@ -41,17 +41,17 @@ public final class FakeNode implements AutoCloseable {
 
     public FakeNode() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::respond);
         server.start();
     }
 
-    /** From now on it is one of before requests were passed on: it does by itself what is meant for another. */
+    /** From now on, acts as a release without request forwarding: it executes requests for other nodes itself. */
     public FakeNode older() {
         older = true;
         return this;
     }
 
-    /** From now on what is meant for that node, by its id, gets no answer. */
+    /** From now on, requests for the node with this id get no response. */
     public void cutFrom(String node) {
         cutFrom = node;
     }
@@ -79,14 +79,14 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Queues a response for a later request. The last one repeats until {@link #on} replaces it. */
-    public FakeNode afterwards(String line, int status, Map<String, String> headers, String body) {
+    public FakeNode enqueue(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
             later.computeIfAbsent(line, first -> new ArrayDeque<>()).add(new Reply(status, headers, body));
         }
         return this;
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void respond(HttpExchange exchange) throws IOException {
         String line =
                 exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath();
         String query = String.valueOf(exchange.getRequestURI().getRawQuery());

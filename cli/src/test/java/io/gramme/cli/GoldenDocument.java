@@ -30,7 +30,7 @@ final class GoldenDocument {
         return markdown(shapes(scripts));
     }
 
-    /** By command, the fields of its documents and their types. */
+    /** Returns the fields of each command's documents, with their types. */
     static Map<String, Map<String, TreeSet<String>>> shapes(List<Path> scripts) throws IOException {
         Map<String, Map<String, TreeSet<String>>> shapes = new TreeMap<>();
         for (Path script : scripts) {
@@ -48,7 +48,7 @@ final class GoldenDocument {
         return shapes;
     }
 
-    /** The words before the first argument: commands are lower case and known to the tree. */
+    /** Returns the command name, which precedes the first argument. Commands are lower case and exist in the tree. */
     static String command(String line) {
         var spec = TREE;
         StringBuilder name = new StringBuilder();
@@ -86,7 +86,7 @@ final class GoldenDocument {
     static void collect(String path, JsonNode node, Map<String, TreeSet<String>> fields) {
         if (node.isObject() && !node.isEmpty()) {
             node.properties().forEach(field -> {
-                // An actor or a number as a name is data.
+                // A field name that is an actor or a number is data, not part of the schema.
                 String name = field.getKey().matches("[0-9.]+") ? "*" : field.getKey();
                 collect(path.isEmpty() ? name : path + "." + name, field.getValue(), fields);
             });

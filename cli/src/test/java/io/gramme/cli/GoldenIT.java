@@ -21,13 +21,13 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Every command, for people and for programs, as written down in {@code src/test/resources/golden}. After a wanted change:
- * run with {@code -Dgolden.write=true} and read the difference.
+ * Compares the text and JSON output of every command with {@code src/test/resources/golden}. After an intended change,
+ * run with {@code -Dgolden.write=true} and review the diff.
  */
 class GoldenIT {
     private static final Path SCRIPTS = Path.of("src/test/resources/golden");
 
-    /** The tour has a run of its own ({@code .ci/run}), the shell a test with a process of its own: {@link RealCliIT}. */
+    /** The tour is tested by {@code .ci/run}, and the shell in a separate process by {@link RealCliIT}. */
     private static final Set<String> ELSEWHERE = Set.of("demo", "shell", "archive-training");
 
     @TempDir
@@ -39,7 +39,7 @@ class GoldenIT {
     }
 
     @AfterAll
-    static void gone() {
+    static void clearHome() {
         System.clearProperty("gramme.dir");
     }
 
@@ -50,7 +50,7 @@ class GoldenIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyConversationGoesAsWrittenDown() throws IOException {
+    Stream<DynamicTest> everyScriptMatchesItsGoldenFile() throws IOException {
         return scripts().stream()
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> {
                     String before = Files.readString(script);
@@ -66,7 +66,7 @@ class GoldenIT {
     }
 
     @Test
-    void everyCommandHasOneForPeopleAndOneForPrograms() throws IOException {
+    void everyCommandHasATextScriptAndAJsonScript() throws IOException {
         List<String> played = new ArrayList<>();
         List<Path> all = new ArrayList<>(scripts());
         all.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));

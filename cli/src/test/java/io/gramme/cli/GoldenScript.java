@@ -7,15 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A conversation written down: what a node answers, commands, and what each prints. {@link #play} runs it again and writes
- * the same form, so that a difference is a difference of texts.
- *
- * <pre>
- * &gt; GET /v1/buckets 200 Name: value | Name: value    a node's answer; the lines after it are the body
- * $ gramme bucket list                     a command; after it come what it must print and its exit code
- * </pre>
- *
- * {@code 127.0.0.1:00000} stands for the node's address.
+ * A golden script: a node's responses, commands, and their expected output. {@link #play} runs it and renders the
+ * result in the same format, for comparison as text. A line such as {@code > GET /v1/buckets 200 Name: value | Name:
+ * value} defines a response, and the following lines are its body. A line such as {@code $ gramme bucket list} is a
+ * command, followed by its expected output and exit code. {@code 127.0.0.1:00000} stands for the node's address.
  */
 final class GoldenScript {
     static final String ADDRESS = "127.0.0.1:00000";
@@ -32,7 +27,7 @@ final class GoldenScript {
             while (i < lines.size()) {
                 String line = lines.get(i++);
                 if (line.startsWith("> ")) {
-                    i = script.answer(node, lines, i);
+                    i = script.stubResponse(node, lines, i);
                 } else if (line.startsWith("$ ")) {
                     script.run(node, line);
                     while (i < lines.size() && !isStart(lines.get(i))) {
@@ -50,7 +45,7 @@ final class GoldenScript {
         return line.startsWith("> ") || line.startsWith("$ ");
     }
 
-    private int answer(FakeNode node, List<String> lines, int after) {
+    private int stubResponse(FakeNode node, List<String> lines, int after) {
         String head = lines.get(after - 1);
         played.append(head).append('\n');
         StringBuilder body = new StringBuilder();
@@ -95,7 +90,7 @@ final class GoldenScript {
                         .append('\n');
             }
         }
-        said(node, ran.err());
+        recordStderr(node, ran.err());
         played.append("exit: ").append(ran.code()).append("\n\n");
     }
 
@@ -104,18 +99,18 @@ final class GoldenScript {
         played.append(text).append(text.isEmpty() || text.endsWith("\n") ? "" : "\n");
     }
 
-    private void said(FakeNode node, String err) {
+    private void recordStderr(FakeNode node, String err) {
         err.replace(node.address(), ADDRESS)
                 .lines()
                 .forEach(line -> played.append("stderr: ").append(line).append('\n'));
     }
 
-    /** The script as it would be written down now. */
+    /** Returns the script with the output of this run. */
     String text() {
         return played.toString().stripTrailing() + "\n";
     }
 
-    /** The commands, without the word gramme. */
+    /** Returns the commands, without the leading "gramme". */
     List<String> commands() {
         return commands;
     }

@@ -10,12 +10,14 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** What a client can name of an OpenAPI document: operations, parameters, statuses, headers and fields, a line for each. */
+/**
+ * Lists the public names of an OpenAPI document, one per line: operations, parameters, statuses, headers and fields.
+ */
 final class HttpSurface {
     private static final Set<String> METHODS = Set.of("get", "head", "put", "post", "patch", "delete");
 
     private final Map<String, Object> api;
-    private final Set<String> found = new TreeSet<>();
+    private final Set<String> entries = new TreeSet<>();
 
     private HttpSurface(Map<String, Object> api) {
         this.api = api;
@@ -33,7 +35,7 @@ final class HttpSurface {
                 }));
         Map<String, Object> schemas = map(map(surface.api.get("components")).get("schemas"));
         schemas.forEach((name, schema) -> surface.addFields(name, map(schema)));
-        return surface.found;
+        return surface.entries;
     }
 
     @SuppressWarnings("unchecked")
@@ -58,16 +60,16 @@ final class HttpSurface {
     }
 
     private void addOperation(String name, Map<String, Object> operation) {
-        found.add(name);
-        found.add(name + " is " + operation.get("operationId"));
+        entries.add(name);
+        entries.add(name + " is " + operation.get("operationId"));
         addParameters(name, operation.get("parameters"));
         addContent(name + " takes ", resolved(operation.get("requestBody")));
         map(operation.get("responses")).forEach((status, value) -> {
             Map<String, Object> response = resolved(value);
-            found.add(name + " answers " + status);
+            entries.add(name + " answers " + status);
             map(response.get("headers"))
                     .keySet()
-                    .forEach(header -> found.add(name + " answers " + status + " " + header));
+                    .forEach(header -> entries.add(name + " answers " + status + " " + header));
             addContent(name + " answers " + status + " ", response);
         });
     }
@@ -76,9 +78,9 @@ final class HttpSurface {
         for (Object one : list(parameters)) {
             Map<String, Object> parameter = resolved(one);
             String text = parameter.get("in") + " " + parameter.get("name");
-            found.add(name + " " + text);
+            entries.add(name + " " + text);
             if (Boolean.TRUE.equals(parameter.get("required"))) {
-                found.add(name + " needs " + text);
+                entries.add(name + " needs " + text);
             }
             addFields(name + " " + text, map(parameter.get("schema")));
         }
@@ -87,23 +89,23 @@ final class HttpSurface {
     private void addContent(String name, Map<String, Object> message) {
         Map<String, Object> types = map(message.get("content"));
         types.forEach((type, content) -> {
-            // A problem document comes with every failure, and all types are in "*/*".
+            // Every failure has a problem document, and "*/*" covers all types.
             if (!type.equals("application/problem+json") && (type.equals("*/*") || !types.containsKey("*/*"))) {
-                found.add(name + type);
+                entries.add(name + type);
                 addFields(name + type, map(map(content).get("schema")));
             }
         });
     }
 
-    /** Of a schema written in place; one that has a name is in the list by that name. */
+    /** Adds the fields of an inline schema. A named schema is listed under its own name. */
     private void addFields(String name, Map<String, Object> schema) {
         if (schema.containsKey("$ref")) {
             String address = schema.get("$ref").toString();
-            found.add(name + " as " + address.substring(address.lastIndexOf('/') + 1));
+            entries.add(name + " as " + address.substring(address.lastIndexOf('/') + 1));
         }
-        list(schema.get("enum")).forEach(value -> found.add(name + "=" + value));
+        list(schema.get("enum")).forEach(value -> entries.add(name + "=" + value));
         map(schema.get("properties")).forEach((field, below) -> {
-            found.add(name + "." + field);
+            entries.add(name + "." + field);
             addFields(name + "." + field, map(below));
         });
         if (schema.containsKey("items")) {

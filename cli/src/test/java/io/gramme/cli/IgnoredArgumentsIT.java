@@ -32,7 +32,7 @@ class IgnoredArgumentsIT {
     private static final String UNAUTHORIZED = "{\"type\":\"x/unauthorized\",\"detail\":\"no token\"}";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private final String previousDirectory = System.getProperty("gramme.dir", "");
     private final ByteArrayOutputStream shellOutput = new ByteArrayOutputStream();
@@ -40,7 +40,7 @@ class IgnoredArgumentsIT {
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", folder.toString());
+        System.setProperty("gramme.dir", dir.toString());
         node = new FakeNode();
         String members = "{\"members\":[{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}]}"
                 .formatted(node.address());
@@ -110,7 +110,7 @@ class IgnoredArgumentsIT {
     void benchKeepsTheSettingsOfABucketThatIsInUse() {
         node.on("GET /v1/buckets", 200, Map.of(), "{\"buckets\":[{\"bucket\":\"orders\",\"w\":3}]}");
         node.on("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[],\"cursor\":\"C\"}");
-        node.afterwards("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[\"alice\"]}");
+        node.enqueue("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[\"alice\"]}");
         assertThat(runAtNode("bench --bucket orders").code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(runAtNode("bench --bucket cart").code()).isEqualTo(ExitCodes.CONFLICT);
         assertThat(changes()).isEmpty();
@@ -165,7 +165,7 @@ class IgnoredArgumentsIT {
 
     @Test
     void profileSetReportsSettingsThatCannotWork() {
-        assertThat(run("profile set shop ca=" + folder.resolve("missing.crt")).err())
+        assertThat(run("profile set shop ca=" + dir.resolve("missing.crt")).err())
                 .contains("does not exist");
         assertThat(run("profile set shop admin=ftp://host").code()).isEqualTo(ExitCodes.USAGE);
         assertThat(run("profile set shop ca=").err()).contains("would have no settings");
@@ -173,7 +173,7 @@ class IgnoredArgumentsIT {
 
     @Test
     void localKillReportsANodeThatIsNotRunningAndSuggestsCommandsForItsCluster() throws IOException {
-        Path directory = folder.resolve("other");
+        Path directory = dir.resolve("other");
         LocalCluster.create(directory, 1, 9);
         assertThat(run("local kill 1 --dir " + directory).err())
                 .contains("n1 is not running")
@@ -229,13 +229,13 @@ class IgnoredArgumentsIT {
 
     @Test
     void shellCommandsUseTheCertificatesOfTheShell() throws Exception {
-        CertificateAuthority authority = CertificateAuthority.make("test", 2, Instant.now());
+        CertificateAuthority authority = CertificateAuthority.create("test", 2, Instant.now());
         IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("app"), 1);
         Path ca = Files.writeString(
-                folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
-        Path cert = Files.writeString(folder.resolve("app.crt"), Pem.text(client.certificate()));
-        Path key = Files.writeString(folder.resolve("app.key"), Pem.text(client.key()));
-        try (TlsNode secure = new TlsNode(folder, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
+                dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
+        Path cert = Files.writeString(dir.resolve("app.crt"), Pem.text(client.certificate()));
+        Path key = Files.writeString(dir.resolve("app.key"), Pem.text(client.key()));
+        try (TlsNode secure = new TlsNode(dir, authority.issue(Kind.NODE, List.of("127.0.0.1"), 1), ca)) {
             secure.on("/v1/kv/b/k", "apples");
             CliContext shell = shell("-e " + secure.url() + " --ca " + ca + " --cert " + cert + " --key " + key);
             assertThat(Shell.runCommand(shell, "get", "b/k"))

@@ -8,20 +8,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Runs the tool in this process, as {@link Gramme#main} does, and keeps what it wrote. */
+/** Runs the CLI in this process, as {@link Gramme#main} does, and captures its output. */
 public final class InProcess {
     private InProcess() {}
 
-    /** What came out, and the exit code. */
+    /** The exit code and the captured output. */
     public record Ran(int code, String out, String err) {}
 
-    /** @param words without the word gramme */
-    public static Ran run(List<String> words) {
+    /** @param args the arguments, without the leading "gramme" */
+    public static Ran run(List<String> args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        String[] all = Gramme.meant(words.toArray(String[]::new));
+        String[] all = Gramme.rewriteHelp(args.toArray(String[]::new));
         CliContext tool = new CliContext(stream(out), stream(err));
-        CommandLine line = Gramme.ready(Commands.forArguments(tool, all), tool);
+        CommandLine line = Gramme.configure(Commands.forArguments(tool, all), tool);
         line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         line.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
         int code = line.execute(all);

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class InstalledNodesIT {
     @TempDir
-    Path folder;
+    Path dir;
 
     private RealNodes nodes;
 
     @BeforeEach
     void install() throws IOException {
-        nodes = new RealNodes(folder);
+        nodes = new RealNodes(dir);
         succeed(1, "init 127.0.0.1 --no-start --base-port " + nodes.basePort());
     }
 
@@ -46,11 +46,11 @@ class InstalledNodesIT {
     }
 
     private Path node(int machine) {
-        return folder.resolve("machine" + machine).resolve("node");
+        return dir.resolve("machine" + machine).resolve("node");
     }
 
     private Ran on(int machine, String line) {
-        System.setProperty("gramme.dir", folder.resolve("machine" + machine).toString());
+        System.setProperty("gramme.dir", dir.resolve("machine" + machine).toString());
         return InProcess.run(List.of(line.split(" ", -1)));
     }
 
@@ -95,7 +95,7 @@ class InstalledNodesIT {
 
     @Test
     void startNamesACertificateThatTheCliDoesNotTrustAndItsAdviceWorks() throws IOException {
-        Path company = folder.resolve("company");
+        Path company = dir.resolve("company");
         succeed(1, "cert authority --dir " + company);
         succeed(1, "cert node 127.0.0.1 --dir " + company + " --to " + company);
         Files.copy(company.resolve("127.0.0.1.crt"), node(1).resolve("node.crt"), StandardCopyOption.REPLACE_EXISTING);

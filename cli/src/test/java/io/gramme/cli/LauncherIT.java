@@ -33,12 +33,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 
-/** {@code bin/gramme} itself: it starts wherever it lies, and hands on what was typed under any locale. */
+/** Tests {@code bin/gramme}: it starts from any directory and passes its arguments unchanged under any locale. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class LauncherIT {
     private static final Path SCRIPT = Path.of("../dist/src/bin/gramme");
 
-    /** Says what it was started with. */
+    /** A fake Java that prints how it was started. */
     private static final String JAVA = """
             #!/bin/sh
             locale charmap
@@ -46,9 +46,9 @@ class LauncherIT {
             """;
 
     @TempDir
-    Path folder;
+    Path dir;
 
-    /** An installation in that folder, with a Java that only repeats what it was told. */
+    /** Creates an installation in the directory, with a fake Java that only prints how it was started. */
     private Path installed(Path home) throws IOException {
         Path launcher = home.resolve("bin/gramme");
         Files.createDirectories(launcher.getParent());
@@ -58,7 +58,7 @@ class LauncherIT {
         for (String name : List.of("gramme-cli.jar", "node.jar", "gramme-tool.jsa", "gramme-node.jsa")) {
             Files.writeString(home.resolve("lib").resolve(name), "");
         }
-        Path java = folder.resolve("the jdk/bin/java");
+        Path java = dir.resolve("the jdk/bin/java");
         Files.createDirectories(java.getParent());
         Files.writeString(java, JAVA);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -66,12 +66,12 @@ class LauncherIT {
     }
 
     private String run(Map<String, String> environment, List<String> command) throws Exception {
-        Path out = folder.resolve("out");
+        Path out = dir.resolve("out");
         ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile());
-        builder.environment().put("JAVA_HOME", folder.resolve("the jdk").toString());
+        builder.environment().put("JAVA_HOME", dir.resolve("the jdk").toString());
         builder.environment().putAll(environment);
         Process process = builder.start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -92,13 +92,13 @@ class LauncherIT {
                 "[x] ;&",
                 "a%20#b"
             })
-    void startsFromAnyFolder(String name) throws Exception {
-        assumeLettersInFileNames();
-        Path home = folder.toRealPath().resolve(name).resolve("gramme");
+    void startsFromAnyDirectory(String name) throws Exception {
+        assumeUtf8FileNames();
+        Path home = dir.toRealPath().resolve(name).resolve("gramme");
         Path launcher = installed(home);
-        Path link = folder.resolve("-link");
-        Files.createSymbolicLink(link, folder.relativize(folder.resolve(name).resolve("gramme/bin/gramme")));
-        Map<String, String> environment = Map.of("CDPATH", folder.toString());
+        Path link = dir.resolve("-link");
+        Files.createSymbolicLink(link, dir.relativize(dir.resolve(name).resolve("gramme/bin/gramme")));
+        Map<String, String> environment = Map.of("CDPATH", dir.toString());
         for (List<String> start : List.of(
                 List.of(launcher.toString()),
                 List.of(link.toString()),
@@ -120,8 +120,8 @@ class LauncherIT {
     }
 
     @Test
-    void aFolderThatJavaCannotNameIsToldOf() throws Exception {
-        Path launcher = installed(folder.resolve("a:b"));
+    void reportsADirectoryThatJavaCannotRunFrom() throws Exception {
+        Path launcher = installed(dir.resolve("a:b"));
         assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
                 .startsWith("gramme cannot run from ")
                 .contains("colon");
@@ -140,7 +140,7 @@ class LauncherIT {
         "900, 0::/, memory.max, 4096, 450, 177"
     })
     void sizesHeapAndDirectMemoryFromTheLowestLimit(ArgumentsAccessor row) throws Exception {
-        Path launcher = installed(folder.resolve("g"));
+        Path launcher = installed(dir.resolve("g"));
         Files.writeString(
                 launcher,
                 Files.readString(launcher).replace("/proc/", "./proc/").replace("/sys/fs/cgroup", "./cgroup"));
@@ -154,13 +154,13 @@ class LauncherIT {
     }
 
     private void write(String path, String text) throws IOException {
-        Files.createDirectories(folder.resolve(path).getParent());
-        Files.writeString(folder.resolve(path), text);
+        Files.createDirectories(dir.resolve(path).getParent());
+        Files.writeString(dir.resolve(path), text);
     }
 
     @Test
     void leavesTheUsersEnvironmentVariablesUnchanged() throws Exception {
-        Path link = Files.createSymbolicLink(folder.resolve("link"), installed(folder.resolve("g")));
+        Path link = Files.createSymbolicLink(dir.resolve("link"), installed(dir.resolve("g")));
         write("the jdk/release", "JAVA_VERSION=\"17\"\n");
         write("the jdk/bin/java", "#!/bin/sh\nenv\n");
         Map<String, String> environment = new HashMap<>();
@@ -176,7 +176,7 @@ class LauncherIT {
 
     @Test
     void namesAJavaHomeThatHasNoJava() throws Exception {
-        Path launcher = installed(folder.resolve("g"));
+        Path launcher = installed(dir.resolve("g"));
         assertThat(run(Map.of("JAVA_HOME", "/removed/jdk-17.0.2"), List.of(launcher.toString(), "version")))
                 .contains("JAVA_HOME is /removed/jdk-17.0.2, which has no bin/java");
     }
@@ -184,7 +184,7 @@ class LauncherIT {
     @ParameterizedTest
     @ValueSource(strings = {"1.8.0_392", "11.0.21"})
     void namesAJavaThatIsTooOld(String version) throws Exception {
-        Path launcher = installed(folder.resolve("g"));
+        Path launcher = installed(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2023-10-17\"\n");
         assertThat(run(Map.of(), List.of(launcher.toString(), "version")))
                 .contains("the jdk/bin/java is Java " + version + ": set JAVA_HOME");
@@ -193,7 +193,7 @@ class LauncherIT {
     @ParameterizedTest
     @ValueSource(strings = {"server", "health", "shell"})
     void allowsNativeAccessOnNewerJavaEvenIfTheFlagsAreReplaced(String command) throws Exception {
-        Path launcher = installed(folder.resolve("g"));
+        Path launcher = installed(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"25\"\n");
         Map<String, String> replaced = Map.of("GRAMME_NODE_OPTS", "-Xmx2g", "GRAMME_TOOL_OPTS", "-Xmx1g");
         assertThat(run(replaced, List.of(launcher.toString(), command)))
@@ -202,8 +202,8 @@ class LauncherIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"C", "POSIX", "C.UTF-8", "xx_XX.UTF-8", "de_DE.ISO-8859-1"})
-    void javaGetsALocaleThatKnowsAllLetters(String locale) throws Exception {
-        Path launcher = installed(folder.resolve("g"));
+    void javaGetsAUtf8Locale(String locale) throws Exception {
+        Path launcher = installed(dir.resolve("g"));
         for (String variable : List.of("LC_ALL", "LANG", "LC_CTYPE")) {
             Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "", "LANG", "", "LC_CTYPE", ""));
             environment.put(variable, locale);
@@ -213,22 +213,22 @@ class LauncherIT {
         }
     }
 
-    /** The whole way, with the real Java and the real tool. */
+    /** Runs end to end, with the real JVM and the real CLI. */
     @Test
-    void theBytesTypedAreTheKeysBytesUnderAnyLocale() throws Exception {
-        assumeLettersInFileNames();
-        Path home = folder.resolve("caf\u00e9 apps");
+    void preservesTheBytesOfAKeyUnderAnyLocale() throws Exception {
+        assumeUtf8FileNames();
+        Path home = dir.resolve("caf\u00e9 apps");
         Path launcher = installed(home);
         toolJar(home.resolve("lib/gramme-cli.jar"));
         Files.delete(home.resolve("lib/gramme-tool.jsa"));
-        Files.writeString(folder.resolve("caf\u00e9.txt"), "from a file");
+        Files.writeString(dir.resolve("caf\u00e9.txt"), "from a file");
         Map<String, String> cron =
-                Map.of("LC_ALL", "C", "JAVA_HOME", System.getProperty("java.home"), "GRAMME_DIR", folder.toString());
+                Map.of("LC_ALL", "C", "JAVA_HOME", System.getProperty("java.home"), "GRAMME_DIR", dir.toString());
         try (FakeNode node = new FakeNode()) {
             node.on("PUT /v1/kv/t/caf%C3%A9", 204, Map.of("Gramme-Durable", "2"), "");
             node.on("PUT /v1/kv/t/caf%E9", 204, Map.of("Gramme-Durable", "2"), "");
             String start = "exec '" + launcher + "' put -e " + node.address() + " ";
-            // The shell makes the bytes: Java's own way to start a process would read them by its locale.
+            // The shell generates the bytes, because Java's process API would convert them according to its locale.
             assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 \u00fcber")))
                     .isEqualTo("stored t/caf\u00e9: durable on 2\n");
             assertThat(run(cron, List.of("sh", "-c", start + "t/caf\u00e9 -f caf\u00e9.txt")))
@@ -241,8 +241,8 @@ class LauncherIT {
         }
     }
 
-    /** Only the tests need them here; the launcher sees to it itself. */
-    private static void assumeLettersInFileNames() {
+    /** Only the test JVM needs UTF-8 file names; the launcher sets its own locale. */
+    private static void assumeUtf8FileNames() {
         assumeThat(System.getProperty("sun.jnu.encoding")).isEqualTo("UTF-8");
     }
 
@@ -264,8 +264,8 @@ class LauncherIT {
                 .collect(Collectors.joining(" "));
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
         try (OutputStream out = Files.newOutputStream(jar);
-                JarOutputStream made = new JarOutputStream(out, manifest)) {
-            made.flush();
+                JarOutputStream archive = new JarOutputStream(out, manifest)) {
+            archive.flush();
         }
     }
 }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What real nodes made a command print, without what differs from run to run: numbers, tokens, times, widths. */
+/** Masks the parts of a command's output that vary between runs on real nodes: numbers, tokens, times and widths. */
 final class Masked {
     private Masked() {}
 
-    /** Lines as people read them; the spaces between columns are one. */
+    /** Masks human-readable output, and collapses the spaces between columns to one. */
     static String text(String text) {
         return text.replaceAll("127\\.0\\.0\\.1:7([0-9])7([0-2])", "ADDRESS_$1_$2")
                 .replaceAll("\\b(?=[A-Za-z_-]*[0-9])[A-Za-z0-9_-]{16,}", "@")
@@ -26,8 +26,8 @@ final class Masked {
     }
 
     /**
-     * A document, or a line for each of several: numbers are 0, texts as {@link #text}, and of an array only the items that
-     * have a field which those before lack.
+     * Masks a JSON document, or one document per line. Numbers become 0, strings are masked by {@link #text}, and an
+     * array keeps only the items that have a field which the earlier items lack.
      */
     static String json(String text) throws IOException {
         if (!text.startsWith("{")) {

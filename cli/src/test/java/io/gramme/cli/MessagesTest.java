@@ -12,10 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Messages name the cause and what helps. */
+/** Error messages state the cause and the remedy. */
 class MessagesTest {
     @TempDir
-    Path folder;
+    Path dir;
 
     @ParameterizedTest
     @CsvSource({
@@ -26,25 +26,25 @@ class MessagesTest {
         "10.0.0.1,http://10.0.0.1:7070",
         "' 127.0.0.1:7070 ',http://127.0.0.1:7070"
     })
-    void addressesAreTakenAsPeopleWriteThem(String text, String base) {
+    void acceptsCommonAddressFormats(String text, String base) {
         assertThat(TargetCluster.base(text)).hasToString(base);
     }
 
     @Test
-    void filesThatCannotBeReadAreToldWhy() throws IOException {
-        Path none = folder.resolve("none");
-        assertThat(said("put", "b/k", "-f", none.toString())).contains(none + " does not exist");
-        assertThat(said("put", "b/k", "-f", folder.toString())).contains(folder + " is a directory, not a file");
-        assertThat(said(
+    void reportsWhyAFileCannotBeRead() throws IOException {
+        Path none = dir.resolve("none");
+        assertThat(stderrOf("put", "b/k", "-f", none.toString())).contains(none + " does not exist");
+        assertThat(stderrOf("put", "b/k", "-f", dir.toString())).contains(dir + " is a directory, not a file");
+        assertThat(stderrOf(
                         "local",
                         "status",
                         "--dir",
-                        Files.writeString(folder.resolve("f"), "x").toString()))
+                        Files.writeString(dir.resolve("f"), "x").toString()))
                 .contains("one of its components is a file");
     }
 
-    private static String said(String... words) {
-        InProcess.Ran ran = InProcess.run(List.of(words));
+    private static String stderrOf(String... args) {
+        InProcess.Ran ran = InProcess.run(List.of(args));
         assertThat(ran.code()).isNotZero();
         return ran.err();
     }

@@ -38,7 +38,7 @@ class NameCompletionsIT {
     void completesCollectionsAndTheirSortKeys() throws IOException {
         try (FakeNode node = new FakeNode()) {
             node.on("GET /v1/kv/chat", 200, Map.of(), "{\"keys\":[{\"key\":\"rules\"}]}");
-            node.afterwards("GET /v1/kv/chat", 200, Map.of(), """
+            node.enqueue("GET /v1/kv/chat", 200, Map.of(), """
                     {"keys":[{"key":"room7","sort":"a"},{"key":"room7","sort":"b"}]}
                     """);
             node.on("GET /v1/items/chat/room7", 200, Map.of(), """

@@ -40,10 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every command against real nodes, one three-node cluster of processes for all of them. What {@link GoldenIT} takes from
- * answers written down is compared here with what nodes say: no document may have a field that the reference does not name.
- * The conversations are in {@code src/test/resources/golden-real}, in the order of their names; {@code -Dgolden.write=true}
- * renews them.
+ * Runs every command against one shared cluster of three node processes. This checks the scripted responses of {@link
+ * GoldenIT} against real ones: no document may have a field that the reference omits. The scripts are in {@code
+ * src/test/resources/golden-real} and run in name order; {@code -Dgolden.write=true} regenerates them.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @EnabledOnOs({OS.LINUX, OS.MAC})
@@ -56,14 +55,14 @@ class RealCliIT {
     private static final int RECORDS = 60;
 
     @TempDir
-    static Path folder;
+    static Path dir;
 
     private static RealNodes nodes;
-    private static final Map<String, Map<String, TreeSet<String>>> CAME = new TreeMap<>();
+    private static final Map<String, Map<String, TreeSet<String>>> OBSERVED_FIELDS = new TreeMap<>();
 
     @BeforeAll
     static void begin() throws IOException {
-        nodes = new RealNodes(folder);
+        nodes = new RealNodes(dir);
     }
 
     @AfterAll
@@ -79,7 +78,7 @@ class RealCliIT {
 
     @TestFactory
     @Order(1)
-    Stream<DynamicTest> everyConversationWithRealNodesGoesAsWrittenDown() throws IOException {
+    Stream<DynamicTest> everyScriptMatchesItsGoldenFileOnRealNodes() throws IOException {
         return scripts(SCRIPTS).stream()
                 .filter(script -> !script.equals(LAST))
                 .map(script -> DynamicTest.dynamicTest(script.getFileName().toString(), () -> play(script)));
@@ -88,7 +87,7 @@ class RealCliIT {
     private static void play(Path script) throws IOException {
         String before = Files.readString(script);
         RealScript now = RealScript.play(nodes, before.lines().toList());
-        CAME.putAll(now.shapes());
+        OBSERVED_FIELDS.putAll(now.shapes());
         if (Boolean.getBoolean("golden.write")) {
             Files.writeString(script, now.text());
         } else {
@@ -101,26 +100,26 @@ class RealCliIT {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
     @Order(4)
-    void whatWasExportedComesBackWhole(long seed) throws IOException {
+    void importRestoresEverythingThatWasExported(long seed) throws IOException {
         URI node = URI.create("http://127.0.0.1:" + nodes.basePort());
         try (GrammeClient client =
                 GrammeClient.builder().endpoint(node.toString()).build()) {
-            new RoundTrip(client, node, "trip" + seed, seed).run(RECORDS, folder);
+            new RoundTrip(client, node, "trip" + seed, seed).run(RECORDS, dir);
         }
     }
 
     @Test
     @Order(4)
     void documentsSurviveExportAndImport() throws IOException {
-        new DocumentTransfer("127.0.0.1:" + nodes.basePort(), folder).run();
+        new DocumentTransfer("127.0.0.1:" + nodes.basePort(), dir).run();
     }
 
     @Test
     @Order(4)
-    void aBundleHoldsWhatNodesTellAndNothingOfUsers() throws IOException {
+    void aBundleContainsNodeReportsButNoUserData() throws IOException {
         run("put", "marked-bucket/marked-key", "marked-value", "--token", "marked-token");
         run("get", "marked-bucket/marked-key", "--token", "marked-token");
-        Path file = folder.resolve("marked.zip");
+        Path file = dir.resolve("marked.zip");
         InProcess.Ran ran = run("debug", "bundle", file.toString(), "--token", "marked-token");
         assertThat(ran.code()).as(ran.toString()).isZero();
         Map<String, String> found = new TreeMap<>();
@@ -176,28 +175,28 @@ class RealCliIT {
         assertThat(holder.join().err()).contains("the command was stopped");
     }
 
-    private static CompletableFuture<InProcess.Ran> lockRun(String... words) {
+    private static CompletableFuture<InProcess.Ran> lockRun(String... args) {
         List<String> all = new ArrayList<>(
                 List.of("lock", "run", "jobs/a/../50%", "--timeout", "1m", "-e", "127.0.0.1:" + nodes.basePort()));
-        all.addAll(List.of(words));
+        all.addAll(List.of(args));
         return CompletableFuture.supplyAsync(() -> InProcess.run(all), task -> new Thread(task).start());
     }
 
     @Test
     @Order(5)
-    void theClusterGoesAndItsDataWhenAsked() throws IOException {
+    void stopsTheClusterAndDeletesItsDataOnRequest() throws IOException {
         play(LAST);
-        assertThat(folder.resolve("dir/local")).doesNotExist();
+        assertThat(dir.resolve("dir/local")).doesNotExist();
     }
 
     @Test
     @Order(6)
-    void whatNodesSayHasNoFieldThatTheReferenceDoesNotName() throws IOException {
+    void everyFieldFromRealNodesIsInTheReference() throws IOException {
         List<Path> all = new ArrayList<>(scripts(Path.of("src/test/resources/golden")));
         all.addAll(scripts(SCRIPTS));
         var documented = GoldenDocument.shapes(all);
         List<String> unknown = new ArrayList<>();
-        CAME.forEach((command, fields) -> {
+        OBSERVED_FIELDS.forEach((command, fields) -> {
             var known = documented.get(command);
             if (known != null) {
                 fields.forEach((field, types) -> {
@@ -207,12 +206,12 @@ class RealCliIT {
                 });
             }
         });
-        assertThat(CAME).hasSizeGreaterThan(30);
+        assertThat(OBSERVED_FIELDS).hasSizeGreaterThan(30);
         assertThat(unknown).isEmpty();
     }
 
-    /** A process of its own, as on a terminal where {@code terminal}. */
-    private static ProcessBuilder tool(boolean terminal, String... words) {
+    /** Runs the CLI in a separate process, which behaves as on a terminal if {@code terminal} is set. */
+    private static ProcessBuilder tool(boolean terminal, String... args) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -221,63 +220,63 @@ class RealCliIT {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Gramme.class.getName()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(args));
         command.addAll(List.of("-e", "127.0.0.1:" + nodes.basePort()));
         return new ProcessBuilder(command)
-                .redirectOutput(folder.resolve("tool.out").toFile())
-                .redirectError(folder.resolve("tool.err").toFile());
+                .redirectOutput(dir.resolve("tool.out").toFile())
+                .redirectError(dir.resolve("tool.err").toFile());
     }
 
-    /** Whether a command has kept how far it is. */
-    private static boolean keeps(String command) {
+    /** Returns whether the command has saved a checkpoint. */
+    private static boolean hasCheckpoint(String command) {
         String[] files =
                 Path.of(System.getProperty("gramme.dir"), "progress").toFile().list();
         return files != null && Stream.of(files).anyMatch(name -> name.matches(command + "-.*\\.properties"));
     }
 
-    /** Kills a command as soon as it has kept how far it is; what it had drawn on stderr until then. */
-    private static String killedOnTheWay(String... words) throws IOException, InterruptedException {
-        Process process = tool(true, words).start();
+    /** Kills a command as soon as it has saved a checkpoint, and returns its stderr up to that point. */
+    private static String killAfterCheckpoint(String... args) throws IOException, InterruptedException {
+        Process process = tool(true, args).start();
         await("how far it is")
                 .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(2))
-                .until(() -> !process.isAlive() || keeps(words[0]));
+                .until(() -> !process.isAlive() || hasCheckpoint(args[0]));
         process.destroyForcibly().waitFor();
-        String drawn = Files.readString(folder.resolve("tool.err"), StandardCharsets.UTF_8);
-        assertThat(keeps(words[0]))
+        String drawn = Files.readString(dir.resolve("tool.err"), StandardCharsets.UTF_8);
+        assertThat(hasCheckpoint(args[0]))
                 .as("it ended before it was killed: %s", drawn)
                 .isTrue();
         return drawn;
     }
 
-    private static InProcess.Ran run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private static InProcess.Ran run(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-e", "127.0.0.1:" + nodes.basePort()));
         return InProcess.run(all);
     }
 
     @Test
     @Order(2)
-    void importAndExportThatAreKilledGoOnWhereTheyWere() throws Exception {
-        Path file = folder.resolve("many.ndjson");
+    void importAndExportResumeAfterBeingKilled() throws Exception {
+        Path file = dir.resolve("many.ndjson");
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < KEYS; i++) {
             lines.append("{\"bucket\":\"many\",\"key\":\"k").append(i).append("\",\"text\":\"v\"}\n");
         }
         Files.writeString(file, lines);
-        String drawn = killedOnTheWay("import", file.toString());
+        String drawn = killAfterCheckpoint("import", file.toString());
         assertThat(drawn).contains("import ").contains("bytes/s").contains("ETA");
         InProcess.Ran rest = run("import", file.toString(), "--timeout", "20s");
         assertThat(rest.code()).as(rest.toString()).isZero();
         assertThat(rest.err()).contains("resuming after");
-        assertThat(keeps("import")).isFalse();
+        assertThat(hasCheckpoint("import")).isFalse();
 
-        Path out = folder.resolve("exported.ndjson");
-        killedOnTheWay("export", "many", out.toString());
+        Path out = dir.resolve("exported.ndjson");
+        killAfterCheckpoint("export", "many", out.toString());
         InProcess.Ran end = run("export", "many", out.toString());
         assertThat(end.code()).as(end.toString()).isZero();
         assertThat(end.err()).contains("resuming after").contains(KEYS + " keys of many written");
-        assertThat(keeps("export")).isFalse();
+        assertThat(hasCheckpoint("export")).isFalse();
         TreeSet<String> keys = new TreeSet<>();
         for (String line : Files.readAllLines(out)) {
             keys.add(Json.read(line).path("key").asText());
@@ -290,8 +289,8 @@ class RealCliIT {
 
     @Test
     @Order(3)
-    void theShellTakesCommandsFromAPipeAndEndsWithIt() throws Exception {
-        Path lines = Files.writeString(folder.resolve("lines"), """
+    void theShellReadsCommandsFromAPipeUntilItCloses() throws Exception {
+        Path lines = Files.writeString(dir.resolve("lines"), """
                 put shelled/k 'two words'
                 get shelled/k
                 lokate shelled/k
@@ -301,13 +300,13 @@ class RealCliIT {
                 """);
         Process shell = tool(false, "shell").redirectInput(lines.toFile()).start();
         assertThat(shell.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        String printed = Files.readString(folder.resolve("tool.out"), StandardCharsets.UTF_8);
-        String said = Files.readString(folder.resolve("tool.err"), StandardCharsets.UTF_8);
+        String printed = Files.readString(dir.resolve("tool.out"), StandardCharsets.UTF_8);
+        String stderr = Files.readString(dir.resolve("tool.err"), StandardCharsets.UTF_8);
         assertThat(shell.exitValue())
-                .as("the code of the mistyped command: %s", said)
+                .as("the code of the mistyped command: %s", stderr)
                 .isEqualTo(2);
-        assertThat(printed).as(said).contains("two words").contains("\"coverage\" : \"full\"");
+        assertThat(printed).as(stderr).contains("two words").contains("\"coverage\" : \"full\"");
         assertThat(printed.split("two words", -1)).as("nothing after exit").hasSize(2);
-        assertThat(said).contains("stored shelled/k").contains("locate");
+        assertThat(stderr).contains("stored shelled/k").contains("locate");
     }
 }

@@ -10,21 +10,21 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * What {@code gramme local up} needs to start real nodes in a test: a folder with a {@code bin/gramme} that runs nodes from
- * the test's own class path, and ports that nobody uses. The nodes go when the test's JVM does, however it ends.
+ * Provides what {@code gramme local up} needs to start real nodes in a test: free ports, and a directory with a {@code
+ * bin/gramme} that runs nodes from the test's class path. The nodes exit with the test's JVM, however it ends.
  */
 final class RealNodes implements AutoCloseable {
-    private static final int MOST_NODES = 5;
+    private static final int MAX_NODES = 5;
     /**
-     * Below the ports that golden scripts name, and those of testkit, whose tests run meanwhile and would take those of a node
-     * that is down.
+     * Below the ports of the golden scripts and of testkit, whose tests run concurrently and would take the ports of a
+     * node that is down.
      */
     private static final int FIRST_PORT = 12_000;
 
     private static final int BLOCKS = 6;
     private static final int BLOCK = 1000;
 
-    private static final Pattern USUAL = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
+    private static final Pattern DEFAULT_ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
 
     private final Path home;
     private final int basePort;
@@ -55,7 +55,7 @@ final class RealNodes implements AutoCloseable {
         long start = ProcessHandle.current().pid();
         for (int i = 0; i < BLOCKS; i++) {
             int base = FIRST_PORT + (int) ((start + i) % BLOCKS) * BLOCK + 70;
-            if (LocalPorts.taken(base, MOST_NODES) == 0) {
+            if (LocalPorts.firstUsedPort(base, MAX_NODES) == 0) {
                 return base;
             }
         }
@@ -66,26 +66,28 @@ final class RealNodes implements AutoCloseable {
         return basePort;
     }
 
-    Path folder() {
+    Path directory() {
         return home;
     }
 
-    /** Text of the tool with addresses as a local cluster usually has them, and folders by name. */
-    String usual(String text) {
-        String usual = text.replace(home.toString(), "~")
+    /** Replaces the addresses in CLI output with the defaults of a local cluster, and directories with fixed names. */
+    String normalize(String text) {
+        String normalized = text.replace(home.toString(), "~")
                 .replace(Runtime.version().toString(), "JAVA")
                 .replace(CliVersion.text(), "VERSION");
-        for (int node = MOST_NODES; node >= 0; node--) {
+        for (int node = MAX_NODES; node >= 0; node--) {
             for (int port = 0; port < 3; port++) {
-                usual = usual.replace("127.0.0.1:" + (basePort + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
+                normalized = normalized.replace(
+                        "127.0.0.1:" + (basePort + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
             }
         }
-        return usual;
+        return normalized;
     }
 
-    /** A command with the addresses that this cluster has in place of the usual ones. */
-    String here(String command) {
-        return USUAL.matcher(command)
+    /** Replaces the default addresses in a command with those of this cluster. */
+    String withActualPorts(String command) {
+        return DEFAULT_ADDRESS
+                .matcher(command)
                 .replaceAll(found -> "127.0.0.1:"
                         + (basePort + 100 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))));
     }

@@ -9,9 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A conversation with real nodes, written down as {@link GoldenScript} does, but {@link Masked}: {@code $ gramme ...}, what
- * it prints, its exit code. Documents are compared by their fields and types. After a line {@code % varies} only the first
- * line of a table is compared, and of a document only whether the reference knows its fields. {@code {dir}} stands for a folder of the test's, {@code {base}} for the first port.
+ * A script for real nodes in the format of {@link GoldenScript}, but {@link Masked}: {@code $ gramme ...}, its output
+ * and its exit code. Documents are compared by their fields and types. After a line {@code % varies}, only the first
+ * line of a table is compared, and a document is only checked for fields that the reference omits. {@code {dir}} stands
+ * for a directory of the test, and {@code {base}} for the first port.
  */
 final class RealScript {
     private static final String VARIES = "% varies";
@@ -48,27 +49,29 @@ final class RealScript {
     }
 
     private void run(String line, List<String> before, boolean varies) throws IOException {
-        String meant = line.substring(2)
-                .replace("{dir}", nodes.folder().toString())
+        String expanded = line.substring(2)
+                .replace("{dir}", nodes.directory().toString())
                 .replace("{base}", Integer.toString(nodes.basePort()));
-        meant = nodes.here(meant);
-        List<String> words = ShellWords.of(meant);
-        words.remove(0);
-        InProcess.Ran ran = InProcess.run(words);
+        expanded = nodes.withActualPorts(expanded);
+        List<String> args = ShellWords.of(expanded);
+        args.remove(0);
+        InProcess.Ran ran = InProcess.run(args);
         played.append(line).append('\n');
         collect(line, ran.out());
-        String usual = nodes.usual(ran.out());
-        String masked = usual.startsWith("{") ? fitting(Masked.json(usual), before, varies) : Masked.text(usual);
-        if (varies && !usual.startsWith("{")) {
+        String normalized = nodes.normalize(ran.out());
+        String masked =
+                normalized.startsWith("{") ? fitting(Masked.json(normalized), before, varies) : Masked.text(normalized);
+        if (varies && !normalized.startsWith("{")) {
             masked = masked.lines().findFirst().orElse("") + "\n...\n";
         }
         played.append(masked).append(masked.isEmpty() || masked.endsWith("\n") ? "" : "\n");
         if (!varies) {
-            Masked.text(nodes.usual(ran.err()))
+            Masked.text(nodes.normalize(ran.err()))
                     .lines()
                     // This note depends on the user who runs the test.
-                    .filter(said -> !said.startsWith("user root"))
-                    .forEach(said -> played.append("stderr: ").append(said).append('\n'));
+                    .filter(message -> !message.startsWith("user root"))
+                    .forEach(
+                            errLine -> played.append("stderr: ").append(errLine).append('\n'));
         }
         played.append("exit: ").append(ran.code()).append("\n\n");
     }
@@ -84,18 +87,18 @@ final class RealScript {
                         known.computeIfAbsent(field, any -> new TreeSet<>()).addAll(types));
     }
 
-    /** What was there before, if what came now has no field and no type that it has not, or may vary. */
+    /** Returns the previous output if the new output adds no field or type, or is allowed to vary. */
     private static String fitting(String masked, List<String> before, boolean varies) throws IOException {
-        String kept = String.join(
+        String previous = String.join(
                 "\n",
                 before.stream()
                         .takeWhile(text -> !text.startsWith("exit: ") && !text.startsWith("stderr: "))
                         .toList());
-        Map<String, TreeSet<String>> known = fields(kept);
+        Map<String, TreeSet<String>> known = fields(previous);
         boolean fits = fields(masked).entrySet().stream()
                 .allMatch(field ->
                         known.getOrDefault(field.getKey(), new TreeSet<>()).containsAll(field.getValue()));
-        return fits || (varies && !known.isEmpty()) ? kept + "\n" : masked;
+        return fits || (varies && !known.isEmpty()) ? previous + "\n" : masked;
     }
 
     private static Map<String, TreeSet<String>> fields(String text) throws IOException {
@@ -108,12 +111,12 @@ final class RealScript {
         return fields;
     }
 
-    /** The conversation as it would be written down now. */
+    /** Returns the script with the output of this run. */
     String text() {
         return played.toString().stripTrailing() + "\n";
     }
 
-    /** By command, the fields of the documents that came. */
+    /** Returns the fields of the documents that each command printed. */
     Map<String, Map<String, TreeSet<String>>> shapes() {
         return shapes;
     }

@@ -20,9 +20,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever a script, a program or a dashboard could name in the last release is there today, and asks for nothing more; the
- * last one held what those before it had. {@code build/keep-release} has its lists written by {@link Surface}, on that
- * release's classes. The SDK and its starter are compared by japicmp in their poms.
+ * Every name that a script, program or dashboard could use in the last release still exists and requires no new input.
+ * The last release included the names of all earlier ones. {@code build/keep-release} generates the lists by running
+ * {@link Surface} on that release's classes. The SDK and its starter are compared by japicmp in their poms.
  */
 class ReleasedSurfaceTest {
     private static final Path RELEASED = Path.of("../build/released");
@@ -48,17 +48,17 @@ class ReleasedSurfaceTest {
     }
 
     @Test
-    void theToolHasItsCommandsAndFlags() throws IOException {
+    void keepsReleasedCommandsAndFlags() throws IOException {
         check("tool.txt", Surface.tool());
     }
 
     @Test
-    void theNodeHasItsRoutesParametersAndStatuses() throws IOException {
+    void keepsReleasedRoutesParametersAndStatuses() throws IOException {
         check("http.txt", Surface.http());
     }
 
     @Test
-    void theNodeHasItsMetricsTheirLabelsAndAlerts() throws IOException {
+    void keepsReleasedMetricsLabelsAndAlerts() throws IOException {
         check("metrics.txt", Surface.metrics());
     }
 

@@ -27,11 +27,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Random records exported, deleted and imported: what nodes then show of them, read raw and sibling by sibling, is what they
- * showed before; and it stays that, however often the file is imported.
+ * Exports, deletes and imports random records. Read raw and sibling by sibling, they must equal the originals, however
+ * often the file is imported.
  */
 final class RoundTrip {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final List<String> TYPES = List.of(
             "",
             "text/plain",
@@ -78,7 +78,7 @@ final class RoundTrip {
     /** A value as it was stored; {@code expires} in seconds since 1970, 0 for never. */
     private record Stored(String bytes, String type, Map<String, String> metadata, long expires) {}
 
-    void run(int keys, Path folder) throws IOException {
+    void run(int keys, Path dir) throws IOException {
         for (int i = 0; i < keys; i++) {
             String key = key(i);
             for (int sibling = random.nextInt(4) / 2; sibling >= 0; sibling--) {
@@ -87,7 +87,7 @@ final class RoundTrip {
         }
         Map<String, List<Stored>> before = state();
         assertThat(before).hasSize(keys);
-        Path file = folder.resolve(bucket + ".ndjson");
+        Path file = dir.resolve(bucket + ".ndjson");
         tool("export", bucket, file.toString());
         assertThat(Files.readAllLines(file)).hasSize(keys);
         for (int round = 0; round < 2; round++) {
@@ -100,8 +100,8 @@ final class RoundTrip {
         }
     }
 
-    private void tool(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private void tool(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-e", node.toString(), "--timeout", "20s"));
         InProcess.Ran ran = InProcess.run(all);
         assertThat(ran.code()).as(ran.toString()).isZero();
@@ -127,7 +127,7 @@ final class RoundTrip {
         });
     }
 
-    /** A key's segment of a path: letters, or any bytes. */
+    /** Returns the path segment of a key: letters or arbitrary bytes. */
     private String key(int number) {
         byte[] bytes = new byte[random.nextInt(6)];
         random.nextBytes(bytes);
@@ -177,14 +177,14 @@ final class RoundTrip {
     }
 
     private RawAnswer send(String method, String path, Map<String, String> headers, byte[] body) {
-        return client.exchange(node, new RawRequest(method, "/v1/kv/" + bucket + "/" + path, headers, body), PATIENCE)
+        return client.exchange(node, new RawRequest(method, "/v1/kv/" + bucket + "/" + path, headers, body), TIMEOUT)
                 .join();
     }
 
-    /** All keys with all that is stored of them, each value read by itself. */
+    /** Returns all keys with their complete stored state, reading each value separately. */
     private Map<String, List<Stored>> state() throws IOException {
         RawRequest list = RawRequest.of("GET", "/v1/kv/" + bucket + "?limit=1000", Map.of());
-        JsonNode page = Json.read(client.exchange(node, list, PATIENCE).join().body());
+        JsonNode page = Json.read(client.exchange(node, list, TIMEOUT).join().body());
         assertThat(page.path("cursor").asText("")).isEmpty();
         Map<String, List<Stored>> all = new TreeMap<>();
         for (JsonNode listed : page.path("keys")) {
@@ -200,17 +200,17 @@ final class RoundTrip {
         return all;
     }
 
-    private static Stored stored(RawAnswer answer) {
-        assertThat(answer.status()).isEqualTo(200);
+    private static Stored stored(RawAnswer response) {
+        assertThat(response.status()).isEqualTo(200);
         Map<String, String> metadata = new TreeMap<>();
-        new TreeSet<>(answer.headers().keySet())
+        new TreeSet<>(response.headers().keySet())
                 .stream()
                         .filter(name -> name.startsWith("gramme-meta-"))
-                        .forEach(name -> metadata.put(name, answer.headers().get(name)));
-        String expires = answer.header("Gramme-Expires");
+                        .forEach(name -> metadata.put(name, response.headers().get(name)));
+        String expires = response.header("Gramme-Expires");
         return new Stored(
-                HexFormat.of().formatHex(answer.body()),
-                String.valueOf(answer.header("Content-Type")),
+                HexFormat.of().formatHex(response.body()),
+                String.valueOf(response.header("Content-Type")),
                 metadata,
                 expires == null ? 0 : Instant.parse(expires).getEpochSecond());
     }

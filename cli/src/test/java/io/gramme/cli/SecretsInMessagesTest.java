@@ -32,8 +32,8 @@ class SecretsInMessagesTest {
     private String directory;
 
     @BeforeEach
-    void useOwnProfiles(@TempDir Path folder) {
-        directory = System.setProperty("gramme.dir", folder.toString());
+    void useTemporaryProfiles(@TempDir Path dir) {
+        directory = System.setProperty("gramme.dir", dir.toString());
     }
 
     @AfterEach

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the shell keeps its lines. */
+/** Tests where the shell stores its history. */
 class ShellTest {
     @Test
-    void whereNoFolderCanBeMadeItKeepsNone(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "");
+    void savesNoHistoryIfItsDirectoryCannotBeCreated(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("file"), "");
 
         assertThat(Shell.history(file.resolve("home"))).isNull();
-        assertThat(Shell.history(folder.resolve("home"))).isEqualTo(folder.resolve("home/history"));
+        assertThat(Shell.history(dir.resolve("home"))).isEqualTo(dir.resolve("home/history"));
     }
 }

@@ -20,8 +20,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * What scripts, programs and dashboards can name of this build, a line for each thing; {@code needs} stands in the lines of
- * what a caller must give. {@link #main} writes the lists of a release, run on that release's own classes.
+ * Lists the names in this build that scripts, programs and dashboards can use, one per line; {@code needs} marks
+ * required inputs. {@link #main} writes the lists of a release when run on that release's classes.
  */
 final class Surface {
     private static final Path LAUNCHER = Path.of("../dist/src/bin/gramme");
@@ -33,17 +33,17 @@ final class Surface {
     private static final Pattern VARIABLE = Pattern.compile("\\b(GRAMME_[A-Z]+_?[A-Z]+|NO_COLOR|JAVA_HOME)\\b");
     private static final Pattern METRIC = Pattern.compile("(?m)^\\| `(\\w+)` \\| (\\w+) \\| (.*?) \\|");
     private static final Pattern LABEL = Pattern.compile("\\w+");
-    /** Of an argument that may be repeated without end. */
-    private static final int MOST_ARGUMENTS = 2;
+    /** The number of occurrences listed for an argument that can be repeated without limit. */
+    private static final int MAX_ARGUMENTS = 2;
 
     private Surface() {}
 
     public static void main(String[] arguments) throws IOException {
-        Path folder = Path.of(arguments[0]);
-        Files.write(folder.resolve("tool.txt"), tool());
-        Files.write(folder.resolve("http.txt"), http());
-        Files.write(folder.resolve("metrics.txt"), metrics());
-        Files.write(folder.resolve("settings.txt"), settings());
+        Path dir = Path.of(arguments[0]);
+        Files.write(dir.resolve("tool.txt"), tool());
+        Files.write(dir.resolve("http.txt"), http());
+        Files.write(dir.resolve("metrics.txt"), metrics());
+        Files.write(dir.resolve("settings.txt"), settings());
     }
 
     /** Commands with their options and arguments, and environment variables of the tool and its launcher. */
@@ -60,14 +60,14 @@ final class Surface {
     private static void addCommand(String name, CommandLine command, Set<String> found) {
         found.add(name);
         for (OptionSpec option : command.getCommandSpec().options()) {
-            // What every command takes stands with the tool itself.
+            // Options common to all commands are listed under the root command.
             for (String flag : option.inherited() ? new String[0] : option.names()) {
                 addArgument(name, option.arity().max() == 0 ? flag : flag + " VALUE", option, found);
             }
         }
         for (PositionalParamSpec argument : command.getCommandSpec().positionalParameters()) {
             int first = argument.index().min();
-            for (int i = first; i <= Math.min(argument.index().max(), first + MOST_ARGUMENTS); i++) {
+            for (int i = first; i <= Math.min(argument.index().max(), first + MAX_ARGUMENTS); i++) {
                 addArgument(name, "argument " + (i + 1), argument, found);
             }
         }
@@ -81,7 +81,7 @@ final class Surface {
         }
     }
 
-    /** Routes with what they take and answer, and the types of problems. */
+    /** Lists the routes with their requests and responses, and the problem types. */
     static Set<String> http() throws IOException {
         Set<String> found = HttpSurface.of(Files.readString(API));
         PROBLEM.matcher(Files.readString(PROBLEMS)).results().forEach(type -> found.add("problem " + type.group(1)));
@@ -105,7 +105,7 @@ final class Surface {
         Loaded loaded = (Loaded) ConfigLoader.load(new ConfigSources(Optional.empty(), Map.of(), Map.of(), path -> {
             throw new FileNotFoundException(path);
         }));
-        loaded.shown().forEach(setting -> found.add(setting.key() + "=" + setting.text()));
+        loaded.settings().forEach(setting -> found.add(setting.key() + "=" + setting.text()));
         return found;
     }
 }

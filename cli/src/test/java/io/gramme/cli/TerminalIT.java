@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 
-/** The tool as a process: colours only where somebody looks, exit codes and streams for scripts, completion in bash. */
+/** Runs the CLI as a process: colours only on terminals, exit codes and streams for scripts, and bash completion. */
 class TerminalIT {
     private static final String ESCAPE = "\u001b[";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
 
@@ -49,7 +49,7 @@ class TerminalIT {
         node.close();
     }
 
-    /** Where the tool's classes come from; the property names only the test runner's jar. */
+    /** Returns the CLI's class path. The system property names only the test runner's jar. */
     private static String classPath() {
         return Stream.of(
                         Gramme.class,
@@ -67,7 +67,7 @@ class TerminalIT {
 
     private record Ran(int code, String out, String err) {}
 
-    private Ran run(Map<String, String> environment, boolean terminal, String... words)
+    private Ran run(Map<String, String> environment, boolean terminal, String... args)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -75,17 +75,17 @@ class TerminalIT {
                 "-XX:+UseSerialGC",
                 "-Dgramme.terminal=" + terminal,
                 "-Dgramme.errTerminal=" + terminal,
-                "-Dgramme.dir=" + folder,
+                "-Dgramme.dir=" + dir,
                 "-cp",
                 classPath(),
                 Gramme.class.getName()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(args));
         return ran(command, environment);
     }
 
     private Ran ran(List<String> command, Map<String, String> environment) throws IOException, InterruptedException {
-        Path out = folder.resolve("out");
-        Path err = folder.resolve("err");
+        Path out = dir.resolve("out");
+        Path err = dir.resolve("err");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
@@ -99,13 +99,13 @@ class TerminalIT {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void coloursAreForTerminalsThatDoNotRefuseThem() throws Exception {
-        String[] words = {"get", "b/none", "-e", node.address()};
-        Ran shown = run(Map.of(), true, words);
-        assertThat(shown.err()).contains(ESCAPE).contains("nothing here");
-        assertThat(shown.code()).isEqualTo(ExitCodes.NOT_FOUND);
-        assertThat(run(Map.of("NO_COLOR", "1"), true, words).err()).doesNotContain(ESCAPE);
-        assertThat(run(Map.of(), false, words).err()).doesNotContain(ESCAPE);
+    void usesColoursOnlyOnTerminalsThatAllowThem() throws Exception {
+        String[] args = {"get", "b/none", "-e", node.address()};
+        Ran onTerminal = run(Map.of(), true, args);
+        assertThat(onTerminal.err()).contains(ESCAPE).contains("nothing here");
+        assertThat(onTerminal.code()).isEqualTo(ExitCodes.NOT_FOUND);
+        assertThat(run(Map.of("NO_COLOR", "1"), true, args).err()).doesNotContain(ESCAPE);
+        assertThat(run(Map.of(), false, args).err()).doesNotContain(ESCAPE);
         assertThat(run(Map.of(), true, "get", "b/none", "--no-color", "-e", node.address())
                         .err())
                 .doesNotContain(ESCAPE);
@@ -120,8 +120,8 @@ class TerminalIT {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void bashCompletesByThePrintedScript() throws Exception {
-        Path script = folder.resolve("completion");
+    void bashCompletesWithTheGeneratedScript() throws Exception {
+        Path script = dir.resolve("completion");
         Files.writeString(script, InProcess.run(List.of("completion", "bash")).out(), StandardCharsets.UTF_8);
         String probe =
                 "source " + script + "; COMP_WORDS=(gramme clu); COMP_CWORD=1; COMP_LINE='gramme clu'; COMP_POINT=10;"

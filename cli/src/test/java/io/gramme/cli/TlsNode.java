@@ -19,36 +19,36 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
-/** A server of the JDK's that speaks TLS and answers as a node would, at 127.0.0.1. */
+/** A JDK server on 127.0.0.1 that uses TLS and responds like a node. */
 public final class TlsNode implements AutoCloseable {
     private final HttpsServer server;
     private final Map<String, String> replies = new TreeMap<>();
 
     /**
-     * Starts it.
+     * Starts the server.
      *
-     * @param folder for its files
-     * @param ca whose clients it takes, or {@code null} for everybody
+     * @param dir the directory for its files
+     * @param ca the CA of the accepted clients, or {@code null} to accept any client
      */
-    public TlsNode(Path folder, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
-        Path certificate = Files.writeString(folder.resolve("server.crt"), Pem.text(own.certificate()));
-        Path key = Files.writeString(folder.resolve("server.key"), Pem.text(own.key()));
+    public TlsNode(Path dir, IssuedCertificate own, Path ca) throws IOException, GeneralSecurityException {
+        Path certificate = Files.writeString(dir.resolve("server.crt"), Pem.text(own.certificate()));
+        Path key = Files.writeString(dir.resolve("server.key"), Pem.text(own.key()));
         ClientTls tls = ca == null ? ClientTls.USUAL : ClientTls.USUAL.trusting(ca);
         SSLContext context = tls.showing(certificate, key).context();
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
-                SSLParameters usual = getSSLContext().getDefaultSSLParameters();
-                usual.setNeedClientAuth(ca != null);
-                parameters.setSSLParameters(usual);
+                SSLParameters defaults = getSSLContext().getDefaultSSLParameters();
+                defaults.setNeedClientAuth(ca != null);
+                parameters.setSSLParameters(defaults);
             }
         });
-        answerOn(server);
+        serveOn(server);
         server.start();
     }
 
-    private void answerOn(HttpServer on) {
+    private void serveOn(HttpServer on) {
         on.createContext("/", exchange -> {
             String path = exchange.getRequestURI().getPath();
             byte[] body = replies.getOrDefault(path, "").getBytes(StandardCharsets.UTF_8);

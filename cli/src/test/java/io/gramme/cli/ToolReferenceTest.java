@@ -25,19 +25,19 @@ class ToolReferenceTest {
     }
 
     @Test
-    void thePageOfTheToolIsWhatTheCommandsSay() throws IOException {
+    void theCliPageMatchesTheCommands() throws IOException {
         check("tool.md", Manual.markdown(Commands.all(new CliContext(System.out, System.err))));
     }
 
     @Test
-    void thePageOfItsDocumentsIsWhatTheGoldenScriptsHold() throws IOException {
+    void theJsonOutputPageMatchesTheGoldenScripts() throws IOException {
         List<Path> scripts = new ArrayList<>(RealCliIT.scripts(Path.of("src/test/resources/golden")));
         scripts.addAll(RealCliIT.scripts(RealCliIT.SCRIPTS));
         check("tool-output.md", GoldenDocument.markdown(scripts));
     }
 
     @Test
-    void thePageOfHttpIsWhatTheNodeServes() throws IOException {
+    void theHttpPageMatchesTheOpenApiFile() throws IOException {
         Path api = Path.of("../node/src/main/resources/io/gramme/node/api/http/openapi.yaml");
         check("http.md", HttpReference.markdown(Files.readString(api)));
     }

@@ -63,10 +63,10 @@ class VerifyIT {
     }
 
     private static Ran gramme(String line, String... more) {
-        List<String> words = new ArrayList<>(List.of(line.split(" ")));
-        words.addAll(List.of(more));
-        words.addAll(List.of("--timeout", "30s", "-e", "127.0.0.1:" + nodes.basePort()));
-        return InProcess.run(words);
+        List<String> args = new ArrayList<>(List.of(line.split(" ")));
+        args.addAll(List.of(more));
+        args.addAll(List.of("--timeout", "30s", "-e", "127.0.0.1:" + nodes.basePort()));
+        return InProcess.run(args);
     }
 
     private static Bucket<String, String> plain(String bucket) {
@@ -107,7 +107,7 @@ class VerifyIT {
     }
 
     @Test
-    void reportsKeysThatSomebodyElseChangedAndEndsEarlyWhenInterrupted() throws Exception {
+    void reportsKeysChangedByAnotherClientAndEndsEarlyWhenInterrupted() throws Exception {
         FutureTask<Ran> run =
                 new FutureTask<>(() -> gramme("verify --bucket tampered --keys 1 --duration 10m -o json"));
         Thread command = new Thread(run);

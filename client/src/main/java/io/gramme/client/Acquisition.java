@@ -24,7 +24,7 @@ final class Acquisition {
     private final long deadline;
 
     private StrongChange change;
-    private long begunNanos;
+    private long startNanos;
     private boolean isUnknown;
     private boolean hasAbandoned;
     private int failures;
@@ -36,8 +36,8 @@ final class Acquisition {
         this.requests = lock.requests();
         this.caller = caller;
         this.owner = owner;
-        this.begunNanos = requests.wire().nanos();
-        this.deadline = begunNanos + wait.toNanos();
+        this.startNanos = requests.wire().nanos();
+        this.deadline = startNanos + wait.toNanos();
         this.change = lock.newChange();
     }
 
@@ -68,8 +68,8 @@ final class Acquisition {
 
     private void onGranted(long token) {
         isUnknown = false;
-        if (requests.wire().nanos() - begunNanos < lock.ttl().toNanos()) {
-            Lease lease = Lease.start(lock, token, begunNanos);
+        if (requests.wire().nanos() - startNanos < lock.ttl().toNanos()) {
+            Lease lease = Lease.start(lock, token, startNanos);
             if (!result.complete(lease)) {
                 lease.release();
             }
@@ -111,9 +111,9 @@ final class Acquisition {
         if (stopped) {
             wait.complete(null);
         } else if (isHeld) {
-            endWhenFree(wait);
+            completeWhenFree(wait);
         }
-        lock.calls().on(caller).told(wait).whenComplete((nothing, rejection) -> onWaitOver(rejection));
+        lock.calls().on(caller).onUserExecutor(wait).whenComplete((nothing, rejection) -> onWaitOver(rejection));
     }
 
     private static GrammeException withUnknownOutcome(GrammeException failure) {
@@ -129,7 +129,7 @@ final class Acquisition {
                 .plus(requested == null ? Duration.ZERO : requested);
     }
 
-    private void endWhenFree(CompletableFuture<@Nullable Void> wait) {
+    private void completeWhenFree(CompletableFuture<@Nullable Void> wait) {
         Watch watch = new Watch(
                         lock.calls().on(lock.background()),
                         lock.key(),
@@ -156,7 +156,7 @@ final class Acquisition {
         } else {
             if (!isUnknown) {
                 change = lock.newChange();
-                begunNanos = requests.wire().nanos();
+                startNanos = requests.wire().nanos();
             }
             send();
         }

@@ -140,10 +140,10 @@ public final class AsyncBucket<K, V> {
                 .context("Gramme-Read-After", required)
                 .options(requireNonNull(options, NO_OPTIONS))
                 .get();
-        return calls.ask("get", scope.bucket, call, answered -> {
-            Siblings<V> siblings = Values.siblings(answered, values);
+        return calls.send("get", scope.bucket, call, response -> {
+            Siblings<V> siblings = Values.siblings(response, values);
             policy.onRead(full, required, siblings.context());
-            return then.apply(siblings, answered);
+            return then.apply(siblings, response);
         });
     }
 
@@ -225,8 +225,8 @@ public final class AsyncBucket<K, V> {
     }
 
     CompletableFuture<WriteResult> write(String operation, Key key, Call call) {
-        return calls.ask(operation, scope.bucket, call, answered -> {
-            WriteResult written = Values.written(answered);
+        return calls.send(operation, scope.bucket, call, response -> {
+            WriteResult written = Values.written(response);
             policy.onSeen(key, written.context());
             return written;
         });
@@ -311,13 +311,13 @@ public final class AsyncBucket<K, V> {
     }
 
     private CompletableFuture<KeyPage<K>> page(KeyQuery query, UnaryOperator<KeyPage<K>> then) {
-        return list(query, "", answered -> then.apply(Values.keys(answered, this::key)));
+        return list(query, "", response -> then.apply(Values.keys(response, this::key)));
     }
 
     /** Like {@link #keys}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
     public CompletableFuture<KeyPage<ListedKey<K>>> keysAndItems(KeyQuery query) {
         Function<Json, ListedKey<K>> entries = entry -> new ListedKey<>(key(entry), Values.sort(entry));
-        return list(query, "&items=true", answered -> Values.keys(answered, entries));
+        return list(query, "&items=true", response -> Values.keys(response, entries));
     }
 
     private K key(Json entry) {
@@ -327,7 +327,7 @@ public final class AsyncBucket<K, V> {
     private <T> CompletableFuture<T> list(KeyQuery query, String parameters, Function<FinalResponse, T> reading) {
         String text = requireNonNull(query, NO_QUERY).text() + parameters;
         Call call = calls.json("GET", "/v1/kv/" + Paths.segment(scope.bucket), text, null);
-        return calls.ask("keys", scope.bucket, call, reading);
+        return calls.send("keys", scope.bucket, call, reading);
     }
 
     /**
@@ -345,11 +345,11 @@ public final class AsyncBucket<K, V> {
     }
 
     private void forEachKey(KeyQuery query, Consumer<? super K> action, CompletableFuture<Void> done) {
-        UnaryOperator<KeyPage<K>> tell = page -> {
+        UnaryOperator<KeyPage<K>> deliver = page -> {
             page.whole().keys().forEach(action);
             return page;
         };
-        page(query, tell).whenComplete((page, failure) -> {
+        page(query, deliver).whenComplete((page, failure) -> {
             if (failure != null) {
                 done.completeExceptionally(failure);
             } else if (page.next().isPresent()) {
@@ -432,7 +432,7 @@ public final class AsyncBucket<K, V> {
                         calls,
                         full,
                         Paths.value(full),
-                        answered -> listener.accept(Values.siblings(answered, values)),
+                        response -> listener.accept(Values.siblings(response, values)),
                         onFailure)
                 .start();
     }

@@ -64,7 +64,7 @@ public final class AsyncCounters<K> {
     }
 
     private static long count(FinalResponse response) {
-        byte[] body = response.answer().body();
+        byte[] body = response.raw().body();
         if (body.length == 0 || response.isNotFound()) {
             return 0;
         }

@@ -131,14 +131,14 @@ public final class AsyncDocuments<K, V> {
         Key full = bucket.full(key);
         Call call =
                 call(full, options).header("Prefer", "return=representation").patch(patch, options);
-        return bucket.calls().ask("patch", full.bucket(), call, response -> {
-            bucket.policy().onSeen(full, Values.context(response.successful().answer()));
+        return bucket.calls().send("patch", full.bucket(), call, response -> {
+            bucket.policy().onSeen(full, Values.context(response.successful().raw()));
             return reading.apply(response);
         });
     }
 
     private Optional<Versioned<V>> document(FinalResponse response) {
-        return response.answer().body().length == 0
+        return response.raw().body().length == 0
                 ? Optional.empty()
                 : bucket.resolved(Values.siblings(response, bucket.values()));
     }

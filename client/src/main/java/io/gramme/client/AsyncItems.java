@@ -134,7 +134,7 @@ public final class AsyncItems<S, V> {
     private <T> CompletableFuture<T> page(Range range, boolean withValues, Function<FinalResponse, T> reading) {
         String query = checked(range).query(withValues);
         Call call = single.calls().json("GET", Paths.of(Paths.ITEMS, collection), query, collection);
-        return single.calls().ask("range", collection.bucket(), call, reading);
+        return single.calls().send("range", collection.bucket(), call, reading);
     }
 
     /**

@@ -69,7 +69,7 @@ public final class AsyncLocks {
      * @return a lease that was valid on arrival; fails with {@link LockHeldException} if the lock is held after the wait
      */
     public CompletableFuture<Lease> acquire(String name, Duration ttl, Duration wait) {
-        return acquisition(calls.users(), name, ttl, wait).start();
+        return acquisition(calls.userExecutor(), name, ttl, wait).start();
     }
 
     /** Acquires a lock without waiting; the result is empty if the lock is held. */
@@ -104,7 +104,7 @@ public final class AsyncLocks {
     /** Reads the current holder of a lock; the result is empty if the lock is free. */
     public CompletableFuture<Optional<LockHolder>> holder(String name) {
         Key key = key(name);
-        return calls.ask(
+        return calls.send(
                 "lock-get", bucket, calls.json("GET", Paths.of(Paths.LOCKS, key), "", key), AsyncLocks::holder);
     }
 
@@ -126,7 +126,7 @@ public final class AsyncLocks {
     /** Lists one page of held locks. Like a {@linkplain AsyncStrongBucket#keys list of keys}, it is not linearizable. */
     public CompletableFuture<KeyPage<LockHolder>> list(KeyQuery query) {
         String text = requireNonNull(query, AsyncBucket.NO_QUERY).text();
-        return calls.ask(
+        return calls.send(
                 "lock-list", bucket, calls.json("GET", Paths.LOCKS + Paths.segment(bucket), text, null), response -> {
                     Json page = Values.json(response.successful());
                     List<LockHolder> locks = page.at("locks").items().stream()
@@ -135,7 +135,7 @@ public final class AsyncLocks {
                     Optional<String> next =
                             Optional.of(page.at("next").text("")).filter(cursor -> !cursor.isEmpty());
                     return new KeyPage<>(
-                            locks, next, !"partial".equals(response.answer().header("gramme-coverage")));
+                            locks, next, !"partial".equals(response.raw().header("gramme-coverage")));
                 });
     }
 
@@ -150,7 +150,7 @@ public final class AsyncLocks {
         return holder(name)
                 .thenCompose(holder -> holder.isEmpty()
                         ? CompletableFuture.completedFuture(holder)
-                        : lock.release(calls.users(), holder.get().token())
+                        : lock.release(calls.userExecutor(), holder.get().token())
                                 .thenApply(wasHeld -> wasHeld ? holder : Optional.empty()));
     }
 

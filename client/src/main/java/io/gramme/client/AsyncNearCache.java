@@ -56,7 +56,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
         String text = new String(name, StandardCharsets.UTF_8);
         Supplier<NearCacheStats> stats = this::stats;
         Runnable unregister = background.nearCaches().add(name, core);
-        NearCacheFeed feed = new NearCacheFeed(bucket.on(background.users()), options.heartbeat(), core);
+        NearCacheFeed feed = new NearCacheFeed(bucket.on(background.userExecutor()), options.heartbeat(), core);
         requests.listener().onNearCacheOpened(text, stats);
         // The feed of one region does not report when a change becomes visible in another.
         Runnable unfollow = requests.regions().onChange((from, to) -> feed.start());
@@ -89,7 +89,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
         Key full = bucket.full(key);
         CachedState<V> state = core.hit(full, wire.nanos());
         // Each reader has its own future, so that cancelling it does not affect the other readers of a load.
-        return (state == null ? bucket.calls().told(fetch(full)) : CompletableFuture.completedFuture(state))
+        return (state == null ? bucket.calls().onUserExecutor(fetch(full)) : CompletableFuture.completedFuture(state))
                 .thenApply(reading);
     }
 
@@ -99,7 +99,7 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
         CachedState<V> state = core.hit(full, wire.nanos());
         if (state == null) {
             CallerThread caller = bucket.caller();
-            state = caller.await(bucket.calls().on(caller).told(fetch(full)));
+            state = caller.await(bucket.calls().on(caller).onUserExecutor(fetch(full)));
         }
         return decoded(state);
     }
@@ -143,12 +143,12 @@ public final class AsyncNearCache<K, V> implements AutoCloseable {
                 .context("Gramme-Read-After", miss.readAfter())
                 .options(options)
                 .get();
-        long begunMillis = wire.wallMillis();
-        return background.ask("get", key.bucket(), call, response -> {
+        long startMillis = wire.wallMillis();
+        return background.send("get", key.bucket(), call, response -> {
             CachedState<V> state = new CachedState<>(Values.siblings(response, Codec.bytes()));
             // In another ring, the key may have more owners.
-            if (ring != null && ring.epoch().equals(response.answer().header("gramme-ring-epoch"))) {
-                long lifetimeNanos = state.lifetimeNanos(Replaced.ttl(response.answer()), begunMillis);
+            if (ring != null && ring.epoch().equals(response.raw().header("gramme-ring-epoch"))) {
+                long lifetimeNanos = state.lifetimeNanos(Replaced.ttl(response.raw()), startMillis);
                 core.onLoaded(miss, state, state.bytes(), lifetimeNanos);
             }
             return state;

@@ -113,7 +113,7 @@ public final class AsyncSets<K, E> {
         }
         Json array;
         try {
-            array = Json.of(response.answer().body());
+            array = Json.of(response.raw().body());
         } catch (IOException notJson) {
             array = Json.missing();
         }

@@ -57,11 +57,12 @@ public final class AsyncStrongBucket<K, V> {
 
     /** Reads the current value of a key; the result is empty if it has none. */
     public CompletableFuture<Optional<StrongValue<V>>> get(K key) {
-        return read(full(key), this::found);
+        return read(full(key), this::parseValue);
     }
 
     private <T> CompletableFuture<T> read(Key key, Function<FinalResponse, T> reading) {
-        return calls.ask("strong-get", bucket, call(key).header("Accept", "*/*").to(Paths.STRONG, "GET"), reading);
+        return calls.send(
+                "strong-get", bucket, call(key).header("Accept", "*/*").to(Paths.STRONG, "GET"), reading);
     }
 
     /**
@@ -71,12 +72,12 @@ public final class AsyncStrongBucket<K, V> {
      */
     public CompletableFuture<Optional<StrongValue<V>>> settle(K key) {
         KvCall call = call(full(key)).header("Accept", "*/*").parameter("settle", true);
-        return calls.ask("strong-settle", bucket, call.to(Paths.STRONG, "GET"), this::found);
+        return calls.send("strong-settle", bucket, call.to(Paths.STRONG, "GET"), this::parseValue);
     }
 
-    private Optional<StrongValue<V>> found(FinalResponse response) {
-        RawAnswer answer = response.answer();
-        if (answer.status() != 200) {
+    private Optional<StrongValue<V>> parseValue(FinalResponse response) {
+        RawAnswer raw = response.raw();
+        if (raw.status() != 200) {
             if (response.isNotFound()) {
                 return Optional.empty();
             }
@@ -84,9 +85,9 @@ public final class AsyncStrongBucket<K, V> {
         }
         long version = response.version();
         calls.requests().sinceVersions().onSeen(version);
-        V value = values.decode(answer.body(), Values.header(answer, "content-type"));
-        Extras extras = Values.expiring(Values.header(answer, "gramme-expires"));
-        return Optional.of(new StrongValue<>(value, version, Values.header(answer, "etag"), extras));
+        V value = values.decode(raw.body(), Values.header(raw, "content-type"));
+        Extras extras = Values.expiring(Values.header(raw, "gramme-expires"));
+        return Optional.of(new StrongValue<>(value, version, Values.header(raw, "etag"), extras));
     }
 
     /** Calls {@link #put(Object, Object, StrongOptions)} with the default options. */
@@ -145,7 +146,7 @@ public final class AsyncStrongBucket<K, V> {
                 operation,
                 call.to(Paths.STRONG, "PUT", body),
                 options,
-                response -> new StrongValue<>(value, response.version(), Values.header(response.answer(), "etag")));
+                response -> new StrongValue<>(value, response.version(), Values.header(response.raw(), "etag")));
     }
 
     /** Calls {@link #delete(Object, StrongOptions)} with the default options. */
@@ -181,13 +182,13 @@ public final class AsyncStrongBucket<K, V> {
                 "strong-add",
                 call.to(Paths.STRONG, "POST"),
                 options,
-                response -> Codec.decimal().decode(response.answer().body(), ""));
+                response -> Codec.decimal().decode(response.raw().body(), ""));
     }
 
     private <T> CompletableFuture<T> change(
             String operation, Call call, StrongOptions options, Function<FinalResponse, T> onSuccess) {
         StrongChange change = new StrongChange(calls.requests(), requireNonNull(call.key()), options.requestId());
-        return calls.ask(
+        return calls.send(
                 operation,
                 bucket,
                 new StrongSender(calls, call, change),
@@ -251,7 +252,7 @@ public final class AsyncStrongBucket<K, V> {
             read(
                             key,
                             response -> new Read<>(
-                                    found(response),
+                                    parseValue(response),
                                     Replaced.of(response, requests.wire().nanos())))
                     // The inner future keeps an exception of the change function apart from a refusal of this write.
                     .thenAccept(
@@ -286,7 +287,7 @@ public final class AsyncStrongBucket<K, V> {
                     && refused.outcome() == Outcome.NONE
                     && number < UPDATE_TRIES) {
                 Duration pause = UPDATE_BACKOFF.before(number, requests.wire().random());
-                calls.told(requests.pause(pause)).thenRun(() -> attempt(number + 1));
+                calls.onUserExecutor(requests.pause(pause)).thenRun(() -> attempt(number + 1));
             } else {
                 result.completeExceptionally(failure);
             }
@@ -300,7 +301,7 @@ public final class AsyncStrongBucket<K, V> {
     public CompletableFuture<KeyPage<K>> keys(KeyQuery query) {
         String text = requireNonNull(query, AsyncBucket.NO_QUERY).text();
         Call call = calls.json("GET", Paths.STRONG + Paths.segment(bucket), text, null);
-        return calls.ask(
+        return calls.send(
                 "strong-keys",
                 bucket,
                 call,
@@ -325,7 +326,7 @@ public final class AsyncStrongBucket<K, V> {
                         calls,
                         full,
                         Paths.of(Paths.STRONG, full),
-                        response -> listener.accept(found(response)),
+                        response -> listener.accept(parseValue(response)),
                         onFailure)
                 .start();
     }

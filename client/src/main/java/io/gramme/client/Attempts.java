@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * request while locked.
  */
 final class Attempts {
-    private static final long LEAST_HEDGE_NANOS = 2_000_000L;
+    private static final long MIN_HEDGE_NANOS = 2_000_000L;
     private static final Duration LOCATING_PAUSE = Duration.ofMillis(20);
     private static final Failure LATE = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
@@ -51,19 +51,19 @@ final class Attempts {
     private final long deadline;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
     private final Set<Node> tried = new HashSet<>();
-    private final List<Attempt> underWay = new ArrayList<>();
+    private final List<Attempt> inFlight = new ArrayList<>();
     private Senders.@Nullable Sender sender;
     private int sent;
     /** The number of attempts in flight that are within the attempt timeout. */
-    private int prompt;
+    private int onTime;
     /** The number of attempts in flight that have exceeded the attempt timeout. */
     private int late;
 
     private int retries;
     private boolean pauses;
     private boolean waits;
-    private @Nullable Runnable waitOver;
-    private @Nullable Runnable hedgeOver;
+    private @Nullable Runnable cancelWait;
+    private @Nullable Runnable cancelHedge;
     private Outcome worst = Outcome.NONE;
     private @Nullable GrammeException last;
 
@@ -85,22 +85,22 @@ final class Attempts {
         if (requests.waiting().isEmpty()) {
             next();
         } else {
-            queueUp();
+            enqueue();
         }
         // A slot that became free while this request was being queued has not been offered to any request.
         if (!requests.waiting().isEmpty()) {
-            requests.waiting().onRoom();
+            requests.waiting().onCapacity();
         }
         return result;
     }
 
-    private synchronized void queueUp() {
+    private synchronized void enqueue() {
         waits = true;
         requests.waiting().add(this);
-        waitOver = requests.wire().after(Duration.ofMillis(Math.max(1, remainingMillis())), this::waitedTooLong);
+        cancelWait = requests.wire().after(Duration.ofMillis(Math.max(1, remainingMillis())), this::onQueueTimeout);
     }
 
-    private synchronized void waitedTooLong() {
+    private synchronized void onQueueTimeout() {
         if (waits) {
             waits = false;
             fail(new OverloadedException(
@@ -109,10 +109,10 @@ final class Attempts {
     }
 
     /** Resumes a queued request because a slot is free. */
-    synchronized void onTurn() {
+    synchronized void onDequeued() {
         if (waits && remainingMillis() > 0) {
             waits = false;
-            stop(waitOver);
+            stop(cancelWait);
             next();
         }
     }
@@ -142,7 +142,7 @@ final class Attempts {
         }
         Node node = reserve(nodes);
         if (node == null) {
-            queueUp();
+            enqueue();
             return;
         }
         send(nodes, node, remaining);
@@ -153,8 +153,8 @@ final class Attempts {
     private void onRefused(Nodes nodes, GrammeException refusal, long remainingMillis) {
         if (refusal.retryable() && remainingMillis > LOCATING_PAUSE.toMillis()) {
             pauses = true;
-            waitOver = requests.wire().after(LOCATING_PAUSE, () -> {
-                nodes.renew();
+            cancelWait = requests.wire().after(LOCATING_PAUSE, () -> {
+                nodes.refresh();
                 onPauseOver();
             });
             return;
@@ -182,26 +182,26 @@ final class Attempts {
     private final class Attempt implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable>, Runnable {
         final Nodes nodes;
         final Node node;
-        final long begun;
+        final long startNanos;
         boolean isRepeat;
         boolean isLate;
         boolean isOver;
 
         @Nullable
-        Runnable patienceOver;
+        Runnable cancelTimeout;
 
         final ClientTracer.@Nullable AttemptSpan trace;
 
-        Attempt(Nodes nodes, Node node, long begun) {
+        Attempt(Nodes nodes, Node node, long startNanos) {
             this.nodes = nodes;
             this.node = node;
-            this.begun = begun;
+            this.startNanos = startNanos;
             this.trace = span == null ? null : span.onAttempt(node.address(), call.method(), sent);
         }
 
         @Override
-        public void accept(@Nullable RawAnswer answer, @Nullable Throwable failure) {
-            ended(this, answer, failure);
+        public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
+            onAttemptEnded(this, response, failure);
         }
 
         /** Runs when the attempt timeout expires. */
@@ -233,15 +233,15 @@ final class Attempts {
         }
         tried.add(node);
         sent++;
-        prompt++;
-        underWay.add(attempt);
-        Duration patience = requests.settings().attemptTimeout();
-        if (patience.toMillis() < remainingMillis && !call.isStep()) {
-            attempt.patienceOver = requests.wire().after(patience, attempt);
+        onTime++;
+        inFlight.add(attempt);
+        Duration attemptTimeout = requests.settings().attemptTimeout();
+        if (attemptTimeout.toMillis() < remainingMillis && !call.isStep()) {
+            attempt.cancelTimeout = requests.wire().after(attemptTimeout, attempt);
         }
-        Map<String, String> own = attempt.trace == null ? Map.of() : attempt.trace.headers();
+        Map<String, String> traceHeaders = attempt.trace == null ? Map.of() : attempt.trace.headers();
         requests.wire()
-                .send(node.address(), form.attempt(remainingMillis, own), Duration.ofMillis(remainingMillis))
+                .send(node.address(), form.attempt(remainingMillis, traceHeaders), Duration.ofMillis(remainingMillis))
                 .whenComplete(attempt);
     }
 
@@ -250,12 +250,12 @@ final class Attempts {
             return;
         }
         attempt.isLate = true;
-        prompt--;
+        onTime--;
         late++;
-        attempt.node.onLate(attempt.begun, requests.wire().nanos());
-        attempt.nodes.onAway();
-        if (prompt == 0 && !pauses && !waits) {
-            again(LATE);
+        attempt.node.onLate(attempt.startNanos, requests.wire().nanos());
+        attempt.nodes.onUnavailable();
+        if (onTime == 0 && !pauses && !waits) {
+            retry(LATE);
         }
     }
 
@@ -269,13 +269,13 @@ final class Attempts {
             return;
         }
         int sentSoFar = sent;
-        stop(hedgeOver);
-        hedgeOver = requests.wire().after(Duration.ofNanos(Math.max(LEAST_HEDGE_NANOS, p95)), () -> hedge(sentSoFar));
+        stop(cancelHedge);
+        cancelHedge = requests.wire().after(Duration.ofNanos(Math.max(MIN_HEDGE_NANOS, p95)), () -> hedge(sentSoFar));
     }
 
     private synchronized void hedge(int sentThen) {
         long remaining = remainingMillis();
-        boolean late = result.isDone() || sent != sentThen || prompt == 0 || remaining <= 0;
+        boolean late = result.isDone() || sent != sentThen || onTime == 0 || remaining <= 0;
         if (late || sent >= requests.settings().maxAttempts()) {
             return;
         }
@@ -290,65 +290,65 @@ final class Attempts {
         }
     }
 
-    private void ended(Attempt attempt, @Nullable RawAnswer given, @Nullable Throwable fault) {
-        Throwable foreign = given == null ? null : Problems.foreign(given);
-        RawAnswer answer = foreign == null ? given : null;
+    private void onAttemptEnded(Attempt attempt, @Nullable RawAnswer received, @Nullable Throwable fault) {
+        Throwable foreign = received == null ? null : Problems.foreign(received);
+        RawAnswer response = foreign == null ? received : null;
         Throwable failure = foreign == null ? fault : foreign;
         Node node = attempt.node;
-        long begun = attempt.begun;
+        long startNanos = attempt.startNanos;
         long now = requests.wire().nanos();
-        int status = answer == null ? 0 : answer.status();
-        requests.listener().onAttempt(node.address(), call.method(), status, Duration.ofNanos(now - begun));
+        int status = response == null ? 0 : response.status();
+        requests.listener().onAttempt(node.address(), call.method(), status, Duration.ofNanos(now - startNanos));
         if (attempt.trace != null) {
             attempt.trace.end(status, failure);
         }
-        if (answer == null || Problems.isAway(answer)) {
-            node.onAway(begun, now);
-            attempt.nodes.onAway();
+        if (response == null || Problems.isUnavailable(response)) {
+            node.onUnavailable(startNanos, now);
+            attempt.nodes.onUnavailable();
         } else {
             if (Problems.isRetryable(status) || call.isStep()) {
-                node.onAnswer();
-                if (status == Problems.NO_ROOM) {
+                node.onResponse();
+                if (status == Problems.INSUFFICIENT_STORAGE) {
                     node.onFull(now);
                     attempt.nodes.onFull();
                 }
             } else {
-                node.onDone(now - begun, now);
+                node.onDone(now - startNanos, now);
             }
             if (call.isPatch()) {
                 node.onPatch(Problems.mayLackQuorum(status), now);
             }
-            attempt.nodes.onEpoch(answer.header("gramme-ring-epoch"));
+            attempt.nodes.onEpoch(response.header("gramme-ring-epoch"));
             if (Problems.mayLackQuorum(status)) {
                 requests.regions().onFailure(attempt.nodes);
             } else if (status < 300 && !call.isRead() && call.key() != null) {
                 requests.regions().onWritten(attempt.nodes);
             }
         }
-        if (answer != null && call.isRead() && !call.isStep()) {
-            requests.latencies().record(now - begun);
+        if (response != null && call.isRead() && !call.isStep()) {
+            requests.latencies().record(now - startNanos);
         }
-        judge(attempt, answer, failure);
-        requests.waiting().onRoom();
+        handleResult(attempt, response, failure);
+        requests.waiting().onCapacity();
     }
 
-    private synchronized void judge(Attempt attempt, @Nullable RawAnswer answer, @Nullable Throwable failure) {
+    private synchronized void handleResult(Attempt attempt, @Nullable RawAnswer response, @Nullable Throwable failure) {
         attempt.isOver = true;
-        stop(attempt.patienceOver);
+        stop(attempt.cancelTimeout);
         if (attempt.isLate) {
             late--;
         } else {
-            prompt--;
+            onTime--;
         }
-        if (prompt == 0) {
-            stop(hedgeOver);
+        if (onTime == 0) {
+            stop(cancelHedge);
         }
         if (result.isDone()) {
             return;
         }
-        if (answer != null && !Problems.isRetryable(answer.status())) {
+        if (response != null && !Problems.isRetryable(response.status())) {
             FinalResponse good =
-                    new FinalResponse(answer, before(), attempt.node.address(), call.path(), attempt.isRepeat);
+                    new FinalResponse(response, before(), attempt.node.address(), call.path(), attempt.isRepeat);
             end();
             if (sender != null) {
                 sender.release(good.unconfirmed());
@@ -358,23 +358,24 @@ final class Attempts {
             return;
         }
         URI node = attempt.node.address();
-        GrammeException problem =
-                answer == null ? Problems.noAnswer(node, failure) : Problems.exception(node, answer, Outcome.NONE);
+        GrammeException problem = response == null
+                ? Problems.noResponse(node, failure)
+                : Problems.exception(node, response, Outcome.NONE);
         last = problem;
         if (!call.isRead()) {
             worst = worst.and(problem.outcome());
         }
-        if (prompt == 0 && !pauses && !waits) {
-            again(problem.failure());
+        if (onTime == 0 && !pauses && !waits) {
+            retry(problem.failure());
         }
     }
 
     /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
-    private void again(Failure why) {
-        boolean refused = (why.status() == 0 && why.outcome() == Outcome.NONE) || Problems.isAway(why);
-        boolean limited = why.status() == Problems.RATE_LIMITED;
+    private void retry(Failure cause) {
+        boolean refused = (cause.status() == 0 && cause.outcome() == Outcome.NONE) || Problems.isUnavailable(cause);
+        boolean limited = cause.status() == Problems.RATE_LIMITED;
         boolean free = refused || limited;
-        if (!why.retryable()
+        if (!cause.retryable()
                 || sent >= requests.settings().maxAttempts()
                 || remainingMillis() <= 0
                 || !(free || requests.retries().tryTake())) {
@@ -383,13 +384,13 @@ final class Attempts {
         }
         retries++;
         // Strong keys depend on one node at a time, so a pause after its death would be a gap in their service.
-        boolean failsOver = refused || (why.status() == 0 && call.isStrong());
-        boolean atOnce = why.equals(LATE)
+        boolean failsOver = refused || (cause.status() == 0 && call.isStrong());
+        boolean atOnce = cause.equals(LATE)
                 || (failsOver && tried.size() < requests.nodes().count());
         Duration pause = atOnce
                 ? Duration.ZERO
                 : requests.backoff().before(retries, requests.wire().random());
-        pause = limited && why.retryAfter() != null ? pause.plus(why.retryAfter()) : pause;
+        pause = limited && cause.retryAfter() != null ? pause.plus(cause.retryAfter()) : pause;
         if (pause.toMillis() >= remainingMillis()) {
             giveUp();
             return;
@@ -399,7 +400,7 @@ final class Attempts {
             next();
         } else {
             pauses = true;
-            waitOver = requests.wire().after(pause, this::onPauseOver);
+            cancelWait = requests.wire().after(pause, this::onPauseOver);
         }
     }
 
@@ -416,7 +417,7 @@ final class Attempts {
 
     /** Returns the possible effect of all attempts other than the last. */
     private Outcome before() {
-        return !call.isRead() && prompt + late > 0 ? Outcome.UNKNOWN : worst;
+        return !call.isRead() && onTime + late > 0 ? Outcome.UNKNOWN : worst;
     }
 
     private long remainingMillis() {
@@ -440,12 +441,12 @@ final class Attempts {
 
     /** Cancels the timers, which retain the value. Attempts in flight still update their node's statistics. */
     private void end() {
-        for (Attempt attempt : underWay) {
-            stop(attempt.patienceOver);
+        for (Attempt attempt : inFlight) {
+            stop(attempt.cancelTimeout);
         }
-        underWay.clear();
-        stop(waitOver);
-        stop(hedgeOver);
+        inFlight.clear();
+        stop(cancelWait);
+        stop(cancelHedge);
         requests.onEnd(this);
     }
 }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Adding operations is not thread-safe. The futures complete on the callback executor.
  */
 public final class Batch {
-    private static final int MOST = 1000;
+    private static final int MAX_OPERATIONS = 1000;
 
     private final Calls calls;
     private final List<BatchOperation> operations = new ArrayList<>();
@@ -344,8 +344,8 @@ public final class Batch {
         if (sent) {
             throw new IllegalStateException("the batch has been sent");
         }
-        if (operations.size() == MOST) {
-            throw new IllegalStateException("a batch holds at most " + MOST + " operations");
+        if (operations.size() == MAX_OPERATIONS) {
+            throw new IllegalStateException("a batch holds at most " + MAX_OPERATIONS + " operations");
         }
         if (operation.bytes() > BatchSender.MAX_OPERATIONS_BYTES) {
             String detail = "the operation has " + operation.bytes()

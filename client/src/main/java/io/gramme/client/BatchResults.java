@@ -14,9 +14,9 @@ final class BatchResults {
     private BatchResults() {}
 
     /** Returns the results, or an empty list if the body is not a batch response. */
-    static List<Json> of(RawAnswer answer) {
+    static List<Json> of(RawAnswer response) {
         try {
-            return Json.of(answer.body()).at("results").items();
+            return Json.of(response.body()).at("results").items();
         } catch (IOException notJson) {
             return List.of();
         }
@@ -78,11 +78,11 @@ final class BatchResults {
      * @param before the possible effect of the batch's other attempts on this operation
      */
     static GrammeException exception(URI node, Json result, Outcome before) {
-        return Problems.exception(node, answer(result), before);
+        return Problems.exception(node, toResponse(result), before);
     }
 
     /** Returns the status, problem, context and version of a result as the response to a single request. */
-    static RawAnswer answer(Json result) {
+    static RawAnswer toResponse(Json result) {
         Map<String, String> headers = new HashMap<>();
         if (!result.at("context").isMissing()) {
             headers.put("gramme-context", result.at("context").text(""));

@@ -69,7 +69,7 @@ record BatchSender(Calls calls) {
         long deadline = patches.isEmpty()
                 ? calls.requests().deadline()
                 : calls.requests().patchDeadline(now);
-        calls.ask(
+        calls.send(
                         "batch",
                         null,
                         mark == null ? call(part, false) : repeat.get(),
@@ -141,10 +141,10 @@ record BatchSender(Calls calls) {
     private record Results(List<Json> all, FinalResponse response) {}
 
     private static Results results(FinalResponse response, int expected) {
-        if (response.answer().status() != 200) {
+        if (response.raw().status() != 200) {
             throw response.exception();
         }
-        List<Json> results = BatchResults.of(response.answer());
+        List<Json> results = BatchResults.of(response.raw());
         if (results.size() != expected) {
             throw new TransportException(Failure.local(
                             "bad-answer",

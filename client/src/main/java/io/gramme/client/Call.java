@@ -23,7 +23,7 @@ public record Call(
     static final String REPEAT = "Gramme-Repeat";
 
     /** The longest timeout that a node accepts. */
-    private static final long MOST_MILLIS = 60_000;
+    private static final long MAX_MILLIS = 60_000;
 
     boolean isRead() {
         return method.equals("GET") || method.equals("HEAD");
@@ -77,7 +77,7 @@ public record Call(
      */
     RawRequest attempt(long timeoutMillis, Map<String, String> own) {
         String target =
-                path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout=" + Math.min(MOST_MILLIS, timeoutMillis);
+                path + "?" + (query.isEmpty() ? "" : query + "&") + "timeout=" + Math.min(MAX_MILLIS, timeoutMillis);
         Map<String, String> all = headers;
         if (!own.isEmpty()) {
             all = new HashMap<>(headers);

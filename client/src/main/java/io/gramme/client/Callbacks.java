@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
  * shut down, because requests that are pending when the client closes must still be completed.
  */
 final class Callbacks implements Executor {
-    private static final int LEAST_THREADS = 4;
-    private static final int MOST_THREADS = 32_767;
+    private static final int MIN_THREADS = 4;
+    private static final int MAX_THREADS = 32_767;
     private static final int IDLE_SECONDS = 10;
 
-    private final @Nullable Executor given;
+    private final @Nullable Executor supplied;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
     private final AtomicInteger waiting = new AtomicInteger();
-    private volatile @Nullable Executor own;
+    private volatile @Nullable Executor defaultPool;
 
-    Callbacks(@Nullable Executor given) {
-        this.given = given;
+    Callbacks(@Nullable Executor supplied) {
+        this.supplied = supplied;
     }
 
     /** Always runs the task, so that a full or shut-down executor cannot lose a response. */
@@ -46,34 +46,34 @@ final class Callbacks implements Executor {
     }
 
     private void run(Runnable task) {
-        if (given != null) {
+        if (supplied != null) {
             try {
-                given.execute(task);
+                supplied.execute(task);
                 return;
             } catch (RejectedExecutionException refused) {
                 // Fall back to the client's own pool.
             }
         }
-        Executor pool = own;
-        (pool == null ? own() : pool).execute(task);
+        Executor pool = defaultPool;
+        (pool == null ? defaultPool() : pool).execute(task);
     }
 
-    private synchronized Executor own() {
-        Executor pool = own;
+    private synchronized Executor defaultPool() {
+        Executor pool = defaultPool;
         if (pool == null) {
-            int threads = Math.max(LEAST_THREADS, Runtime.getRuntime().availableProcessors());
+            int threads = Math.max(MIN_THREADS, Runtime.getRuntime().availableProcessors());
             pool = new ForkJoinPool(
                     threads,
                     this::thread,
                     null,
                     true,
                     0,
-                    MOST_THREADS,
+                    MAX_THREADS,
                     threads,
                     full -> true,
                     IDLE_SECONDS,
                     TimeUnit.SECONDS);
-            own = pool;
+            defaultPool = pool;
         }
         return pool;
     }

@@ -50,7 +50,7 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
             }
             Runnable task = tasks.poll();
             if (task == null) {
-                rest();
+                park();
             } else {
                 wire.onCallerRunning();
                 task.run();
@@ -77,11 +77,11 @@ final class CallerThread implements Executor, ForkJoinPool.ManagedBlocker {
         };
     }
 
-    private void rest() {
+    private void park() {
         try {
             // If the caller is a ForkJoinPool worker, the pool compensates for the blocked thread.
             ForkJoinPool.managedBlock(this);
-        } catch (InterruptedException kept) {
+        } catch (InterruptedException deferred) {
             interrupted = true;
         }
     }

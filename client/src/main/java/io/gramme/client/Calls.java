@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * dependent stages) runs on one executor and never on the SDK's own threads, so it cannot delay other requests.
  * Immutable and thread-safe.
  *
- * @param users the executor for application code; must never reject a task
+ * @param userExecutor the executor for application code; must never reject a task
  */
-record Calls(Requests requests, Executor users, NearCaches nearCaches) {
+record Calls(Requests requests, Executor userExecutor, NearCaches nearCaches) {
     /** Returns a copy that runs application code on another executor. */
     Calls on(Executor other) {
         return new Calls(requests, other, nearCaches);
@@ -44,10 +44,10 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
      * @param bucket {@code null} if the call is not for a single bucket
      * @param reading converts the response to a result, or throws the error that it reports
      */
-    <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> send(
             String operation, byte @Nullable [] bucket, Call call, Function<FinalResponse, T> reading) {
         if (!call.isIdentifiedWrite()) {
-            return ask(operation, bucket, call, new Retries(null, requests.deadline()), reading);
+            return send(operation, bucket, call, new Retries(null, requests.deadline()), reading);
         }
         long now = requests.wire().nanos();
         SentPatches.Id id = call.isPatch()
@@ -56,7 +56,7 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
         Long earlier = id == null ? null : requests.sentPatches().begin(id, now);
         Supplier<Call> repeat = () -> call.repeated(requests.repeatMark(earlier == null ? now : earlier));
         Retries retries = new Retries(repeat, call.isPatch() ? requests.patchDeadline(now) : requests.deadline());
-        CompletableFuture<T> result = ask(operation, bucket, earlier == null ? call : repeat.get(), retries, reading);
+        CompletableFuture<T> result = send(operation, bucket, earlier == null ? call : repeat.get(), retries, reading);
         return id == null
                 ? result
                 : result.whenComplete((value, failure) -> requests.sentPatches().end(id, failure));
@@ -70,31 +70,31 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
      */
     record Retries(@Nullable Supplier<Call> repeat, long deadline) {}
 
-    <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> send(
             String operation,
             byte @Nullable [] bucket,
             Call call,
             Retries retries,
             Function<FinalResponse, T> reading) {
-        PendingCall<T> asked = begin(operation, bucket, Outcome.NONE, reading);
-        if (!asked.result.isDone()) {
-            asked.sent = call;
-            asked.bucket = bucket;
-            requests.run(call, retries.repeat, retries.deadline, asked.span).whenComplete(asked);
+        PendingCall<T> pending = begin(operation, bucket, Outcome.NONE, reading);
+        if (!pending.result.isDone()) {
+            pending.sent = call;
+            pending.bucket = bucket;
+            requests.run(call, retries.repeat, retries.deadline, pending.span).whenComplete(pending);
         }
-        return asked.result;
+        return pending.result;
     }
 
-    /** Like {@link #ask(String, byte[], Call, Function)}, for a change of a strong key. */
-    <T> CompletableFuture<T> ask(
+    /** Like {@link #send(String, byte[], Call, Function)}, for a change of a strong key. */
+    <T> CompletableFuture<T> send(
             String operation, byte @Nullable [] bucket, StrongSender sender, Function<FinalResponse, T> reading) {
-        PendingCall<T> asked = begin(operation, bucket, sender.earlier(), reading);
-        if (asked.result.isDone()) {
+        PendingCall<T> pending = begin(operation, bucket, sender.earlier(), reading);
+        if (pending.result.isDone()) {
             sender.abandon();
         } else {
-            sender.send(asked.span).whenComplete(asked);
+            sender.send(pending.span).whenComplete(pending);
         }
-        return asked.result;
+        return pending.result;
     }
 
     /**
@@ -108,14 +108,14 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
         ClientTracer.RequestSpan span = tracer == null
                 ? null
                 : tracer.onRequest(operation, bucket == null ? null : new String(bucket, StandardCharsets.UTF_8));
-        PendingCall<T> asked = new PendingCall<>(this, operation, span, reading);
-        int most = requests.settings().maxPending();
-        if (users instanceof Callbacks callbacks && callbacks.waiting() >= most) {
+        PendingCall<T> pending = new PendingCall<>(this, operation, span, reading);
+        int maxPending = requests.settings().maxPending();
+        if (userExecutor instanceof Callbacks callbacks && callbacks.waiting() >= maxPending) {
             // If callbacks are slower than requests, the queued responses would exhaust the application's memory.
-            asked.refuse(new OverloadedException(Failure.local(
-                    "overloaded", most + " responses are waiting for the callback executor", earlier, true)));
+            pending.refuse(new OverloadedException(Failure.local(
+                    "overloaded", maxPending + " responses are waiting for the callback executor", earlier, true)));
         }
-        return asked;
+        return pending;
     }
 
     /**
@@ -129,13 +129,13 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
         private final String operation;
         private final ClientTracer.@Nullable RequestSpan span;
         private final Function<FinalResponse, T> reading;
-        private final long begun;
+        private final long startNanos;
         /** {@code null} for a change of a strong key. */
         private @Nullable Call sent;
 
         private byte @Nullable [] bucket;
-        private long ended;
-        private @Nullable FinalResponse answered;
+        private long endNanos;
+        private @Nullable FinalResponse finalResponse;
         private @Nullable Throwable failure;
 
         PendingCall(
@@ -147,34 +147,34 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
             this.operation = operation;
             this.span = span;
             this.reading = reading;
-            this.begun = calls.requests.wire().nanos();
+            this.startNanos = calls.requests.wire().nanos();
         }
 
         @Override
-        public void accept(@Nullable FinalResponse answer, @Nullable Throwable fault) {
-            answered = answer;
+        public void accept(@Nullable FinalResponse response, @Nullable Throwable fault) {
+            finalResponse = response;
             failure = fault;
-            ended = calls.requests.wire().nanos();
+            endNanos = calls.requests.wire().nanos();
             try {
                 if (sent != null) {
-                    calls.nearCaches.onEnd(sent, bucket, answer);
+                    calls.nearCaches.onEnd(sent, bucket, response);
                 }
                 if (span != null) {
-                    span.end(answer != null ? answer.fault() : fault == null ? null : Bucket.cause(fault));
+                    span.end(response != null ? response.fault() : fault == null ? null : Bucket.cause(fault));
                 }
             } finally {
                 // The request must complete even if ending the span fails.
-                calls.users.execute(this);
+                calls.userExecutor.execute(this);
             }
         }
 
         /** Fails the call without sending it. */
-        void refuse(GrammeException why) {
-            ended = begun;
+        void refuse(GrammeException reason) {
+            endNanos = startNanos;
             if (span != null) {
-                span.end(why);
+                span.end(reason);
             }
-            fail(why);
+            fail(reason);
         }
 
         @Override
@@ -199,36 +199,37 @@ record Calls(Requests requests, Executor users, NearCaches nearCaches) {
                 fail(fault);
                 return;
             }
-            tell(answered == null || answered.answer().status() != 404 ? "ok" : "not-found");
+            notifyListener(finalResponse == null || finalResponse.raw().status() != 404 ? "ok" : "not-found");
             result.complete(value);
         }
 
         private void fail(Throwable fault) {
-            tell(fault instanceof GrammeException known ? known.failure().type() : "failed");
+            notifyListener(
+                    fault instanceof GrammeException known ? known.failure().type() : "failed");
             // Wrapped like the failure of any dependent stage, because applications unwrap it.
             result.completeExceptionally(new CompletionException(fault));
         }
 
         private T read() {
-            if (answered != null) {
-                return reading.apply(answered);
+            if (finalResponse != null) {
+                return reading.apply(finalResponse);
             }
             Throwable cause = failure == null ? new IllegalStateException("no response") : Bucket.cause(failure);
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
         }
 
-        private void tell(String how) {
+        private void notifyListener(String status) {
             ClientListener listener = calls.requests.listener();
             if (!listener.equals(ClientListener.NONE)) {
-                listener.onRequest(operation, how, Duration.ofNanos(ended - begun));
+                listener.onRequest(operation, status, Duration.ofNanos(endNanos - startNanos));
             }
         }
     }
 
     /** Returns a future with the same result that completes on the application's executor. */
-    <T> CompletableFuture<T> told(CompletableFuture<T> own) {
+    <T> CompletableFuture<T> onUserExecutor(CompletableFuture<T> source) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        own.whenComplete((value, failure) -> users.execute(() -> {
+        source.whenComplete((value, failure) -> userExecutor.execute(() -> {
             if (failure == null) {
                 result.complete(value);
             } else {

@@ -132,7 +132,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
 
     /** Waits until {@link #next} is set, the feed has ended or the time is up. */
     private void await(long timeoutNanos) {
-        long begun = wire.nanos();
+        long startNanos = wire.nanos();
         while (next == null) {
             CompletableFuture<Boolean> signal = new CompletableFuture<>();
             ready = signal;
@@ -147,7 +147,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
                 }
                 return;
             }
-            if (!awaitSignal(signal, timeoutNanos - (wire.nanos() - begun))) {
+            if (!awaitSignal(signal, timeoutNanos - (wire.nanos() - startNanos))) {
                 return;
             }
         }

@@ -97,12 +97,12 @@ public interface Codec<T> {
      * replaces the whole document. A key class must not contain sets or maps, whose order differs between processes.
      */
     static <T> Codec<T> json(Class<T> type) {
-        return new JsonCodec<>(JsonCodec.USUAL, type);
+        return new JsonCodec<>(JsonCodec.DEFAULT_MAPPER, type);
     }
 
     /** Returns a JSON codec for a generic type: {@code Codec.json(new TypeReference<List<Line>>() {})}. */
     static <T> Codec<T> json(TypeReference<T> type) {
-        return new JsonCodec<>(JsonCodec.USUAL, type.getType());
+        return new JsonCodec<>(JsonCodec.DEFAULT_MAPPER, type.getType());
     }
 
     /** Returns a JSON codec that uses the application's mapper, with its modules and settings. */

@@ -96,7 +96,7 @@ final class Failover {
     private void probe(int region) {
         List<URI> known = router.addresses(region);
         if (known.isEmpty()) {
-            router.askEndpoints();
+            router.queryEndpoints();
         } else {
             router.probe(region, next(region, known));
         }

@@ -8,14 +8,14 @@ import java.time.Duration;
  *
  * <p>A failed request only starts an observation, because it may have failed for another reason, such as a quorum
  * that includes an unreachable region. The client leaves its region if the region is then not seen healthy for {@link
- * #PATIENCE}, for the most preferred region that is healthy.
+ * #FAILURE_WINDOW}, for the most preferred region that is healthy.
  *
  * <p>It returns to a more preferred region once that has been healthy for the recovery time, and the current region has
  * reported a small replication lag towards it for {@link #RECOVERY}, so that the client finds its own writes there. The
  * recovery time doubles whenever a region fails again soon after a return.
  */
 final class FailoverCore {
-    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration FAILURE_WINDOW = Duration.ofSeconds(3);
     static final Duration RECOVERY = Duration.ofSeconds(5);
     static final Duration MAX_RECOVERY = Duration.ofMinutes(5);
     static final Duration SMALL_LAG = Duration.ofSeconds(2);
@@ -96,7 +96,7 @@ final class FailoverCore {
 
     /** Changes the active region if that is due, and returns whether it did. */
     boolean decide(long now) {
-        boolean mustLeave = failing && now - failingSince >= PATIENCE.toNanos();
+        boolean mustLeave = failing && now - failingSince >= FAILURE_WINDOW.toNanos();
         for (int region = 0; region < healthy.length; region++) {
             boolean isBetter = mustLeave
                     ? region != active && healthy[region].hasLasted(HEAD_START.toNanos(), now)
@@ -126,7 +126,7 @@ final class FailoverCore {
         }
     }
 
-    /** Observations without a gap of {@link #PATIENCE}. Shorter gaps are probes that went to an unavailable node. */
+    /** Observations without a gap of {@link #FAILURE_WINDOW}. Shorter gaps are probes that went to an unavailable node. */
     private static final class Streak {
         private boolean running;
         private long first;
@@ -143,7 +143,7 @@ final class FailoverCore {
         }
 
         boolean hasLasted(long nanos, long now) {
-            return running && now - last < PATIENCE.toNanos() && last - first >= nanos;
+            return running && now - last < FAILURE_WINDOW.toNanos() && last - first >= nanos;
         }
     }
 }

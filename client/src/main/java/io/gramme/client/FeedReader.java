@@ -48,7 +48,7 @@ final class FeedReader<K, V> {
     private final Wire wire;
     private final String path;
     private final ChangeOptions options;
-    private final long patienceNanos;
+    private final long idleTimeoutNanos;
     private final Runnable onReady;
     private final Queue<ChangePage<K, V>> pages = new ArrayDeque<>();
     private final Set<Node> tried = new HashSet<>();
@@ -80,7 +80,7 @@ final class FeedReader<K, V> {
         this.createdNanos = wire.nanos();
         this.position = from;
         this.options = options;
-        this.patienceNanos = MISSED_HEARTBEATS * options.heartbeat().toNanos();
+        this.idleTimeoutNanos = MISSED_HEARTBEATS * options.heartbeat().toNanos();
         this.onReady = onReady;
     }
 
@@ -169,7 +169,7 @@ final class FeedReader<K, V> {
     }
 
     private void connect() {
-        region().renew();
+        region().refresh();
         if (!open()) {
             onReady.run();
         }
@@ -192,7 +192,7 @@ final class FeedReader<K, V> {
             if (isFull()) {
                 attempt.stream.pause();
             }
-            cancelTimer = wire.after(Duration.ofNanos(patienceNanos), attempt::checkHeartbeat);
+            cancelTimer = wire.after(Duration.ofNanos(idleTimeoutNanos), attempt::checkHeartbeat);
         } else if (refusal.retryable()
                 && wire.nanos() - createdNanos
                         < requests.settings().requestTimeout().toNanos()) {
@@ -247,8 +247,8 @@ final class FeedReader<K, V> {
     /** Whether the node seems to be on the minority side of a network partition, where its feed stalls. */
     private boolean isCutOff(Attempt attempt, ChangePage<K, V> page) {
         return 2 * page.silent().size() > nodes.memberCount()
-                && page.behind().compareTo(Duration.ofNanos(patienceNanos)) >= 0
-                && wire.nanos() - attempt.begunNanos >= patienceNanos;
+                && page.behind().compareTo(Duration.ofNanos(idleTimeoutNanos)) >= 0
+                && wire.nanos() - attempt.startNanos >= idleTimeoutNanos;
     }
 
     private synchronized void retryOrEnd(Attempt attempt, GrammeException failure) {
@@ -258,7 +258,7 @@ final class FeedReader<K, V> {
         long now = wire.nanos();
         failures++;
         if (failuresSincePage++ == 0) {
-            failingSinceNanos = started ? now : attempt.begunNanos;
+            failingSinceNanos = started ? now : attempt.startNanos;
         }
         boolean lasting =
                 now - failingSinceNanos >= requests.settings().requestTimeout().toNanos();
@@ -287,17 +287,17 @@ final class FeedReader<K, V> {
         if (tried.size() >= nodes.count()) {
             tried.retainAll(Set.of(node));
         }
-        nodes.onAway();
+        nodes.onUnavailable();
     }
 
     /** One connection. It is created under the reader's lock, and ignored once it is no longer the current one. */
     private final class Attempt implements ResponseStream.Listener, FeedParser.Listener<K, V> {
         final Node node;
         final ResponseStream stream;
-        final long begunNanos = wire.nanos();
-        volatile long receivedNanos = begunNanos;
+        final long startNanos = wire.nanos();
+        volatile long receivedNanos = startNanos;
         boolean hasDelivered;
-        private final SendTimes sendTimes = new SendTimes(begunNanos);
+        private final SendTimes sendTimes = new SendTimes(startNanos);
         private final FeedParser<K, V> parser = new FeedParser<>(bucket, MAX_PAGE_BYTES, this);
         private Map<String, String> headers = Map.of();
 
@@ -333,7 +333,7 @@ final class FeedReader<K, V> {
             enqueue(this, page.timed(sendTimes, wire.nanos()));
             onReady.run();
             // A client that only follows a feed must still learn about the nodes to which it can move.
-            nodes.renew();
+            nodes.refresh();
         }
 
         @Override
@@ -344,8 +344,9 @@ final class FeedReader<K, V> {
 
         @Override
         public void onEnd(@Nullable WireException failure) {
-            WireException why = failure == null ? new WireException("the node ended the feed", false, false) : failure;
-            GrammeException known = Problems.noAnswer(node.address(), why);
+            WireException cause =
+                    failure == null ? new WireException("the node ended the feed", false, false) : failure;
+            GrammeException known = Problems.noResponse(node.address(), cause);
             // Reading has no effect, whatever became of the request.
             GrammeException harmless = Requests.withOutcome(known, Outcome.NONE);
             harmless.initCause(known.getCause());
@@ -357,17 +358,17 @@ final class FeedReader<K, V> {
                 if (this != current) {
                     return;
                 }
-                long leftNanos = isFull() ? patienceNanos : receivedNanos + patienceNanos - wire.nanos();
+                long leftNanos = isFull() ? idleTimeoutNanos : receivedNanos + idleTimeoutNanos - wire.nanos();
                 if (leftNanos > 0) {
                     cancelTimer = wire.after(Duration.ofNanos(leftNanos), this::checkHeartbeat);
                     return;
                 }
             }
-            onEnd(new WireException("the node sent nothing for " + patienceNanos / 1_000_000 + " ms", false, true));
+            onEnd(new WireException("the node sent nothing for " + idleTimeoutNanos / 1_000_000 + " ms", false, true));
         }
 
-        private FinalResponse response(RawAnswer answer) {
-            return new FinalResponse(answer, Outcome.NONE, node.address(), path);
+        private FinalResponse response(RawAnswer raw) {
+            return new FinalResponse(raw, Outcome.NONE, node.address(), path);
         }
 
         private void fail(GrammeException failure) {

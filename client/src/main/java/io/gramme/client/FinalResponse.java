@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the path of the request
  * @param isRepeat whether the attempt that it responds to was sent in the call's repeat form
  */
-record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, boolean isRepeat) {
+record FinalResponse(RawAnswer raw, Outcome before, URI node, String path, boolean isRepeat) {
     private static final String NEEDS_STRONG = "the node does not support strong keys or locks, which need "
             + "release 0.4.0 or later; upgrade the cluster, and check that the endpoint is a node's data port";
     private static final String NEEDS_UPGRADE = "the node does not support collections, clear or count, which need "
@@ -23,41 +23,41 @@ record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, bo
     private static final String NEEDS_DOCUMENTS = "the node does not support documents, counters or sets, which need "
             + "release 0.4.0 or later; upgrade the cluster";
 
-    FinalResponse(RawAnswer answer, Outcome before, URI node, String path) {
-        this(answer, before, node, path, false);
+    FinalResponse(RawAnswer raw, Outcome before, URI node, String path) {
+        this(raw, before, node, path, false);
     }
 
     FinalResponse withBefore(Outcome known) {
-        return known == before ? this : new FinalResponse(answer, known, node, path, isRepeat);
+        return known == before ? this : new FinalResponse(raw, known, node, path, isRepeat);
     }
 
     /** Returns the possible effect of all attempts of a write, except for this one if it succeeded. */
     Outcome unconfirmed() {
-        return answer.status() < 300 ? before : exception().outcome();
+        return raw.status() < 300 ? before : exception().outcome();
     }
 
     /** Returns the version of a strong key that the response names, or 0. */
     long version() {
-        String text = answer.header("gramme-version");
+        String text = raw.header("gramme-version");
         return text == null ? 0 : Values.version(text);
     }
 
     /** Returns the error that the response reports, or {@code null} for success and for a missing key. */
     @Nullable
     GrammeException fault() {
-        return answer.status() < 400 || isNotFound() ? null : exception();
+        return raw.status() < 400 || isNotFound() ? null : exception();
     }
 
     /** Returns this response if it reports success, and throws its error otherwise. */
     FinalResponse successful() {
-        if (answer.status() >= 300) {
+        if (raw.status() >= 300) {
             throw exception();
         }
         return this;
     }
 
     GrammeException exception() {
-        GrammeException exception = Problems.exception(node, answer, before);
+        GrammeException exception = Problems.exception(node, raw, before);
         boolean isStrong = path.startsWith(Paths.STRONG) || path.startsWith(Paths.LOCKS);
         boolean isNewRoute = isStrong
                 || path.startsWith(Paths.ITEMS)
@@ -70,7 +70,7 @@ record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, bo
             return new InvalidRequestException(exception.failure().withDetail(NEEDS_FEED));
         }
         // PATCH is the only method that the SDK sends and an older node refuses on this route.
-        if (answer.status() == 405 && path.startsWith(Paths.KV)) {
+        if (raw.status() == 405 && path.startsWith(Paths.KV)) {
             return new InvalidRequestException(exception.failure().withDetail(NEEDS_DOCUMENTS));
         }
         return exception;
@@ -85,6 +85,6 @@ record FinalResponse(RawAnswer answer, Outcome before, URI node, String path, bo
 
     /** Whether the response reports a missing key. A 404 from a proxy or from another port does not. */
     boolean isNotFound() {
-        return answer.status() == 404 && Problems.type(answer).equals("key-not-found");
+        return raw.status() == 404 && Problems.type(raw).equals("key-not-found");
     }
 }

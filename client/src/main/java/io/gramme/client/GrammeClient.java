@@ -171,7 +171,7 @@ public final class GrammeClient implements AutoCloseable {
     public RingView ring() {
         Call call = new Call("GET", Nodes.RING, "", requests.settings().commonHeaders(), new byte[0], null);
         CallerThread caller = new CallerThread(requests.wire());
-        return caller.await(calls.on(caller).ask("ring", null, call, requests.regions()::read));
+        return caller.await(calls.on(caller).send("ring", null, call, requests.regions()::read));
     }
 
     /** Returns the region that receives the requests; empty if none is configured and no node has responded yet. */
@@ -186,9 +186,9 @@ public final class GrammeClient implements AutoCloseable {
      * @param node the scheme, host and port of a data or admin listener
      */
     public CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
-        return calls.told(requests.wire()
+        return calls.onUserExecutor(requests.wire()
                 .exchange(node, request, timeout)
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Problems.noAnswer(node, failure))));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Problems.noResponse(node, failure))));
     }
 
     /** Closes the client and fails all requests in flight. Leases that are still open are lost. Idempotent. */
@@ -376,10 +376,10 @@ public final class GrammeClient implements AutoCloseable {
             try {
                 return token(TextDecoding.of(Files.readAllBytes(file)));
             } catch (IOException unreadable) {
-                IOException shown = FileErrors.ofSecretFile(file.toString(), unreadable);
+                IOException redacted = FileErrors.ofSecretFile(file.toString(), unreadable);
                 throw new UncheckedIOException(
-                        "cannot read the access token: " + shown.getMessage(),
-                        Redaction.mayBeSecret(file.toString()) ? shown : unreadable);
+                        "cannot read the access token: " + redacted.getMessage(),
+                        Redaction.mayBeSecret(file.toString()) ? redacted : unreadable);
             }
         }
 
@@ -430,8 +430,8 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /** Adds a listener for requests, attempts, retries and hedges. May be called more than once. */
-        public Builder listener(ClientListener hearing) {
-            listeners.add(requireNonNull(hearing, "the listener is null"));
+        public Builder listener(ClientListener listener) {
+            listeners.add(requireNonNull(listener, "the listener is null"));
             return this;
         }
 

@@ -33,19 +33,19 @@ record GuardedTracer(ClientTracer tracer) implements ClientTracer {
         }
     };
 
-    private static <T> T guarded(Supplier<T> making, T otherwise) {
+    private static <T> T guarded(Supplier<T> supplier, T otherwise) {
         try {
-            return making.get();
+            return supplier.get();
         } catch (RuntimeException | Error fault) {
             LoggerFactory.getLogger(ClientTracer.class).warn("the client's tracer threw an exception", fault);
             return otherwise;
         }
     }
 
-    private static void guarded(Runnable telling) {
+    private static void guarded(Runnable action) {
         guarded(
                 () -> {
-                    telling.run();
+                    action.run();
                     return true;
                 },
                 false);

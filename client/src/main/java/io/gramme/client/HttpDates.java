@@ -32,12 +32,12 @@ final class HttpDates {
     /** Equivalent to {@link Instant#parse}, which it calls only for unusual text. */
     static Instant parseIso(String text) {
         int end = text.length() - 1;
-        boolean usual = end >= ISO_SECONDS_END && end <= ISO.length() && text.charAt(end) == 'Z';
-        for (int i = 0; usual && i < end; i++) {
+        boolean isCommonFormat = end >= ISO_SECONDS_END && end <= ISO.length() && text.charAt(end) == 'Z';
+        for (int i = 0; isCommonFormat && i < end; i++) {
             char c = text.charAt(i);
-            usual = ISO.charAt(i) == '0' ? c >= '0' && c <= '9' : c == ISO.charAt(i);
+            isCommonFormat = ISO.charAt(i) == '0' ? c >= '0' && c <= '9' : c == ISO.charAt(i);
         }
-        if (!usual || number(text, 11, 13) > 23 || number(text, 14, 16) > 59 || number(text, 17, 19) > 59) {
+        if (!isCommonFormat || number(text, 11, 13) > 23 || number(text, 14, 16) > 59 || number(text, 17, 19) > 59) {
             return Instant.parse(text);
         }
         int nanos = number(text, ISO_SECONDS_END + 1, end);

@@ -42,7 +42,7 @@ final class JsonCodec<T> implements StructuredCodec<T> {
             Duration.class);
 
     /** Shared by all codecs, because a mapper caches type metadata and applications may create a codec per call. */
-    static final ObjectMapper USUAL = usual();
+    static final ObjectMapper DEFAULT_MAPPER = defaultMapper();
 
     private final String name;
     private final ObjectMapper mapper;
@@ -58,7 +58,9 @@ final class JsonCodec<T> implements StructuredCodec<T> {
         this.reader = mapper.readerFor(this.type);
         // Write the elements of a list or map as their declared type, so that they can be read back.
         this.keyWriter = this.type.isContainerType() ? mapper.writerFor(this.type) : mapper.writer();
-        this.writer = mapper.equals(USUAL) ? keyWriter.with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID) : keyWriter;
+        this.writer = mapper.equals(DEFAULT_MAPPER)
+                ? keyWriter.with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                : keyWriter;
     }
 
     /**
@@ -66,7 +68,7 @@ final class JsonCodec<T> implements StructuredCodec<T> {
      * Jackson's error message names the missing module. Unknown fields are ignored: they come from a newer version of
      * the class, or from a method such as {@code isEmpty()}.
      */
-    private static ObjectMapper usual() {
+    private static ObjectMapper defaultMapper() {
         JsonMapper mapper = JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
@@ -91,16 +93,17 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     /** Initialized on first use. */
     private static final class Trees {
         static final Codec<JsonNode> CODEC = new JsonCodec<>(
-                usual().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                defaultMapper()
+                        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
                         .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false),
                 JsonNode.class);
     }
 
     /** Returns a function that encodes a field of any type in the way that the codec encodes whole documents. */
     static Function<Object, byte[]> fieldEncoder(Codec<?> documents) {
-        ObjectMapper mapper = documents instanceof JsonCodec<?> json ? json.mapper : USUAL;
+        ObjectMapper mapper = documents instanceof JsonCodec<?> json ? json.mapper : DEFAULT_MAPPER;
         return value -> {
-            ObjectWriter writer = mapper.equals(USUAL)
+            ObjectWriter writer = mapper.equals(DEFAULT_MAPPER)
                     ? mapper.writer(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                     : mapper.writer().without(SerializationFeature.WRAP_ROOT_VALUE);
             return write(writer, value, value.getClass().getTypeName());
@@ -108,19 +111,20 @@ final class JsonCodec<T> implements StructuredCodec<T> {
     }
 
     /**
-     * @param what the name of the text in the error message
+     * @param subject the name of the text in the error message
      * @throws IllegalArgumentException if the text is not JSON, or has a duplicate member
      */
-    static void checkSyntax(String what, String text) {
+    static void checkSyntax(String subject, String text) {
         try {
-            JsonNode tree = USUAL.reader()
+            JsonNode tree = DEFAULT_MAPPER
+                    .reader()
                     .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
                     .readTree(text);
             if (tree.isMissingNode()) {
                 throw new IOException("it is empty");
             }
         } catch (IOException wrong) {
-            throw new IllegalArgumentException(what + " is not valid JSON: " + words(wrong), wrong);
+            throw new IllegalArgumentException(subject + " is not valid JSON: " + describe(wrong), wrong);
         }
     }
 
@@ -140,7 +144,7 @@ final class JsonCodec<T> implements StructuredCodec<T> {
         try {
             return with.writeValueAsBytes(value);
         } catch (IOException wrong) {
-            throw new UncheckedIOException(name + " cannot be written as JSON: " + words(wrong), wrong);
+            throw new UncheckedIOException(name + " cannot be written as JSON: " + describe(wrong), wrong);
         }
     }
 
@@ -183,11 +187,11 @@ final class JsonCodec<T> implements StructuredCodec<T> {
             return value;
         } catch (IOException wrong) {
             throw new UncheckedIOException(
-                    "the stored value is not valid JSON for " + name + ": " + words(wrong), wrong);
+                    "the stored value is not valid JSON for " + name + ": " + describe(wrong), wrong);
         }
     }
 
-    private static String words(IOException wrong) {
+    private static String describe(IOException wrong) {
         return wrong instanceof JsonProcessingException json
                 ? json.getOriginalMessage()
                 : String.valueOf(wrong.getMessage());

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param cursor {@link KeyPage#next()} of the previous page, or {@code null} for the first page
  */
 public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
-    private static final int MOST = 1000;
+    private static final int MAX_LIMIT = 1000;
 
     public KeyQuery {
-        if (limit < 1 || limit > MOST) {
-            throw new IllegalArgumentException("limit must be 1.." + MOST);
+        if (limit < 1 || limit > MAX_LIMIT) {
+            throw new IllegalArgumentException("limit must be 1.." + MAX_LIMIT);
         }
     }
 
     /** Returns a query for all keys, starting at the first page. */
     public static KeyQuery all() {
-        return new KeyQuery(new byte[0], MOST, null);
+        return new KeyQuery(new byte[0], MAX_LIMIT, null);
     }
 
     /** Returns a copy that selects only keys with the given prefix, encoded as UTF-8. */
@@ -30,8 +30,8 @@ public record KeyQuery(byte[] prefix, int limit, @Nullable String cursor) {
     }
 
     /** Returns a copy with the given maximum number of keys per page, from 1 to 1000. */
-    public KeyQuery withLimit(int most) {
-        return new KeyQuery(prefix, most, cursor);
+    public KeyQuery withLimit(int maxKeys) {
+        return new KeyQuery(prefix, maxKeys, cursor);
     }
 
     /** Returns a copy that continues at a cursor from {@link KeyPage#next()}. */

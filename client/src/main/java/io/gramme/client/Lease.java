@@ -49,10 +49,10 @@ public final class Lease implements AutoCloseable {
         this.token = token;
     }
 
-    /** @param begunNanos a time before the first attempt of the acquire */
-    static Lease start(LockCalls lock, long token, long begunNanos) {
+    /** @param startNanos a time before the first attempt of the acquire */
+    static Lease start(LockCalls lock, long token, long startNanos) {
         Lease lease = new Lease(lock, token);
-        lease.extendFrom(begunNanos);
+        lease.extendFrom(startNanos);
         lease.onRegistered(lock.requests().onClose(() -> lease.lose("the client is closed")));
         return lease;
     }
@@ -109,7 +109,7 @@ public final class Lease implements AutoCloseable {
      * @return whether the lock was still held under this lease; if the future fails, the lock expires by itself
      */
     public CompletableFuture<Boolean> release() {
-        return lock.calls().told(release(lock.background(), new CompletableFuture<>()));
+        return lock.calls().onUserExecutor(release(lock.background(), new CompletableFuture<>()));
     }
 
     /**
@@ -155,14 +155,14 @@ public final class Lease implements AutoCloseable {
         return own;
     }
 
-    private synchronized void extendFrom(long begunNanos) {
+    private synchronized void extendFrom(long startNanos) {
         long ttlNanos = lock.ttl().toNanos();
-        validUntilNanos = begunNanos + ttlNanos;
+        validUntilNanos = startNanos + ttlNanos;
         failures = 0;
         lastFailure = null;
         cancelExpiry.run();
         cancelExpiry = at(validUntilNanos, this::onExpiryTimer);
-        cancelRenewal = at(begunNanos + ttlNanos / RENEWALS_PER_TTL, this::renew);
+        cancelRenewal = at(startNanos + ttlNanos / RENEWALS_PER_TTL, this::renew);
     }
 
     private Runnable at(long nanos, Runnable task) {
@@ -171,13 +171,13 @@ public final class Lease implements AutoCloseable {
     }
 
     private void renew() {
-        long begunNanos = requests.wire().nanos();
+        long startNanos = requests.wire().nanos();
         if (isValid()) {
-            lock.renew(token).whenComplete((same, failure) -> onRenewed(begunNanos, failure));
+            lock.renew(token).whenComplete((same, failure) -> onRenewed(startNanos, failure));
         }
     }
 
-    private void onRenewed(long begunNanos, @Nullable Throwable failure) {
+    private void onRenewed(long startNanos, @Nullable Throwable failure) {
         if (failure != null && LockCalls.isLost(failure)) {
             lose("the lock was broken or has expired");
             return;
@@ -187,7 +187,7 @@ public final class Lease implements AutoCloseable {
                 return;
             }
             if (failure == null) {
-                extendFrom(begunNanos);
+                extendFrom(startNanos);
             } else {
                 lastFailure = Bucket.cause(failure);
                 Duration pause =
@@ -242,7 +242,7 @@ public final class Lease implements AutoCloseable {
     }
 
     private void notifyLost(Runnable listener) {
-        lock.calls().users().execute(() -> {
+        lock.calls().userExecutor().execute(() -> {
             try {
                 listener.run();
             } catch (RuntimeException | Error fault) {

@@ -58,7 +58,7 @@ record LockCalls(Calls calls, Executor background, Key key, Duration ttl) {
     private <T> CompletableFuture<T> send(
             String operation, Executor users, Call call, StrongChange change, Function<FinalResponse, T> onSuccess) {
         Calls on = calls.on(users);
-        return on.ask(
+        return on.send(
                 operation,
                 key.bucket(),
                 new StrongSender(on, call, change),

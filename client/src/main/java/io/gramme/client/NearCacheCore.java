@@ -75,7 +75,7 @@ final class NearCacheCore<T> {
      * @param readAfter the context that the result must cover
      * @param result completed by the caller unless it joins, and only after it has reported the load
      */
-    record Miss<T>(Action action, Key key, Context readAfter, long begunNanos, CompletableFuture<T> result) {}
+    record Miss<T>(Action action, Key key, Context readAfter, long startNanos, CompletableFuture<T> result) {}
 
     private record OwnWrite(Context context, long atNanos) {}
 
@@ -83,7 +83,7 @@ final class NearCacheCore<T> {
         final Key key;
         final T state;
         final long bytes;
-        final long begunNanos;
+        final long startNanos;
         final long lifetimeNanos;
         volatile boolean wasRead;
 
@@ -91,7 +91,7 @@ final class NearCacheCore<T> {
             this.key = load.key;
             this.state = state;
             this.bytes = bytes;
-            this.begunNanos = load.begunNanos;
+            this.startNanos = load.startNanos;
             this.lifetimeNanos = lifetimeNanos;
         }
     }
@@ -109,7 +109,7 @@ final class NearCacheCore<T> {
         // A page removes its entries before it advances the time, so the time must be read first.
         long oldestNanos = nowNanos - allLogsAsOfNanos <= maxStalenessNanos ? FOREVER : maxStalenessNanos;
         Entry<T> entry = isServing(nowNanos) ? entries.get(key) : null;
-        if (entry == null || nowNanos - entry.begunNanos >= Math.min(entry.lifetimeNanos, oldestNanos)) {
+        if (entry == null || nowNanos - entry.startNanos >= Math.min(entry.lifetimeNanos, oldestNanos)) {
             return null;
         }
         if (!entry.wasRead) {

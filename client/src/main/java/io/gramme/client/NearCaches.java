@@ -58,8 +58,8 @@ final class NearCaches {
         if (key != null && call.path().startsWith(Paths.KV)) {
             onWritten(
                     key,
-                    response != null && response.answer().status() < 300
-                            ? Values.context(response.answer())
+                    response != null && response.raw().status() < 300
+                            ? Values.context(response.raw())
                             : Context.none());
         } else if (key == null && call.path().startsWith(Paths.CLEAR)) {
             for (Open cache : open) {

@@ -5,8 +5,8 @@ import java.net.URI;
 
 /** The client's view of one node: its load, its availability and when to probe it again. Thread-safe. */
 final class Node {
-    private static final long FIRST_REST_NANOS = 100_000_000L;
-    private static final long LONGEST_REST_NANOS = 5_000_000_000L;
+    private static final long MIN_BACKOFF_NANOS = 100_000_000L;
+    private static final long MAX_BACKOFF_NANOS = 5_000_000_000L;
 
     private final URI address;
     private final NodeLoad load = new NodeLoad();
@@ -14,12 +14,12 @@ final class Node {
     private static final long PATCH_TRIAL_NANOS = 5_000_000_000L;
 
     private int failures;
-    private boolean resting;
-    private long restsSince;
-    private long restsUntil;
+    private boolean backingOff;
+    private long backoffSince;
+    private long backoffUntil;
     private boolean probed;
     /** Whether the node has announced that it is draining. It is avoided until it announces that it is serving. */
-    private boolean drains;
+    private boolean draining;
 
     private boolean full;
     private long fullUntil;
@@ -41,20 +41,20 @@ final class Node {
 
     /** Whether the node served its last request or has responded to a probe since then. */
     synchronized boolean isUp() {
-        return !resting;
+        return !backingOff;
     }
 
     /** Records that the node is draining. */
     synchronized void onDraining(long now) {
-        drains = true;
-        rest(now, now);
+        draining = true;
+        backOff(now, now);
     }
 
     /** Records that the node is serving, which it announces first on every new stream. */
     synchronized void onServing() {
-        if (drains) {
-            drains = false;
-            resting = false;
+        if (draining) {
+            draining = false;
+            backingOff = false;
         }
     }
 
@@ -65,8 +65,8 @@ final class Node {
      * they may be lost.
      */
     synchronized boolean beginProbe(long now) {
-        long from = load.pending() == 0 ? restsUntil : restsSince + LONGEST_REST_NANOS;
-        boolean due = resting && !probed && now - from >= 0;
+        long from = load.pending() == 0 ? backoffUntil : backoffSince + MAX_BACKOFF_NANOS;
+        boolean due = backingOff && !probed && now - from >= 0;
         if (due) {
             probed = true;
             load.onSend();
@@ -79,9 +79,9 @@ final class Node {
         probed = false;
     }
 
-    /** Reserves a slot for one request, unless {@code most} are in flight. Returns whether it succeeded. */
-    synchronized boolean tryReserve(int most) {
-        boolean free = load.pending() < most;
+    /** Reserves a slot for one request, unless {@code maxInFlight} are in flight. Returns whether it succeeded. */
+    synchronized boolean tryReserve(int maxInFlight) {
+        boolean free = load.pending() < maxInFlight;
         if (free) {
             load.onSend();
         }
@@ -91,18 +91,18 @@ final class Node {
     /** Records that the node completed an application's request. */
     synchronized void onDone(long elapsedNanos, long now) {
         load.onAnswer(elapsedNanos, now);
-        isBack();
+        markUp();
     }
 
     /** Records a retryable error that is unrelated to the node's own availability. */
-    synchronized void onAnswer() {
+    synchronized void onResponse() {
         load.onEnd();
-        isBack();
+        markUp();
     }
 
-    private void isBack() {
+    private void markUp() {
         failures = 0;
-        resting = drains;
+        backingOff = draining;
     }
 
     /**
@@ -110,11 +110,11 @@ final class Node {
      * longer. A node that announced draining is probed repeatedly, because it may restart while no stream is open to
      * announce that it is serving.
      */
-    synchronized void onProbed(long begun, long now) {
+    synchronized void onProbed(long startNanos, long now) {
         load.onEnd();
-        resting = drains;
-        if (drains) {
-            rest(begun, now);
+        backingOff = draining;
+        if (draining) {
+            backOff(startNanos, now);
         }
     }
 
@@ -151,27 +151,27 @@ final class Node {
     /**
      * Records that the node did not respond or is not serving. It is avoided for 100 ms to 5 s, with backoff.
      *
-     * @param begun the time at which the request was sent
+     * @param startNanos the time at which the request was sent
      */
-    synchronized void onAway(long begun, long now) {
+    synchronized void onUnavailable(long startNanos, long now) {
         load.onEnd();
-        rest(begun, now);
+        backOff(startNanos, now);
     }
 
     /** Records that an attempt is slow but may still complete. Other nodes are preferred for now. */
-    synchronized void onLate(long begun, long now) {
-        rest(begun, now);
+    synchronized void onLate(long startNanos, long now) {
+        backOff(startNanos, now);
     }
 
-    private void rest(long begun, long now) {
-        if (resting && begun - restsSince < 0) {
+    private void backOff(long startNanos, long now) {
+        if (backingOff && startNanos - backoffSince < 0) {
             // The request was already in flight when the backoff began, so it adds no information.
             return;
         }
-        restsSince = now;
-        long rest = Math.min(LONGEST_REST_NANOS, FIRST_REST_NANOS << Math.min(10, failures));
+        backoffSince = now;
+        long backoffNanos = Math.min(MAX_BACKOFF_NANOS, MIN_BACKOFF_NANOS << Math.min(10, failures));
         failures++;
-        resting = true;
-        restsUntil = now + rest;
+        backingOff = true;
+        backoffUntil = now + backoffNanos;
     }
 }

@@ -25,19 +25,19 @@ final class NodeChoice {
      * @param preferred the owners of the key; empty if the ring is unknown
      * @param all every known node
      * @param tried the nodes that this request has already been sent to
-     * @param room the limit on requests in flight per node
+     * @param capacity the limit on requests in flight per node
      * @param view random numbers and the current time
      * @return {@code null} if every node is at the limit
      */
-    static @Nullable Node choose(List<Node> preferred, List<Node> all, Set<Node> tried, int room, View view) {
-        Node chosen = lighter(fit(preferred, tried, room), view);
+    static @Nullable Node choose(List<Node> preferred, List<Node> all, Set<Node> tried, int capacity, View view) {
+        Node chosen = lighter(fit(preferred, tried, capacity), view);
         if (chosen == null) {
-            chosen = lighter(fit(all, tried, room), view);
+            chosen = lighter(fit(all, tried, capacity), view);
         }
         if (chosen == null) {
-            chosen = lighter(fit(preferred.isEmpty() ? all : preferred, Set.of(), room), view);
+            chosen = lighter(fit(preferred.isEmpty() ? all : preferred, Set.of(), capacity), view);
         }
-        return chosen == null ? anyOf(withRoom(all, room), tried, view) : chosen;
+        return chosen == null ? anyOf(withCapacity(all, capacity), tried, view) : chosen;
     }
 
     /**
@@ -59,20 +59,20 @@ final class NodeChoice {
         return lighter(others.isEmpty() ? nodes : others, view);
     }
 
-    private static List<Node> fit(List<Node> nodes, Set<Node> tried, int room) {
+    private static List<Node> fit(List<Node> nodes, Set<Node> tried, int capacity) {
         List<Node> fit = new ArrayList<>(nodes.size());
         for (Node node : nodes) {
-            if (node.load().pending() < room && node.isUp() && !tried.contains(node)) {
+            if (node.load().pending() < capacity && node.isUp() && !tried.contains(node)) {
                 fit.add(node);
             }
         }
         return fit;
     }
 
-    private static List<Node> withRoom(List<Node> nodes, int room) {
+    private static List<Node> withCapacity(List<Node> nodes, int capacity) {
         List<Node> fit = new ArrayList<>(nodes.size());
         for (Node node : nodes) {
-            if (node.load().pending() < room) {
+            if (node.load().pending() < capacity) {
                 fit.add(node);
             }
         }

@@ -40,13 +40,13 @@ final class Nodes {
     private volatile Routes routes;
     private volatile @Nullable Supplier<GrammeException> refusal;
     /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
-    private volatile boolean someAway;
+    private volatile boolean someUnavailable;
 
     private volatile boolean someFull;
-    private @Nullable Runnable onRoom;
-    private boolean asking;
-    private volatile long askedAt;
-    private volatile boolean wanted = true;
+    private @Nullable Runnable capacityListener;
+    private boolean fetching;
+    private volatile long lastFetchNanos;
+    private volatile boolean needsRefresh = true;
 
     /** @param preference the position of the region in {@link ClientSettings#regions}, or 0 if none is configured */
     Nodes(ClientSettings settings, Wire wire, RegionRouter router, int preference) {
@@ -54,7 +54,7 @@ final class Nodes {
         this.wire = wire;
         this.router = router;
         this.preference = preference;
-        this.askedAt = wire.nanos() - STALE_NANOS;
+        this.lastFetchNanos = wire.nanos() - STALE_NANOS;
         if (settings.regions().isEmpty()) {
             for (URI endpoint : settings.endpoints()) {
                 node(endpoint);
@@ -174,8 +174,8 @@ final class Nodes {
     }
 
     /** Sets the listener to notify when a probe or ring request of this class frees a slot. */
-    void onRoom(Runnable listener) {
-        onRoom = listener;
+    void onCapacity(Runnable listener) {
+        capacityListener = listener;
     }
 
     /** Returns the number of known nodes, which is at least 1. */
@@ -196,7 +196,7 @@ final class Nodes {
     }
 
     /** Whether any node has a free slot. */
-    boolean hasRoom() {
+    boolean hasCapacity() {
         for (Node node : routes.all) {
             if (node.load().pending() < settings.maxInFlightPerNode()) {
                 return true;
@@ -209,23 +209,23 @@ final class Nodes {
     void onEpoch(@Nullable String epoch) {
         RingView view = routes.ring;
         if (epoch != null && view != null && !epoch.equals(view.epoch())) {
-            wanted = true;
+            needsRefresh = true;
         }
     }
 
     /** Requests a refresh because a node is unavailable; the ring may have changed. */
-    void onAway() {
-        someAway = true;
-        wanted = true;
+    void onUnavailable() {
+        someUnavailable = true;
+        needsRefresh = true;
         router.onFailure(this);
     }
 
     /** Refreshes the ring and the state of the nodes, because requests go to this region from now on. */
     void onActivated() {
-        someAway = true;
-        wanted = true;
-        renew();
-        roomMade();
+        someUnavailable = true;
+        needsRefresh = true;
+        refresh();
+        notifyCapacity();
     }
 
     /** Records that a node has reported a full disk. */
@@ -234,26 +234,26 @@ final class Nodes {
     }
 
     void onDraining(URI address) {
-        Node node = told(address);
+        Node node = knownNode(address);
         if (node != null) {
             node.onDraining(wire.nanos());
-            onAway();
+            onUnavailable();
         }
     }
 
     void onServing(URI address) {
-        Node node = told(address);
+        Node node = knownNode(address);
         if (node != null) {
             node.onServing();
         }
     }
 
-    private synchronized @Nullable Node told(URI address) {
+    private synchronized @Nullable Node knownNode(URI address) {
         return known.get(address);
     }
 
-    private void roomMade() {
-        Runnable listener = onRoom;
+    private void notifyCapacity() {
+        Runnable listener = capacityListener;
         if (listener != null) {
             listener.run();
         }
@@ -266,49 +266,49 @@ final class Nodes {
         }
         someFull = false;
         long now = wire.nanos();
-        Set<Node> passedOver = new HashSet<>(tried);
+        Set<Node> skipped = new HashSet<>(tried);
         for (Node node : routes.all) {
             if (node.isFull(now)) {
                 someFull = true;
-                passedOver.add(node);
+                skipped.add(node);
             }
         }
-        return passedOver;
+        return skipped;
     }
 
     /** Refreshes the ring if that is due, and probes unavailable nodes. */
-    void renew() {
+    void refresh() {
         if (routes.all.isEmpty()) {
-            router.askEndpoints();
+            router.queryEndpoints();
             return;
         }
         long now = wire.nanos();
-        if (someAway) {
-            probeAway(now);
+        if (someUnavailable) {
+            probeUnavailable(now);
         }
         if (refusal != null) {
-            wanted = true;
+            needsRefresh = true;
         }
-        if (!wanted && now - askedAt < STALE_NANOS) {
+        if (!needsRefresh && now - lastFetchNanos < STALE_NANOS) {
             return;
         }
         synchronized (this) {
-            long age = now - askedAt;
-            if (asking || age < SPACING_NANOS || !(wanted || age >= STALE_NANOS)) {
+            long age = now - lastFetchNanos;
+            if (fetching || age < SPACING_NANOS || !(needsRefresh || age >= STALE_NANOS)) {
                 return;
             }
-            asking = true;
-            askedAt = now;
-            wanted = false;
+            fetching = true;
+            lastFetchNanos = now;
+            needsRefresh = false;
         }
         pull();
     }
 
-    private void probeAway(long now) {
-        someAway = false;
+    private void probeUnavailable(long now) {
+        someUnavailable = false;
         for (Node node : routes.all) {
             if (!node.isUp()) {
-                someAway = true;
+                someUnavailable = true;
                 if (node.beginProbe(now)) {
                     probe(node);
                 }
@@ -319,20 +319,20 @@ final class Nodes {
     /** Probes a node. The returned ring is ignored, because it may be stale if the node was paused. */
     private void probe(Node node) {
         RawRequest request = RawRequest.of("GET", RING, settings.commonHeaders());
-        long begun = wire.nanos();
-        wire.send(node.address(), request, settings.attemptTimeout()).whenComplete((answer, failure) -> {
+        long startNanos = wire.nanos();
+        wire.send(node.address(), request, settings.attemptTimeout()).whenComplete((response, failure) -> {
             node.endProbe();
-            heard(node, begun, answer);
-            roomMade();
+            onProbeResult(node, startNanos, response);
+            notifyCapacity();
         });
     }
 
-    private void heard(Node node, long begun, @Nullable RawAnswer answer) {
-        if (answer == null || Problems.foreign(answer) != null || Problems.isAway(answer)) {
-            node.onAway(begun, wire.nanos());
-            someAway = true;
+    private void onProbeResult(Node node, long startNanos, @Nullable RawAnswer response) {
+        if (response == null || Problems.foreign(response) != null || Problems.isUnavailable(response)) {
+            node.onUnavailable(startNanos, wire.nanos());
+            someUnavailable = true;
         } else {
-            node.onProbed(begun, wire.nanos());
+            node.onProbed(startNanos, wire.nanos());
         }
     }
 
@@ -340,7 +340,7 @@ final class Nodes {
     private void pull() {
         Node node = reserve(null, Set.of());
         if (node == null) {
-            settled();
+            onFetchEnded();
             return;
         }
         RawRequest request = RawRequest.of("GET", RING, settings.commonHeaders());
@@ -350,32 +350,32 @@ final class Nodes {
     /** One request for the ring. */
     private final class Pull implements BiConsumer<@Nullable RawAnswer, @Nullable Throwable> {
         private final Node node;
-        private final long begun;
+        private final long startNanos;
 
-        Pull(Node node, long begun) {
+        Pull(Node node, long startNanos) {
             this.node = node;
-            this.begun = begun;
+            this.startNanos = startNanos;
         }
 
         @Override
-        public void accept(@Nullable RawAnswer answer, @Nullable Throwable failure) {
-            settled();
-            heard(node, begun, answer);
-            if (answer != null && Problems.foreign(answer) == null) {
+        public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
+            onFetchEnded();
+            onProbeResult(node, startNanos, response);
+            if (response != null && Problems.foreign(response) == null) {
                 try {
-                    router.read(new FinalResponse(answer, Outcome.NONE, node.address(), RING));
-                } catch (RuntimeException untold) {
-                    wanted = true;
+                    router.read(new FinalResponse(response, Outcome.NONE, node.address(), RING));
+                } catch (RuntimeException unusable) {
+                    needsRefresh = true;
                 }
             } else {
-                router.askEndpoints();
+                router.queryEndpoints();
             }
-            roomMade();
+            notifyCapacity();
         }
     }
 
-    private synchronized void settled() {
-        asking = false;
+    private synchronized void onFetchEnded() {
+        fetching = false;
     }
 
     /**
@@ -397,7 +397,7 @@ final class Nodes {
             addresses.add(address(address));
         }
         if (!addresses.isEmpty()) {
-            wanted |= routes.ring == null;
+            needsRefresh |= routes.ring == null;
             route(routes.ring, addresses);
         }
     }
@@ -411,8 +411,8 @@ final class Nodes {
             }
             for (List<Integer> row : view.rows()) {
                 List<Node> nodes = new ArrayList<>(row.size());
-                for (int place : row) {
-                    nodes.add(members.get(place));
+                for (int index : row) {
+                    nodes.add(members.get(index));
                 }
                 table.add(nodes);
             }

@@ -39,10 +39,10 @@ final class Pages {
      * @param onItem consumes one item
      */
     private static Optional<String> read(FinalResponse response, Consumer<JsonReader> onItem) {
-        if (response.answer().status() != 200) {
+        if (response.raw().status() != 200) {
             throw response.exception();
         }
-        JsonReader reader = new JsonReader(response.answer().body());
+        JsonReader reader = new JsonReader(response.raw().body());
         boolean hasItems = false;
         String next = "";
         for (String name = reader.firstName(); name != null; name = reader.nextName()) {

@@ -127,7 +127,7 @@ final class PatchBatchOperation implements BatchOperation {
         documents
                 .bucket()
                 .calls()
-                .ask("patch", key.bucket(), call, retries, Values::written)
+                .send("patch", key.bucket(), call, retries, Values::written)
                 .whenComplete((written, failure) -> {
                     if (failure == null) {
                         succeed(written);

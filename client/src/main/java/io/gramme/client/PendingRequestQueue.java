@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * requests. Thread-safe.
  */
 final class PendingRequestQueue implements Runnable {
-    private final Deque<Attempts> line = new ArrayDeque<>();
+    private final Deque<Attempts> queue = new ArrayDeque<>();
     private final RegionRouter regions;
-    private boolean letting;
+    private boolean dispatching;
     private boolean changed;
 
     PendingRequestQueue(RegionRouter regions) {
@@ -19,30 +19,30 @@ final class PendingRequestQueue implements Runnable {
     }
 
     synchronized void add(Attempts last) {
-        line.add(last);
+        queue.add(last);
     }
 
     synchronized boolean isEmpty() {
-        return line.isEmpty();
+        return queue.isEmpty();
     }
 
     private synchronized @Nullable Attempts next() {
-        return line.poll();
+        return queue.poll();
     }
 
     /**
      * Resumes as many requests as there are free slots. Must be called without holding a lock. A reentrant or
      * concurrent call leaves its work to the call in progress.
      */
-    void onRoom() {
+    void onCapacity() {
         if (!begin()) {
             return;
         }
         do {
-            while (!isEmpty() && regions.nodes().hasRoom()) {
+            while (!isEmpty() && regions.nodes().hasCapacity()) {
                 Attempts first = next();
                 if (first != null) {
-                    first.onTurn();
+                    first.onDequeued();
                 }
             }
         } while (!end());
@@ -50,19 +50,19 @@ final class PendingRequestQueue implements Runnable {
 
     @Override
     public void run() {
-        onRoom();
+        onCapacity();
     }
 
     private synchronized boolean begin() {
-        changed = letting;
-        boolean first = !letting;
-        letting = true;
+        changed = dispatching;
+        boolean first = !dispatching;
+        dispatching = true;
         return first;
     }
 
     private synchronized boolean end() {
-        letting = changed;
+        dispatching = changed;
         changed = false;
-        return !letting;
+        return !dispatching;
     }
 }

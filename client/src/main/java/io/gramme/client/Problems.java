@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Maps error responses and transport failures to exceptions. */
 final class Problems {
     /** The status for a full disk. */
-    static final int NO_ROOM = 507;
+    static final int INSUFFICIENT_STORAGE = 507;
     /** The status for an access token that exceeded its rate limit on a node. */
     static final int RATE_LIMITED = 429;
 
@@ -23,7 +23,11 @@ final class Problems {
 
     /** Whether a retry, possibly on another node, may succeed. */
     static boolean isRetryable(int status) {
-        return status == RATE_LIMITED || status == 502 || status == 503 || status == 504 || status == NO_ROOM;
+        return status == RATE_LIMITED
+                || status == 502
+                || status == 503
+                || status == 504
+                || status == INSUFFICIENT_STORAGE;
     }
 
     /** Whether the status may mean that the node's region has no quorum. */
@@ -32,12 +36,12 @@ final class Problems {
     }
 
     /** Whether the response reports that the node is stopping, drained or not ready yet, or that its region is. */
-    static boolean isAway(RawAnswer answer) {
-        return answer.status() == 503 && isAway(failure(answer));
+    static boolean isUnavailable(RawAnswer response) {
+        return response.status() == 503 && isUnavailable(failure(response));
     }
 
-    /** Like {@link #isAway(RawAnswer)}, for a parsed failure. */
-    static boolean isAway(Failure failure) {
+    /** Like {@link #isUnavailable(RawAnswer)}, for a parsed failure. */
+    static boolean isUnavailable(Failure failure) {
         return failure.outcome() == Outcome.NONE && isNotServing(failure.type());
     }
 
@@ -49,19 +53,20 @@ final class Problems {
      * Returns an exception if the response came from a proxy or another server rather than a Gramme node, and
      * {@code null} otherwise. The content of such a response is ignored.
      */
-    static @Nullable WireException foreign(RawAnswer answer) {
-        if (answer.header("gramme-request-id") != null || answer.header("gramme-context") != null) {
+    static @Nullable WireException foreign(RawAnswer response) {
+        if (response.header("gramme-request-id") != null || response.header("gramme-context") != null) {
             return null;
         }
-        StringBuilder what =
-                new StringBuilder("the response did not come from a Gramme node: status ").append(answer.status());
+        StringBuilder description =
+                new StringBuilder("the response did not come from a Gramme node: status ").append(response.status());
         for (String name : List.of("server", "content-type", "location")) {
-            String value = answer.header(name);
-            what.append(value == null ? "" : ", " + name + " " + (name.equals("location") ? host(value) : value));
+            String value = response.header(name);
+            description.append(
+                    value == null ? "" : ", " + name + " " + (name.equals("location") ? host(value) : value));
         }
         // A 3xx or 4xx was not forwarded; a 2xx or 5xx may derive from a node's response.
-        boolean refused = answer.status() >= 300 && answer.status() < 500;
-        return new WireException(what.toString(), !refused, false);
+        boolean refused = response.status() >= 300 && response.status() < 500;
+        return new WireException(description.toString(), !refused, false);
     }
 
     /** Strips the path and query from an address, because they may repeat the request's key. */
@@ -70,15 +75,15 @@ final class Problems {
     }
 
     /** Returns the last segment of the problem type. */
-    static String type(RawAnswer answer) {
-        return failure(answer).type();
+    static String type(RawAnswer response) {
+        return failure(response).type();
     }
 
     /** Maps an error response to an exception; {@code before} is the possible effect of earlier attempts. */
-    static GrammeException exception(URI node, RawAnswer answer, Outcome before) {
-        Failure failure = failure(answer).withNode(node);
+    static GrammeException exception(URI node, RawAnswer response, Outcome before) {
+        Failure failure = failure(response).withNode(node);
         failure = failure.withOutcome(failure.outcome().and(before));
-        return switch (answer.status()) {
+        return switch (response.status()) {
             case 401, 403 -> new AuthException(failure);
             case 409 ->
                 switch (failure.type()) {
@@ -110,32 +115,32 @@ final class Problems {
                     default -> new UnavailableException(failure);
                 };
             default ->
-                answer.status() >= 500 ? new UnavailableException(failure) : new InvalidRequestException(failure);
+                response.status() >= 500 ? new UnavailableException(failure) : new InvalidRequestException(failure);
         };
     }
 
-    static Failure failure(RawAnswer answer) {
-        Json json = document(answer);
-        String type = json.at("type").text("status-" + answer.status());
-        String requestId = answer.header("gramme-request-id");
-        String token = answer.header("gramme-context");
-        Outcome otherwise = answer.status() >= 500 ? Outcome.UNKNOWN : Outcome.NONE;
+    static Failure failure(RawAnswer response) {
+        Json json = document(response);
+        String type = json.at("type").text("status-" + response.status());
+        String requestId = response.header("gramme-request-id");
+        String token = response.header("gramme-context");
+        Outcome otherwise = response.status() >= 500 ? Outcome.UNKNOWN : Outcome.NONE;
         return new Failure(
-                answer.status(),
+                response.status(),
                 type.substring(type.lastIndexOf('/') + 1),
-                json.at("detail").text("status " + answer.status()),
+                json.at("detail").text("status " + response.status()),
                 Outcome.of(json.at("outcome").text(""), otherwise),
-                json.at("retryable").truth(isRetryable(answer.status())),
+                json.at("retryable").truth(isRetryable(response.status())),
                 json.at("requestId").text(requestId == null ? "-" : requestId),
                 json.at("required").number(0),
                 json.at("received").number(0),
-                retryAfter(answer.header("retry-after")),
+                retryAfter(response.header("retry-after")),
                 token == null ? null : new Context(token));
     }
 
-    private static Json document(RawAnswer answer) {
+    private static Json document(RawAnswer response) {
         try {
-            return Json.of(answer.body());
+            return Json.of(response.body());
         } catch (IOException none) {
             // Fall back to the status and headers.
             return Json.missing();
@@ -150,7 +155,7 @@ final class Problems {
     }
 
     /** Maps an attempt without a response to an exception. */
-    static GrammeException noAnswer(URI node, @Nullable Throwable failure) {
+    static GrammeException noResponse(URI node, @Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (cause instanceof GrammeException known) {
@@ -158,10 +163,10 @@ final class Problems {
         }
         boolean sent = !(cause instanceof WireException wire) || wire.sent();
         String detail = String.valueOf(cause == null ? "no response" : cause.getMessage());
-        Failure told = Failure.local("no-answer", detail, sent ? Outcome.UNKNOWN : Outcome.NONE, true)
+        Failure local = Failure.local("no-answer", detail, sent ? Outcome.UNKNOWN : Outcome.NONE, true)
                 .withNode(node);
         boolean timeout = cause instanceof WireException wire && wire.timeout();
-        GrammeException exception = timeout ? new QuorumTimeoutException(told) : new TransportException(told);
+        GrammeException exception = timeout ? new QuorumTimeoutException(local) : new TransportException(local);
         if (cause instanceof WireException) {
             exception.initCause(cause.getCause());
         }

@@ -45,27 +45,27 @@ final class QueuedListener implements ClientListener {
     @Override
     public void onRequest(String operation, String result, Duration elapsed) {
         for (Consumer<ClientListener> event = events.poll(); event != null; event = events.poll()) {
-            tell(event);
+            publish(event);
         }
-        tell(listener -> listener.onRequest(operation, result, elapsed));
+        publish(listener -> listener.onRequest(operation, result, elapsed));
     }
 
     @Override
     public void onRegionChanged(String from, String to) {
-        tell(listener -> listener.onRegionChanged(from, to));
+        publish(listener -> listener.onRegionChanged(from, to));
     }
 
     @Override
     public void onNearCacheOpened(String bucket, Supplier<NearCacheStats> stats) {
-        tell(listener -> listener.onNearCacheOpened(bucket, stats));
+        publish(listener -> listener.onNearCacheOpened(bucket, stats));
     }
 
     @Override
     public void onNearCacheClosed(String bucket, Supplier<NearCacheStats> stats) {
-        tell(listener -> listener.onNearCacheClosed(bucket, stats));
+        publish(listener -> listener.onNearCacheClosed(bucket, stats));
     }
 
-    private void tell(Consumer<ClientListener> event) {
+    private void publish(Consumer<ClientListener> event) {
         for (ClientListener listener : listeners) {
             try {
                 event.accept(listener);

@@ -42,15 +42,15 @@ final class RegionRouter implements NodeNews {
     private final Map<String, Integer> ids = new HashMap<>();
 
     private final Set<String> reportedMissing = new HashSet<>();
-    private final Set<URI> asking = new HashSet<>();
-    private long askedAt;
+    private final Set<URI> querying = new HashSet<>();
+    private long lastQueryNanos;
     private volatile Nodes active;
 
     RegionRouter(ClientSettings settings, Wire wire) {
         this.settings = settings;
         this.wire = wire;
         this.endpoints = new EndpointRegions(settings.endpoints());
-        this.askedAt = wire.nanos() - SPACING_NANOS;
+        this.lastQueryNanos = wire.nanos() - SPACING_NANOS;
         List<String> names = settings.regions();
         for (int i = 0; i < Math.max(1, names.size()); i++) {
             regions.add(new Nodes(settings, wire, this, i));
@@ -82,9 +82,9 @@ final class RegionRouter implements NodeNews {
         return settings.regions().get(nodes.preference());
     }
 
-    void onRoom(Runnable listener) {
+    void onCapacity(Runnable listener) {
         for (Nodes nodes : regions) {
-            nodes.onRoom(listener);
+            nodes.onCapacity(listener);
         }
     }
 
@@ -135,22 +135,22 @@ final class RegionRouter implements NodeNews {
      *
      * @throws GrammeException if the response does not contain a ring
      */
-    RingView read(FinalResponse answered) {
-        RingView ring = parse(answered);
-        List<URI> unsure = adopt(answered.node(), ring);
+    RingView read(FinalResponse response) {
+        RingView ring = parse(response);
+        List<URI> unsure = adopt(response.node(), ring);
         if (!unsure.isEmpty()) {
-            ask(unsure);
+            query(unsure);
         }
         return ring;
     }
 
-    private static RingView parse(FinalResponse answered) {
-        RawAnswer answer = answered.answer();
-        if (answer.status() != 200) {
-            throw answered.exception();
+    private static RingView parse(FinalResponse response) {
+        RawAnswer raw = response.raw();
+        if (raw.status() != 200) {
+            throw response.exception();
         }
         try {
-            return RingView.parse(answer.body(), Values.header(answer, "etag"));
+            return RingView.parse(raw.body(), Values.header(raw, "etag"));
         } catch (IOException e) {
             throw new TransportException(
                     Failure.local("bad-ring", "the ring cannot be read: " + e.getMessage(), Outcome.NONE, true));
@@ -237,42 +237,42 @@ final class RegionRouter implements NodeNews {
     }
 
     /** Asks the endpoints for the nodes of the configured regions, because no known node has returned a ring. */
-    void askEndpoints() {
+    void queryEndpoints() {
         if (!settings.regions().isEmpty()) {
-            ask(settings.endpoints());
+            query(settings.endpoints());
         }
     }
 
     /** Fetches the ring from each endpoint, at most once a second and with one request in flight to each. */
-    private void ask(List<URI> wanted) {
+    private void query(List<URI> targets) {
         List<URI> free = new ArrayList<>();
         synchronized (this) {
             long now = wire.nanos();
-            if (now - askedAt < SPACING_NANOS) {
+            if (now - lastQueryNanos < SPACING_NANOS) {
                 return;
             }
-            askedAt = now;
-            for (URI endpoint : wanted) {
-                if (asking.add(endpoint)) {
+            lastQueryNanos = now;
+            for (URI endpoint : targets) {
+                if (querying.add(endpoint)) {
                     free.add(endpoint);
                 }
             }
         }
         for (URI endpoint : free) {
-            fetch(endpoint, (answer, failure) -> onAsked(endpoint, answer, failure));
+            fetch(endpoint, (raw, failure) -> onQueried(endpoint, raw, failure));
         }
     }
 
-    private synchronized void onAsked(URI endpoint, @Nullable RawAnswer answer, @Nullable Throwable failure) {
-        asking.remove(endpoint);
+    private synchronized void onQueried(URI endpoint, @Nullable RawAnswer raw, @Nullable Throwable failure) {
+        querying.remove(endpoint);
         if (failure == null || settings.regions().isEmpty()) {
             return;
         }
-        if (answer != null && failure instanceof AuthException) {
-            refuseUnlocated(() -> Problems.exception(endpoint, answer, Outcome.NONE));
+        if (raw != null && failure instanceof AuthException) {
+            refuseUnlocated(() -> Problems.exception(endpoint, raw, Outcome.NONE));
         } else {
             onNotLocated(endpoint + ": "
-                    + Problems.noAnswer(endpoint, failure).failure().detail());
+                    + Problems.noResponse(endpoint, failure).failure().detail());
         }
     }
 
@@ -293,9 +293,9 @@ final class RegionRouter implements NodeNews {
 
     /** Fetches the ring from a node of a region, as a report of its health. */
     void probe(int preference, URI node) {
-        fetch(node, (answer, failure) -> {
+        fetch(node, (raw, failure) -> {
             // A rejected token or a rate limit is no reason to leave the region.
-            if (failover != null && answer != null && answer.status() >= 400 && answer.status() < 500) {
+            if (failover != null && raw != null && raw.status() >= 400 && raw.status() < 500) {
                 failover.onServed(preference);
             }
         });
@@ -304,18 +304,18 @@ final class RegionRouter implements NodeNews {
     /** @param then receives the node's response, if any, and the reason why no ring was adopted, if any */
     private void fetch(URI node, BiConsumer<@Nullable RawAnswer, @Nullable Throwable> then) {
         RawRequest request = RawRequest.of("GET", Nodes.RING, settings.commonHeaders());
-        wire.send(node, request, settings.requestTimeout()).whenComplete((answer, failure) -> {
-            Throwable fault = answer == null ? failure : Problems.foreign(answer);
-            if (answer == null || fault != null) {
+        wire.send(node, request, settings.requestTimeout()).whenComplete((raw, failure) -> {
+            Throwable fault = raw == null ? failure : Problems.foreign(raw);
+            if (raw == null || fault != null) {
                 then.accept(null, fault);
                 return;
             }
             try {
-                adopt(node, parse(new FinalResponse(answer, Outcome.NONE, node, Nodes.RING)));
+                adopt(node, parse(new FinalResponse(raw, Outcome.NONE, node, Nodes.RING)));
             } catch (RuntimeException unusable) {
                 fault = unusable;
             }
-            then.accept(answer, fault);
+            then.accept(raw, fault);
         });
     }
 
@@ -325,7 +325,7 @@ final class RegionRouter implements NodeNews {
         Nodes nodes = active;
         if (nodes.ring() == null || nodes.addresses().contains(node)) {
             nodes.onEpoch(epoch);
-            nodes.renew();
+            nodes.refresh();
         }
     }
 

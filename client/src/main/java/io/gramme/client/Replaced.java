@@ -32,14 +32,14 @@ record Replaced(
 
     /** Reads the response to a GET, which has the status 200, 300 or 404. */
     static Replaced of(FinalResponse response, long nowNanos) {
-        RawAnswer answer = response.answer();
+        RawAnswer raw = response.raw();
         List<byte[]> values = new ArrayList<>();
         Map<String, String> metadata = new HashMap<>();
-        if (answer.status() == 200) {
-            values.add(answer.body());
-            metadata.putAll(answer.headers());
+        if (raw.status() == 200) {
+            values.add(raw.body());
+            metadata.putAll(raw.headers());
             metadata.keySet().removeIf(name -> !name.startsWith(METADATA));
-        } else if (answer.status() == 300) {
+        } else if (raw.status() == 300) {
             List<Json> siblings =
                     new ArrayList<>(Values.json(response).at("siblings").items());
             siblings.sort(
@@ -48,12 +48,12 @@ record Replaced(
             siblings.forEach(sibling -> values.add(new JsonSibling(sibling.reader()).bytes()));
             siblings.stream().findFirst().ifPresent(newest -> addMetadata(newest, metadata));
         }
-        return new Replaced(Values.context(answer), values, metadata, ttl(answer), nowNanos);
+        return new Replaced(Values.context(raw), values, metadata, ttl(raw), nowNanos);
     }
 
     /** Returns the time until the last sibling expires, or {@code null} if the node reported none. */
-    static @Nullable Duration ttl(RawAnswer answer) {
-        String ttl = answer.header("gramme-ttl");
+    static @Nullable Duration ttl(RawAnswer raw) {
+        String ttl = raw.header("gramme-ttl");
         return ttl == null || !MILLIS.matcher(ttl).matches()
                 ? null
                 : Duration.ofMillis(Long.parseLong(ttl, 0, ttl.length() - 2, 10));

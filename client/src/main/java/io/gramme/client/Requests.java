@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Requests {
     private static final double RETRY_SHARE = 0.1;
     private static final double HEDGE_SHARE = 0.05;
-    private static final double MOST_TOKENS = 10;
+    private static final double MAX_TOKENS = 10;
     /** The number of endpoints to connect to before the first request. */
     private static final int PREPARED = 4;
 
@@ -24,12 +24,12 @@ final class Requests {
     private final @Nullable ClientTracer tracer;
     private final RegionRouter regions;
     private final RetryBudget retries;
-    private final RetryBudget hedges = new RetryBudget(HEDGE_SHARE, MOST_TOKENS);
+    private final RetryBudget hedges = new RetryBudget(HEDGE_SHARE, MAX_TOKENS);
     private final Latencies latencies = new Latencies();
     private final Backoff backoff = new Backoff(Duration.ofMillis(25), Duration.ofMillis(250));
     private final PendingRequestQueue waiting;
     private final AtomicInteger pending = new AtomicInteger();
-    private final Set<Attempts> underWay = ConcurrentHashMap.newKeySet();
+    private final Set<Attempts> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
     private final SinceVersions sinceVersions;
     private final Senders senders;
@@ -45,10 +45,10 @@ final class Requests {
         this.listener = listener;
         this.tracer = tracer;
         // Large enough to retry every request that was in flight on a failed node.
-        this.retries = new RetryBudget(RETRY_SHARE, Math.max(MOST_TOKENS, settings.maxInFlightPerNode()));
+        this.retries = new RetryBudget(RETRY_SHARE, Math.max(MAX_TOKENS, settings.maxInFlightPerNode()));
         this.regions = new RegionRouter(settings, wire);
         this.waiting = new PendingRequestQueue(regions);
-        regions.onRoom(waiting);
+        regions.onCapacity(waiting);
         wire.hear(regions);
     }
 
@@ -81,9 +81,9 @@ final class Requests {
         }
         retries.onRequest();
         hedges.onRequest();
-        nodes().renew();
+        nodes().refresh();
         Attempts attempts = new Attempts(this, call, repeat, deadline, span);
-        underWay.add(attempts);
+        inFlight.add(attempts);
         CompletableFuture<FinalResponse> result = attempts.start();
         if (closed) {
             attempts.onClosed();
@@ -136,7 +136,7 @@ final class Requests {
 
     /** Releases a request that has completed or is about to. Idempotent. */
     void onEnd(Attempts attempts) {
-        if (underWay.remove(attempts)) {
+        if (inFlight.remove(attempts)) {
             pending.decrementAndGet();
         }
     }
@@ -164,7 +164,7 @@ final class Requests {
     void close() {
         closed = true;
         // Closing the wire cancels its timers, so requests that wait for one would never complete.
-        underWay.forEach(Attempts::onClosed);
+        inFlight.forEach(Attempts::onClosed);
         closeActions.forEach(Runnable::run);
         wire.close();
     }

@@ -31,14 +31,15 @@ public final class ResolverLaws {
     private static <V> void checkThree(Resolver<V> resolver, V firstTwo, List<V> three) {
         V all = resolver.resolve(three);
         require("associativity", resolver.resolve(List.of(firstTwo, three.get(2))), all, three);
-        List<V> turned = new ArrayList<>(three.subList(1, 3));
-        turned.add(three.get(0));
-        require("commutativity", resolver.resolve(turned), all, three);
+        List<V> rotated = new ArrayList<>(three.subList(1, 3));
+        rotated.add(three.get(0));
+        require("commutativity", resolver.resolve(rotated), all, three);
     }
 
-    private static void require(String law, Object got, Object wanted, List<?> values) {
-        if (!Objects.equals(got, wanted)) {
-            throw new AssertionError("resolver breaks " + law + " on " + values + ": " + got + " is not " + wanted);
+    private static void require(String law, Object actual, Object expected, List<?> values) {
+        if (!Objects.equals(actual, expected)) {
+            throw new AssertionError(
+                    "resolver breaks " + law + " on " + values + ": " + actual + " is not " + expected);
         }
     }
 }

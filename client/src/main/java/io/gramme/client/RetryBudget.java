@@ -7,23 +7,23 @@ package io.gramme.client;
  */
 final class RetryBudget {
     private final double share;
-    private final double most;
+    private final double maxTokens;
     private double tokens;
 
     /**
      * Creates a full bucket.
      *
      * @param share the long-term ratio of extra attempts to requests, such as 0.1
-     * @param most the capacity in tokens
+     * @param maxTokens the capacity in tokens
      */
-    RetryBudget(double share, double most) {
+    RetryBudget(double share, double maxTokens) {
         this.share = share;
-        this.most = most;
-        this.tokens = most;
+        this.maxTokens = maxTokens;
+        this.tokens = maxTokens;
     }
 
     synchronized void onRequest() {
-        tokens = Math.min(most, tokens + share);
+        tokens = Math.min(maxTokens, tokens + share);
     }
 
     /** Takes a token if there is one. */

@@ -67,16 +67,16 @@ public final class RetryRules {
         return mayHaveBeenApplied() ? Map.of(Call.REPEAT, Senders.repeatMark(elapsedNanos)) : Map.of();
     }
 
-    public Next onResponse(URI node, RawAnswer answer) {
+    public Next onResponse(URI node, RawAnswer raw) {
         if (isWrite) {
-            FinalResponse response = new FinalResponse(answer, outcome, node, "", mayHaveBeenApplied());
+            FinalResponse response = new FinalResponse(raw, outcome, node, "", mayHaveBeenApplied());
             response = change == null ? response : change.onResponse(response);
             if (response == null) {
                 return Next.RESTART;
             }
             outcome = response.unconfirmed();
         }
-        return isRetryable(answer) ? Next.RETRY : Next.STOP;
+        return isRetryable(raw) ? Next.RETRY : Next.STOP;
     }
 
     /** Records an attempt that was sent and got no response. */

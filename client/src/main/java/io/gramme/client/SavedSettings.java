@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * as in its profiles and environment variables.
  */
 final class SavedSettings {
-    private static final String OWN = "gramme.";
+    private static final String PREFIX = "gramme.";
     private static final String VARIABLE = "GRAMME_";
     private static final String CERT = "cert";
     private static final String KEY = "key";
@@ -52,7 +52,7 @@ final class SavedSettings {
         SETTINGS.put(
                 "max-in-flight-per-node", (builder, number) -> builder.maxInFlightPerNode(Integer.parseInt(number)));
         SETTINGS.put("max-pending", (builder, number) -> builder.maxPending(Integer.parseInt(number)));
-        SETTINGS.put("hedging", (builder, truth) -> builder.hedging(Units.truth(truth)));
+        SETTINGS.put("hedging", (builder, flag) -> builder.hedging(Units.parseBoolean(flag)));
         SETTINGS.put("region", GrammeClient.Builder::region);
         SETTINGS.put("failover", (builder, names) -> builder.failover(names.split("[,\\s]+")));
     }
@@ -65,7 +65,7 @@ final class SavedSettings {
         try {
             saved.load(new StringReader(text(file)));
         } catch (IOException unreadable) {
-            throw new UncheckedIOException(FileErrors.words(file.toString(), unreadable), unreadable);
+            throw new UncheckedIOException(FileErrors.describe(file.toString(), unreadable), unreadable);
         }
         Map<String, String> settings = new LinkedHashMap<>();
         for (String written : saved.stringPropertyNames()) {
@@ -74,12 +74,12 @@ final class SavedSettings {
                 String hint = Suggestions.didYouMean(written, SETTINGS.keySet());
                 // A line that holds only a token is a name without a value.
                 boolean hide = saved.getProperty(written).matches("=*") && Redaction.mayBeSecret(written);
-                String shown = hide ? Redaction.MASK : Redaction.of(written);
-                throw new IllegalArgumentException(file + " has an unknown setting " + shown + "; "
+                String redacted = hide ? Redaction.MASK : Redaction.of(written);
+                throw new IllegalArgumentException(file + " has an unknown setting " + redacted + "; "
                         + (hint.isEmpty() ? "valid settings are " + String.join(", ", SETTINGS.keySet()) : hint));
             }
             String value = saved.getProperty(written).strip();
-            settings.put(name, FILES.contains(name) && !value.isEmpty() ? beside(file, value) : value);
+            settings.put(name, FILES.contains(name) && !value.isEmpty() ? resolveFile(file, value) : value);
         }
         apply(builder, settings, name -> name + " in " + file);
     }
@@ -95,7 +95,7 @@ final class SavedSettings {
     }
 
     private static @Nullable String name(String written) {
-        String plain = plain(written.startsWith(OWN) ? written.substring(OWN.length()) : written);
+        String plain = plain(written.startsWith(PREFIX) ? written.substring(PREFIX.length()) : written);
         return SETTINGS.keySet().stream()
                 .filter(name -> plain(name).equals(plain))
                 .findFirst()
@@ -107,9 +107,9 @@ final class SavedSettings {
     }
 
     /** Resolves a file name against the settings file's directory, if the file exists there. */
-    private static String beside(Path settings, String name) {
-        Path near = settings.toAbsolutePath().resolveSibling(name);
-        return Files.exists(near) ? near.toString() : name;
+    private static String resolveFile(Path settings, String name) {
+        Path sibling = settings.toAbsolutePath().resolveSibling(name);
+        return Files.exists(sibling) ? sibling.toString() : name;
     }
 
     /** Applies environment variables such as {@code GRAMME_ENDPOINTS}. */
@@ -126,12 +126,12 @@ final class SavedSettings {
 
     /** Returns the error message for an environment without endpoints. */
     static String noEndpoint(Map<String, String> variables) {
-        String meant = variables.keySet().stream()
+        String suggestion = variables.keySet().stream()
                 .filter(name -> name.startsWith(VARIABLE + "E"))
                 .findFirst()
                 .map(name -> ", but " + name + " is")
                 .orElse("");
-        return "GRAMME_ENDPOINTS is not set" + meant
+        return "GRAMME_ENDPOINTS is not set" + suggestion
                 + ": set it to the data addresses of some nodes, such as http://10.0.0.1:7070,http://10.0.0.2:7070";
     }
 
@@ -169,8 +169,8 @@ final class SavedSettings {
             throw new IllegalArgumentException(name + " is not an integer: " + value, none);
         } catch (IllegalArgumentException wrong) {
             // Even an invalid token is a secret, so it must not appear in the message.
-            String told = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + Redaction.ofUrl(value);
-            throw new IllegalArgumentException(name + told + ": " + wrong.getMessage(), wrong);
+            String valueText = name.toLowerCase(Locale.ROOT).contains("token") ? "" : " is " + Redaction.ofUrl(value);
+            throw new IllegalArgumentException(name + valueText + ": " + wrong.getMessage(), wrong);
         }
     }
 

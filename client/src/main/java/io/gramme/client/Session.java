@@ -14,14 +14,14 @@ import java.util.Map;
  * read to each write. Thread-safe; the order of concurrent requests is undefined.
  */
 public final class Session {
-    private static final int KEPT = 10_000;
+    private static final int MAX_KEYS = 10_000;
 
     private final Map<Key, Context> seen = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, Context> eldest) {
-            return size() > KEPT;
+            return size() > MAX_KEYS;
         }
     };
 

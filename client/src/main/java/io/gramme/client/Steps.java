@@ -89,7 +89,7 @@ record Steps(
                     ? steps.selection
                     : steps.selection + (steps.selection.isEmpty() ? "" : "&") + "cursor=" + Paths.text(cursor);
             Call call = steps.calls.json(method, path, query, steps.collection);
-            steps.calls.ask(operation, steps.bucket, call, Run::document).whenComplete((step, failure) -> {
+            steps.calls.send(operation, steps.bucket, call, Run::document).whenComplete((step, failure) -> {
                 if (failure == null) {
                     onStep(total, step);
                 } else if (tries > 1 && Bucket.cause(failure) instanceof GrammeException known && known.retryable()) {
@@ -110,7 +110,7 @@ record Steps(
         }
 
         private static Json document(FinalResponse response) {
-            if (response.answer().status() != 200) {
+            if (response.raw().status() != 200) {
                 throw response.exception();
             }
             Json step = Values.json(response);

@@ -82,7 +82,7 @@ final class StrongBatchOperation<T> implements BatchOperation {
     @Override
     public boolean onResult(Json result, FinalResponse batch) {
         FinalResponse own = new FinalResponse(
-                BatchResults.answer(result), batch.before(), batch.node(), batch.path(), batch.isRepeat());
+                BatchResults.toResponse(result), batch.before(), batch.node(), batch.path(), batch.isRepeat());
         StrongChange change = change();
         FinalResponse last = change == null ? own.withBefore(Outcome.NONE) : change.onResponse(own);
         if (last == null) {

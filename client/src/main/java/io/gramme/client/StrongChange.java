@@ -82,13 +82,13 @@ final class StrongChange {
     /** Returns the response with the outcome of all attempts, or {@code null} if the change must be sent again. */
     @Nullable
     FinalResponse onResponse(FinalResponse response) {
-        if (response.answer().status() < 300) {
+        if (response.raw().status() < 300) {
             versions.onSeen(response.version());
             onEffect(Outcome.UNKNOWN);
             return response;
         }
         boolean wasRepeat = isRepeat || response.isRepeat();
-        Failure failure = Problems.failure(response.answer());
+        Failure failure = Problems.failure(response.raw());
         onEffect(response.before().and(failure.outcome()));
         if (failure.outcome() == Outcome.NONE && REFUSALS.contains(failure.type())) {
             versions.onSeen(response.version());

@@ -42,7 +42,7 @@ final class StrongSender {
                         result.complete(last);
                     } else {
                         // This thread holds the lock of the finished request, so it must not start another.
-                        calls.users().execute(() -> send(span));
+                        calls.userExecutor().execute(() -> send(span));
                     }
                 });
         return result;

@@ -22,29 +22,29 @@ final class Values {
      *
      * @throws GrammeException if the response is an error
      */
-    static <V> Siblings<V> siblings(FinalResponse answered, Codec<V> codec) {
-        RawAnswer answer = answered.answer();
-        Context context = context(answer);
-        String etag = header(answer, "etag");
-        Extras regions = regions(answer);
-        if (answered.isNotFound()) {
+    static <V> Siblings<V> siblings(FinalResponse response, Codec<V> codec) {
+        RawAnswer raw = response.raw();
+        Context context = context(raw);
+        String etag = header(raw, "etag");
+        Extras regions = regions(raw);
+        if (response.isNotFound()) {
             return new Siblings<>(List.of(), context, "", regions);
         }
-        if (answer.status() == 200) {
-            String type = header(answer, "content-type");
-            V value = codec.decode(answer.body(), type);
-            Instant modified = HttpDates.parse(header(answer, "last-modified"));
-            Extras extras = expiring(header(answer, "gramme-expires"));
+        if (raw.status() == 200) {
+            String type = header(raw, "content-type");
+            V value = codec.decode(raw.body(), type);
+            Instant modified = HttpDates.parse(header(raw, "last-modified"));
+            Extras extras = expiring(header(raw, "gramme-expires"));
             return new Siblings<>(List.of(new Sibling<>(value, "", type, modified, extras)), context, etag, regions);
         }
-        if (answer.status() != 300) {
-            throw answered.exception();
+        if (raw.status() != 300) {
+            throw response.exception();
         }
-        return new Siblings<>(siblings(json(answered), codec), context, etag, regions);
+        return new Siblings<>(siblings(json(response), codec), context, etag, regions);
     }
 
-    private static Extras regions(RawAnswer answer) {
-        return RegionsReached.extras(answer.header("gramme-regions"));
+    private static Extras regions(RawAnswer raw) {
+        return RegionsReached.extras(raw.header("gramme-regions"));
     }
 
     /**
@@ -73,18 +73,18 @@ final class Values {
         return Optional.of(new Versioned<>(value, siblings.context(), siblings.etag(), newest, extras));
     }
 
-    static Json json(FinalResponse answered) {
+    static Json json(FinalResponse response) {
         try {
-            return Json.of(answered.answer().body());
+            return Json.of(response.raw().body());
         } catch (IOException e) {
-            throw unreadable(answered, String.valueOf(e.getMessage()));
+            throw unreadable(response, String.valueOf(e.getMessage()));
         }
     }
 
-    static TransportException unreadable(FinalResponse answered, String why) {
+    static TransportException unreadable(FinalResponse response, String reason) {
         return new TransportException(
-                Failure.local("bad-answer", "the response cannot be parsed: " + why, Outcome.NONE, true)
-                        .withNode(answered.node()));
+                Failure.local("bad-answer", "the response cannot be parsed: " + reason, Outcome.NONE, true)
+                        .withNode(response.node()));
     }
 
     /**
@@ -92,18 +92,18 @@ final class Values {
      *
      * @throws GrammeException if the response is not a page of keys
      */
-    static <K> KeyPage<K> keys(FinalResponse answered, Function<Json, K> entries) {
-        RawAnswer answer = answered.answer();
-        if (answer.status() != 200) {
-            throw answered.exception();
+    static <K> KeyPage<K> keys(FinalResponse response, Function<Json, K> entries) {
+        RawAnswer raw = response.raw();
+        if (raw.status() != 200) {
+            throw response.exception();
         }
-        Json page = json(answered);
+        Json page = json(response);
         List<K> keys = new ArrayList<>();
         for (Json one : page.at("keys").items()) {
             keys.add(entries.apply(one));
         }
         Optional<String> next = Optional.of(page.at("cursor").text("")).filter(cursor -> !cursor.isEmpty());
-        return new KeyPage<>(keys, next, header(answer, "gramme-coverage").equals("full"));
+        return new KeyPage<>(keys, next, header(raw, "gramme-coverage").equals("full"));
     }
 
     /** Returns the key of an entry in a list. */
@@ -130,23 +130,23 @@ final class Values {
      *
      * @throws GrammeException if the response is an error
      */
-    static WriteResult written(FinalResponse answered) {
-        RawAnswer answer = answered.answer();
-        if (answer.status() < 200 || answer.status() >= 300) {
-            throw answered.exception();
+    static WriteResult written(FinalResponse response) {
+        RawAnswer raw = response.raw();
+        if (raw.status() < 200 || raw.status() >= 300) {
+            throw response.exception();
         }
-        String durable = header(answer, "gramme-durable");
+        String durable = header(raw, "gramme-durable");
         return new WriteResult(
-                context(answer),
-                header(answer, "etag"),
+                context(raw),
+                header(raw, "etag"),
                 number(durable, 0),
-                named(durable, "owners="),
-                named(durable, "hinted="),
-                header(answer, "gramme-request-id"),
-                regions(answer));
+                namedNumber(durable, "owners="),
+                namedNumber(durable, "hinted="),
+                header(raw, "gramme-request-id"),
+                regions(raw));
     }
 
-    private static int named(String parts, String name) {
+    private static int namedNumber(String parts, String name) {
         int at = parts.indexOf(name);
         return at < 0 ? 0 : number(parts, at + name.length());
     }
@@ -175,12 +175,12 @@ final class Values {
         }
     }
 
-    static Context context(RawAnswer answer) {
-        return new Context(header(answer, "gramme-context"));
+    static Context context(RawAnswer raw) {
+        return new Context(header(raw, "gramme-context"));
     }
 
-    static String header(RawAnswer answer, String name) {
-        @Nullable String value = answer.header(name);
+    static String header(RawAnswer raw, String name) {
+        @Nullable String value = raw.header(name);
         return value == null ? "" : value;
     }
 

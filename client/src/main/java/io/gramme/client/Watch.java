@@ -96,7 +96,7 @@ public final class Watch implements AutoCloseable {
             if (closed || requests.isClosed()) {
                 return;
             }
-            nodes.renew();
+            nodes.refresh();
             refusal = nodes.refusal();
             node = nodes.choose(key, failed);
             headers = new HashMap<>(requests.settings().commonHeaders());
@@ -114,7 +114,7 @@ public final class Watch implements AutoCloseable {
             return;
         }
         if (node == null) {
-            again(Duration.ZERO);
+            schedulePoll(Duration.ZERO);
             return;
         }
         // Not counted against the node's in-flight limit, because a waiting poll causes no load.
@@ -130,24 +130,24 @@ public final class Watch implements AutoCloseable {
         if (late) {
             poll.cancel(false);
         }
-        poll.whenComplete((answer, failure) -> onEnd(node, answer, failure, nextPollNanos));
+        poll.whenComplete((raw, failure) -> onEnd(node, raw, failure, nextPollNanos));
     }
 
     /** @param nextPollNanos the earliest time for the next poll if nothing has changed */
-    private void onEnd(Node node, @Nullable RawAnswer answer, @Nullable Throwable failure, long nextPollNanos) {
+    private void onEnd(Node node, @Nullable RawAnswer raw, @Nullable Throwable failure, long nextPollNanos) {
         if (isClosed()) {
             return;
         }
-        FinalResponse answered = answer == null || Problems.foreign(answer) != null
+        FinalResponse response = raw == null || Problems.foreign(raw) != null
                 ? null
-                : new FinalResponse(answer, Outcome.NONE, node.address(), path);
-        boolean unchanged = answered != null && answered.answer().status() == 304;
-        if (answered == null || !(unchanged || answered.answer().status() < 304 || answered.isNotFound())) {
-            Throwable cause = answer == null ? failure : Problems.foreign(answer);
-            onFailed(node, answered == null ? Problems.noAnswer(node.address(), cause) : answered.exception());
+                : new FinalResponse(raw, Outcome.NONE, node.address(), path);
+        boolean unchanged = response != null && response.raw().status() == 304;
+        if (response == null || !(unchanged || response.raw().status() < 304 || response.isNotFound())) {
+            Throwable cause = raw == null ? failure : Problems.foreign(raw);
+            onFailed(node, response == null ? Problems.noResponse(node.address(), cause) : response.exception());
             return;
         }
-        boolean tell;
+        boolean changed;
         synchronized (this) {
             if (reported != null) {
                 LOG.info("a watch in bucket {} has recovered", bucket());
@@ -155,15 +155,15 @@ public final class Watch implements AutoCloseable {
             }
             failures = 0;
             failed.clear();
-            String named = answered.answer().header("etag");
+            String named = response.raw().header("etag");
             String now = unchanged || named == null ? etag : named;
-            tell = !unchanged && !closed && !now.equals(etag);
+            changed = !unchanged && !closed && !now.equals(etag);
             etag = now;
         }
         long pauseNanos = nextPollNanos - requests.wire().nanos();
-        if (tell) {
-            calls.users().execute(() -> {
-                tell(answered);
+        if (changed) {
+            calls.userExecutor().execute(() -> {
+                notifyListener(response);
                 next();
             });
         } else if (unchanged && pauseNanos > 0) {
@@ -189,15 +189,15 @@ public final class Watch implements AutoCloseable {
             report = reported == null ? rejected || lasting : rejected && reported.retryable();
             reported = report ? failure : reported;
         }
-        Duration leastPause = rejected ? AFTER_REJECTION : Duration.ZERO;
+        Duration minPause = rejected ? AFTER_REJECTION : Duration.ZERO;
         if (report) {
             LOG.warn("a watch in bucket {} receives no changes and keeps trying: {}", bucket(), failure.getMessage());
-            calls.users().execute(() -> {
+            calls.userExecutor().execute(() -> {
                 report(failure);
-                again(leastPause);
+                schedulePoll(minPause);
             });
         } else {
-            again(leastPause);
+            schedulePoll(minPause);
         }
     }
 
@@ -217,19 +217,19 @@ public final class Watch implements AutoCloseable {
 
     private void next() {
         if (isUnnamed()) {
-            again(Duration.ZERO);
+            schedulePoll(Duration.ZERO);
         } else {
             poll();
         }
     }
 
     /** Calls the listener. An exception from it or from the codec is logged, and the watch continues. */
-    private void tell(FinalResponse answered) {
+    private void notifyListener(FinalResponse response) {
         if (isClosed()) {
             return;
         }
         try {
-            onChange.accept(answered);
+            onChange.accept(response);
         } catch (RuntimeException | Error fault) {
             LOG.warn("a watch listener threw an exception", fault);
             if (fault instanceof RuntimeException exception) {
@@ -246,7 +246,7 @@ public final class Watch implements AutoCloseable {
         return etag.isEmpty();
     }
 
-    private void again(Duration leastPause) {
+    private void schedulePoll(Duration minPause) {
         Duration pause;
         synchronized (this) {
             failingSinceNanos = failures == 0 ? requests.wire().nanos() : failingSinceNanos;
@@ -256,7 +256,7 @@ public final class Watch implements AutoCloseable {
             }
             pause = requests.backoff()
                     .before(failures, requests.wire().random())
-                    .plus(leastPause);
+                    .plus(minPause);
         }
         requests.wire().after(pause.isZero() ? Duration.ofMillis(1) : pause, this::poll);
     }

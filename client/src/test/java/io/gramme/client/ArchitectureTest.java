@@ -8,13 +8,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 
-/** What users of the SDK never see. */
+/** The dependency rules of the SDK's packages. */
 class ArchitectureTest {
     private static final JavaClasses CLIENT = new ClassFileImporter()
             .importUrl(GrammeClient.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void needsTheJdkAloneAndWhatReadsJson() {
+    void dependsOnlyOnTheJdkAndAllowedLibraries() {
         classes()
                 .that()
                 .resideOutsideOfPackages("io.gramme.client.metrics", "io.gramme.client.traces")
@@ -34,7 +34,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void nothingNeedsWhatAnApplicationMayNotHave() {
+    void coreDoesNotDependOnOptionalIntegrations() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.gramme.client.metrics", "io.gramme.client.traces")
@@ -46,7 +46,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theTransportKnowsNothingOfTheClient() {
+    void transportDoesNotDependOnTheClient() {
         noClasses()
                 .that()
                 .resideInAPackage("io.gramme.client.transport")

@@ -26,15 +26,15 @@ class BucketIT {
             + "{\"tag\":\"t1\",\"contentType\":\"text/plain\",\"lastModified\":\"2026-01-01T00:00:00Z\",\"size\":1,\"text\":\"b\"},"
             + "{\"tag\":\"t2\",\"contentType\":\"application/octet-stream\",\"size\":1,\"base64\":\"YQ==\"}]}";
 
-    /** By method, for values. */
+    /** The last request for a value, by HTTP method. */
     private final Map<String, Frame.Request> last = new ConcurrentHashMap<>();
 
     private final TestNode node;
     private final GrammeClient client;
 
-    /** @param offers the node speaks by client streams, or as one of an older release does */
+    /** @param offers whether the node supports client streams or behaves like an older release */
     BucketIT(TestNode.Offers offers) throws IOException {
-        node = new TestNode(offers, this::answer);
+        node = new TestNode(offers, this::respond);
         client = GrammeClient.builder()
                 .endpoint(node.address().toString())
                 .requestTimeout(WAIT_LIMIT)
@@ -49,14 +49,14 @@ class BucketIT {
         node.close();
     }
 
-    private Frame.Response answer(Frame.Request request) {
+    private Frame.Response respond(Frame.Request request) {
         String path = request.target();
         if (!path.startsWith("/v1/kv/")) {
             return problem(request, 503, "overloaded", "none");
         }
         last.put(request.method(), request);
         if (path.contains("/both?") && request.method().equals("GET")) {
-            return answer(request, 300, SIBLINGS, "Gramme-Context", "cs", "ETag", "\"e\"");
+            return respond(request, 300, SIBLINGS, "Gramme-Context", "cs", "ETag", "\"e\"");
         }
         if (path.contains("/none?")) {
             return problem(request, 404, "key-not-found", "none");
@@ -68,7 +68,7 @@ class BucketIT {
             return problem(request, 403, "forbidden", "none");
         }
         return request.method().equals("GET")
-                ? answer(
+                ? respond(
                         request,
                         200,
                         "seven",
@@ -80,10 +80,10 @@ class BucketIT {
                         "Thu, 01 Jan 2026 00:00:00 GMT",
                         "ETag",
                         "\"e7\"")
-                : answer(request, 204, "", "Gramme-Context", "c8");
+                : respond(request, 204, "", "Gramme-Context", "c8");
     }
 
-    private static Frame.Response answer(Frame.Request request, int status, String body, String... headers) {
+    private static Frame.Response respond(Frame.Request request, int status, String body, String... headers) {
         Fields fields = new Fields();
         for (int i = 0; i < headers.length; i += 2) {
             fields.add(headers[i], headers[i + 1]);
@@ -94,7 +94,7 @@ class BucketIT {
     private static Frame.Response problem(Frame.Request request, int status, String type, String outcome) {
         String body = "{\"type\":\"https://gramme.io/problems/" + type + "\",\"detail\":\"d\",\"outcome\":\"" + outcome
                 + "\",\"requestId\":\"q\"}";
-        return answer(request, status, body, "Content-Type", "application/problem+json", "Gramme-Context", "ct");
+        return respond(request, status, body, "Content-Type", "application/problem+json", "Gramme-Context", "ct");
     }
 
     private Bucket<String, String> bucket() {
@@ -116,7 +116,7 @@ class BucketIT {
     }
 
     @Test
-    void siblingsAreShownOrResolvedAndNeverPickedSilently() {
+    void siblingsAreReturnedOrResolvedAndNeverPickedSilently() {
         Siblings<String> both = bucket().getAll("both");
         assertThat(both.all()).extracting(Sibling::value).containsExactly("b", "a");
         assertThat(both.context()).isEqualTo(new Context("cs"));
@@ -139,7 +139,7 @@ class BucketIT {
     }
 
     @Test
-    void aSessionDemandsWhatItHasSeen() {
+    void aSessionRequiresTheVersionsItHasSeen() {
         Bucket<String, String> mine = bucket().in(client.session());
         mine.get("a");
         assertThat(last.get("GET").fields().get("Gramme-Read-After")).isNull();
@@ -153,7 +153,7 @@ class BucketIT {
     }
 
     @Test
-    void failuresSayWhatTheyAre() {
+    void failuresHaveSpecificExceptionTypes() {
         assertThatThrownBy(() -> bucket().get("secret")).isInstanceOfSatisfying(AuthException.class, e -> {
             assertThat(e.requestId()).isEqualTo("q");
             assertThat(e.retryable()).isFalse();
@@ -162,9 +162,9 @@ class BucketIT {
     }
 
     @Test
-    void aServerThatIsGoneIsATransportFailureWithOutcomeNone() throws Exception {
+    void aStoppedServerIsATransportFailureWithOutcomeNone() throws Exception {
         node.close();
-        // The first may have been on its way when the connection broke.
+        // The first request may have been in flight when the connection broke.
         assertThatThrownBy(() -> bucket().put("a", "x", Context.none())).isInstanceOf(TransportException.class);
         assertThatThrownBy(() -> bucket().put("a", "x", Context.none()))
                 .isInstanceOfSatisfying(

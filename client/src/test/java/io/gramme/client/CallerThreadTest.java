@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class CallerThreadTest {
-    /** Else requests of other threads would wait for a user's codec or resolver. */
+    /** Otherwise, requests of other threads would wait for a user's codec or resolver. */
     @Test
     void countsAsWakingOnlyUntilItsTaskBegins() {
         VirtualWire wire = new VirtualWire(sent -> VirtualWire.Fate.silence());

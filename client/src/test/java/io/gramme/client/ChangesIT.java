@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the blocking feed over real sockets, against a server whose bytes the test writes. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ChangesIT {
-    private static final ChangeOptions PATIENT = ChangeOptions.defaults().withHeartbeat(Duration.ofSeconds(60));
+    private static final ChangeOptions LONG_HEARTBEAT = ChangeOptions.defaults().withHeartbeat(Duration.ofSeconds(60));
     private static final String HEAD = "HTTP/1.1 200 OK\r\nGramme-Request-Id: q\r\nTransfer-Encoding: chunked\r\n\r\n";
 
     @AutoClose
@@ -84,7 +84,7 @@ class ChangesIT {
 
     @Test
     void deliversPagesAsTheyArriveAndResumesAfterABrokenConnection() throws Exception {
-        Changes<String, String> feed = open(PATIENT);
+        Changes<String, String> feed = open(LONG_HEARTBEAT);
         write(chunk(value("a", "1")));
         assertThat(feed.poll(Duration.ofMillis(20))).isEmpty();
         assertThat(feed.isFinished()).isFalse();
@@ -101,7 +101,7 @@ class ChangesIT {
 
     @Test
     void deliversMuchMoreThanItsQueueHolds() throws Exception {
-        Changes<String, String> feed = open(PATIENT.withFollow(false));
+        Changes<String, String> feed = open(LONG_HEARTBEAT.withFollow(false));
         String large = "x".repeat(FeedReader.MAX_QUEUED_BYTES);
         Future<?> writing = threads.submit(() -> {
             for (int i = 0; i < 20; i++) {
@@ -120,7 +120,7 @@ class ChangesIT {
 
     @Test
     void openingThrowsARejection() throws Exception {
-        Future<?> opening = threads.submit(() -> bucket.changes(From.cursor("old"), PATIENT));
+        Future<?> opening = threads.submit(() -> bucket.changes(From.cursor("old"), LONG_HEARTBEAT));
         accept();
         String body = problem(410, "cursor-too-old");
         write("HTTP/1.1 410 Gone\r\nGramme-Request-Id: q\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
@@ -129,7 +129,7 @@ class ChangesIT {
 
     @Test
     void closingEndsTheIterationAndTheConnection() throws Exception {
-        Changes<String, String> feed = open(PATIENT);
+        Changes<String, String> feed = open(LONG_HEARTBEAT);
         CompletableFuture<Boolean> more = waitingFor(feed);
         feed.close();
 
@@ -140,7 +140,7 @@ class ChangesIT {
 
     @Test
     void closingTheClientFailsTheIteration() throws Exception {
-        Changes<String, String> feed = open(PATIENT);
+        Changes<String, String> feed = open(LONG_HEARTBEAT);
         CompletableFuture<Boolean> more = waitingFor(feed);
         client.close();
 
@@ -164,7 +164,7 @@ class ChangesIT {
 
     @Test
     void anInterruptEndsTheWaitButNotTheFeed() throws Exception {
-        Changes<String, String> feed = open(PATIENT);
+        Changes<String, String> feed = open(LONG_HEARTBEAT);
         Thread.currentThread().interrupt();
         assertThatThrownBy(feed.iterator()::hasNext).isInstanceOf(CancellationException.class);
         assertThat(Thread.interrupted()).isTrue();

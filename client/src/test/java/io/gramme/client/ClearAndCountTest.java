@@ -117,7 +117,7 @@ class ClearAndCountTest {
             cluster.wire.run(cluster.bucket.async().get("k")).join();
         }
         cluster.wire.sent.clear();
-        cluster.responses.addAll(List.of(Fate.answer(5_000, 200, Map.of(), "{\"keys\":3,\"complete\":true}"), LAST));
+        cluster.responses.addAll(List.of(Fate.response(5_000, 200, Map.of(), "{\"keys\":3,\"complete\":true}"), LAST));
         assertThat(cluster.wire
                         .run(cluster.bucket.async().count(KeySelection.all()))
                         .join()

@@ -9,25 +9,25 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a listener hears of whole requests. */
+/** The events that a listener receives for whole requests. */
 class ClientListenerTest {
-    private static Fate fate(VirtualWire.Sent sent) {
+    private static Fate respond(VirtualWire.Sent sent) {
         String target = sent.request().target();
         String problem = "{\"type\":\"https://gramme.io/problems/%s\",\"outcome\":\"none\"}";
         if (target.contains("/none")) {
-            return Fate.answer(2, 404, Map.of("gramme-request-id", "q"), problem.formatted("key-not-found"));
+            return Fate.response(2, 404, Map.of("gramme-request-id", "q"), problem.formatted("key-not-found"));
         }
         if (target.contains("/full")) {
-            return Fate.answer(3, 409, Map.of("gramme-request-id", "q"), problem.formatted("too-many-siblings"));
+            return Fate.response(3, 409, Map.of("gramme-request-id", "q"), problem.formatted("too-many-siblings"));
         }
-        return Fate.answer(1, 200, Map.of("gramme-request-id", "q"), "x");
+        return Fate.response(1, 200, Map.of("gramme-request-id", "q"), "x");
     }
 
-    /** A listener whose library is missing, say. */
+    /** For example, a listener whose library is missing. */
     @Test
-    void aListenerThatFailsCostsNoAnswerAndNoOtherItsNews() {
-        List<String> heard = new ArrayList<>();
-        VirtualWire wire = new VirtualWire(ClientListenerTest::fate);
+    void aFailingListenerAffectsNeitherResponsesNorOtherListeners() {
+        List<String> events = new ArrayList<>();
+        VirtualWire wire = new VirtualWire(ClientListenerTest::respond);
         GrammeClient client = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:7070")
                 .listener(new ClientListener() {
@@ -39,26 +39,26 @@ class ClientListenerTest {
                 .listener(new ClientListener() {
                     @Override
                     public void onRequest(String operation, String result, Duration elapsed) {
-                        heard.add(operation);
+                        events.add(operation);
                     }
                 })
                 .build(wire);
         AsyncBucket<String, String> bucket =
                 client.bucket("cart", Codec.utf8(), Codec.utf8()).async();
         assertThat(wire.run(bucket.get("a"))).isCompleted();
-        assertThat(heard).containsExactly("get");
+        assertThat(events).containsExactly("get");
     }
 
     @Test
     void eachRequestEndsWithItsNameResultAndTime() {
-        List<String> heard = new ArrayList<>();
-        VirtualWire wire = new VirtualWire(ClientListenerTest::fate);
+        List<String> events = new ArrayList<>();
+        VirtualWire wire = new VirtualWire(ClientListenerTest::respond);
         GrammeClient client = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:7070")
                 .listener(new ClientListener() {
                     @Override
                     public void onRequest(String operation, String result, Duration elapsed) {
-                        heard.add(operation + " " + result + " " + elapsed.toMillis());
+                        events.add(operation + " " + result + " " + elapsed.toMillis());
                     }
                 })
                 .build(wire);
@@ -69,7 +69,7 @@ class ClientListenerTest {
         wire.run(bucket.create("b", "x"));
         wire.run(bucket.put("full", "x", Context.none()));
         wire.run(bucket.delete("a", new Context("c")));
-        assertThat(heard)
+        assertThat(events)
                 .containsExactly(
                         "get ok 1", "get not-found 2", "create ok 1", "put too-many-siblings 3", "delete ok 1");
     }

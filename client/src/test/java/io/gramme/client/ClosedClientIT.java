@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client that is closed while a node has not answered yet: whoever waits for a request is told. */
+/** Closing the client before a node has responded fails the requests that callers are waiting for. */
 class ClosedClientIT {
     @Test
     @Timeout(120)
-    void whatIsUnderWayFails() throws Exception {
+    void closingFailsRequestsInFlight() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             GrammeClient client = GrammeClient.builder()
                     .endpoint("http://127.0.0.1:" + silent.getLocalPort())

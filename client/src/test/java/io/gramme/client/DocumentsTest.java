@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** The requests of documents, counters and sets, and how their responses are decoded. */
 class DocumentsTest {
-    private static final Fate WRITTEN = Fate.answer(1, 204, Map.of("gramme-context", "c1"), "");
-    private static final Fate NOT_FOUND = Fate.answer(1, 404, Map.of(), "");
+    private static final Fate WRITTEN = Fate.response(1, 204, Map.of("gramme-context", "c1"), "");
+    private static final Fate NOT_FOUND = Fate.response(1, 404, Map.of(), "");
 
     record Post(String title, long views) {}
 
@@ -105,7 +105,7 @@ class DocumentsTest {
     @Test
     void aSessionReadsItsOwnIncrements() {
         ScriptedCluster cluster =
-                ScriptedCluster.blocking(Fate.answer(1, 200, Map.of("gramme-context", "c1"), "1"), ok("1"));
+                ScriptedCluster.blocking(Fate.response(1, 200, Map.of("gramme-context", "c1"), "1"), ok("1"));
         Counters<String> hits = cluster.client.counters("hits").in(cluster.client.session());
         hits.add("home", 1);
         hits.get("home");

@@ -117,18 +117,18 @@ class FailoverTest {
 
     @Test
     void aWriteKeepsItsRequestIdAndASessionItsContext() {
-        RegionCluster patient = new RegionCluster(
+        RegionCluster longTimeout = new RegionCluster(
                 "eu1", builder -> builder.region("eu").failover("us").requestTimeout(ofSeconds(10)));
         AsyncBucket<String, String> session =
-                patient.bucket.in(patient.client.session()).async();
-        patient.feeds.time.run(session.put("mine", "v", Context.none())).join();
-        patient.eu.fault = sent -> Fate.silence();
+                longTimeout.bucket.in(longTimeout.client.session()).async();
+        longTimeout.feeds.time.run(session.put("mine", "v", Context.none())).join();
+        longTimeout.eu.fault = sent -> Fate.silence();
 
-        CompletableFuture<WriteResult> write = patient.feeds.time.run(session.put("k", "v", Context.none()));
-        patient.feeds.time.run(session.get("mine")).join();
+        CompletableFuture<WriteResult> write = longTimeout.feeds.time.run(session.put("k", "v", Context.none()));
+        longTimeout.feeds.time.run(session.get("mine")).join();
 
         assertThat(write.join().context().token()).isEqualTo("c-us");
-        List<Sent> sent = patient.feeds.time.data();
+        List<Sent> sent = longTimeout.feeds.time.data();
         List<Sent> attempts = sent.subList(1, sent.size() - 1);
         assertThat(attempts).extracting(RegionCluster::region).contains("eu", "us");
         assertThat(attempts)

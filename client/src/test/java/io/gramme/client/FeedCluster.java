@@ -29,7 +29,7 @@ final class FeedCluster implements Wire {
 
     /** Responds to all requests but those for a feed. */
     Function<VirtualWire.Sent, Fate> script = sent -> sent.request().target().startsWith(Nodes.RING)
-            ? Fate.answer(1, 200, Map.of(), RING)
+            ? Fate.response(1, 200, Map.of(), RING)
             : onRequest.apply(sent.request());
 
     final VirtualWire time = new VirtualWire(sent -> script.apply(sent));
@@ -83,7 +83,7 @@ final class FeedCluster implements Wire {
         final Listener listener;
         boolean paused;
         boolean closed;
-        private boolean begun;
+        private boolean started;
 
         Response(URI node, RawRequest request, Listener listener) {
             this.node = node;
@@ -92,8 +92,8 @@ final class FeedCluster implements Wire {
         }
 
         void send(String lines) {
-            if (!begun) {
-                begun = true;
+            if (!started) {
+                started = true;
                 listener.onHead(new RawAnswer(200, HEADERS, new byte[0]));
             }
             byte[] bytes = lines.getBytes(StandardCharsets.UTF_8);

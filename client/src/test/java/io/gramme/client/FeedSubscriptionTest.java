@@ -24,9 +24,9 @@ class FeedSubscriptionTest {
         Flow.Subscription subscription;
 
         @Override
-        public void onSubscribe(Flow.Subscription given) {
-            subscription = given;
-            onStart.accept(given);
+        public void onSubscribe(Flow.Subscription newSubscription) {
+            subscription = newSubscription;
+            onStart.accept(newSubscription);
         }
 
         @Override

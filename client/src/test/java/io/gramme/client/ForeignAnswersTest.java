@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A proxy or another server at a node's address: what it says is never taken for a node's word. */
+/** A response from a proxy or another server at a node's address is never treated as the node's response. */
 class ForeignAnswersTest {
     private static final Map<String, String> PAGE = Map.of("content-type", "text/html", "server", "nginx");
     private static final String NO_ROUTE =
@@ -27,8 +27,9 @@ class ForeignAnswersTest {
     }
 
     private static VirtualWire wire(Function<Sent, Fate> script) {
-        return new VirtualWire(one ->
-                one.request().target().startsWith("/v1/ring") ? Fate.answer(0, 503, Map.of(), "") : script.apply(one));
+        return new VirtualWire(one -> one.request().target().startsWith("/v1/ring")
+                ? Fate.response(0, 503, Map.of(), "")
+                : script.apply(one));
     }
 
     private static GrammeException failure(VirtualWire wire, CompletableFuture<?> future) {
@@ -39,7 +40,7 @@ class ForeignAnswersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 204, 301, 403, 404, 409, 412, 500})
-    void noneIsAValueOrAMissingKey(int status) {
+    void aForeignResponseIsNeitherAValueNorAMissingKey(int status) {
         VirtualWire wire = wire(one -> Fate.foreign(1, status, PAGE, "<html>Sign in</html>"));
         GrammeException failure =
                 failure(wire, bucket(wire, "http://127.0.0.1:80").get("a"));
@@ -51,7 +52,7 @@ class ForeignAnswersTest {
     }
 
     @Test
-    void anUpdateWritesNothingWhereAProxyKnowsNoSuchPage() {
+    void anUpdateWritesNothingAfterAProxyReturns404() {
         VirtualWire wire = wire(one -> Fate.foreign(1, 404, PAGE, ""));
         CompletableFuture<String> update =
                 bucket(wire, "http://127.0.0.1:80").update("a", () -> "first", value -> value + "!");
@@ -60,8 +61,8 @@ class ForeignAnswersTest {
     }
 
     @Test
-    void a404OfAnotherKindIsNoMissingKey() {
-        VirtualWire wire = wire(one -> Fate.answer(1, 404, Map.of(), NO_ROUTE));
+    void a404OfAnotherKindIsNotAMissingKey() {
+        VirtualWire wire = wire(one -> Fate.response(1, 404, Map.of(), NO_ROUTE));
         GrammeException failure =
                 failure(wire, bucket(wire, "http://127.0.0.1:7071").get("a"));
         assertThat(failure).isInstanceOf(InvalidRequestException.class);
@@ -71,10 +72,10 @@ class ForeignAnswersTest {
     }
 
     @Test
-    void anotherNodeIsAskedInstead() {
+    void retriesAtAnotherNode() {
         VirtualWire wire = wire(one -> one.node().getPort() == 80
                 ? Fate.foreign(1, 404, PAGE, "")
-                : Fate.answer(1, 200, Map.of("gramme-context", "c"), "milk"));
+                : Fate.response(1, 200, Map.of("gramme-context", "c"), "milk"));
         AsyncBucket<String, String> bucket = bucket(wire, "http://127.0.0.1:80", "http://127.0.0.1:7070");
         List<String> read = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
@@ -85,7 +86,7 @@ class ForeignAnswersTest {
     }
 
     @Test
-    void aWriteThatAProxyFailedMayHaveHappened() {
+    void aWriteThatFailsAtAProxyMayHaveBeenApplied() {
         VirtualWire wire = wire(one -> Fate.foreign(1, 502, PAGE, ""));
         GrammeException failure =
                 failure(wire, bucket(wire, "http://127.0.0.1:80").put("a", "x", Context.none()));

@@ -55,7 +55,7 @@ class HttpDatesTest {
     }
 
     @Test
-    void whatIsNoDateIsTheEpoch() {
+    void parsesAnInvalidDateAsTheEpoch() {
         for (String other : new String[] {"", "yesterday", "2026-12-18T16:19:16Z", "Fri, 18 Dec 2026 16:19:16 CET"}) {
             assertThat(HttpDates.parse(other)).as(other).isEqualTo(Instant.EPOCH);
         }

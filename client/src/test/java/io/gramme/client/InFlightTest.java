@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** The bound on requests at one node holds whichever threads send them. */
 class InFlightTest {
-    /** A second put comes in at each place where the first reads the clock. Questions for the ring count too. */
+    /** A second put is interleaved at each point where the first reads the clock. Ring requests count too. */
     @Test
     void twoRequestsNeverBothTakeTheLastSlot() {
         for (int slots = 1; slots <= 2; slots++) {

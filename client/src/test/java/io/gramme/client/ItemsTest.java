@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Requests on single items. */
 class ItemsTest {
     private static Fate written(String context) {
-        return Fate.answer(1, 204, Map.of("gramme-context", context), "");
+        return Fate.response(1, 204, Map.of("gramme-context", context), "");
     }
 
     @Test
@@ -45,7 +45,7 @@ class ItemsTest {
     @Test
     void watchesOneItem() {
         ScriptedCluster cluster =
-                new ScriptedCluster(Fate.answer(1, 200, Map.of("etag", "\"1\""), "a"), Fate.silence());
+                new ScriptedCluster(Fate.response(1, 200, Map.of("etag", "\"1\""), "a"), Fate.silence());
         CompletableFuture<Siblings<String>> seen = new CompletableFuture<>();
         Watch watch = cluster.room.watch("s", seen::complete);
         assertThat(cluster.wire.run(seen).join().all())
@@ -87,7 +87,7 @@ class ItemsTest {
 
     @Test
     void aSessionDropsTheContextOfAPurgedKey() {
-        Fate purged = Fate.answer(
+        Fate purged = Fate.response(
                 1,
                 404,
                 Map.of("content-type", "application/problem+json"),
@@ -143,7 +143,7 @@ class ItemsTest {
 
     @Test
     void listsItemsBesidePlainKeys() {
-        ScriptedCluster cluster = blocking(Fate.answer(
+        ScriptedCluster cluster = blocking(Fate.response(
                 1,
                 200,
                 Map.of("gramme-coverage", "full"),

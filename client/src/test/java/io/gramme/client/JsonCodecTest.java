@@ -18,16 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** JSON values: as ever by default, and as the application's own mapper and types want them. */
+/** JSON values, with the default mapper and with the application's own mapper and types. */
 class JsonCodecTest {
     /** A line of an order. */
     record Line(String itemName, int count) {}
 
-    /** Something whose kind has to be written with it. */
+    /** A polymorphic type, whose subtype must be serialized with it. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
     interface Shape {}
 
-    /** One kind. */
+    /** A subtype. */
     record Circle(int radius) implements Shape {}
 
     private static String text(byte[] bytes) {
@@ -35,7 +35,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void aGenericTypeIsReadBackAsWhatItIs() {
+    void roundTripsAGenericType() {
         Codec<Map<String, List<Line>>> codec = Codec.json(new TypeReference<>() {});
         Map<String, List<Line>> orders = Map.of("a", List.of(new Line("book", 2)));
         byte[] bytes = codec.encode(orders);
@@ -54,7 +54,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void theApplicationsMapperDecidesHowItLooks() {
+    void theApplicationsMapperDeterminesTheFormat() {
         ObjectMapper mapper = JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build();
@@ -63,7 +63,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void whatIsNoSuchJsonSaysSo() {
+    void invalidJsonFailsWithTheTargetTypeInTheMessage() {
         Codec<Line> codec = Codec.json(Line.class);
         assertThatThrownBy(() -> codec.decode("<html>".getBytes(StandardCharsets.UTF_8), ""))
                 .hasMessageContaining("is not valid JSON for io.gramme.client.JsonCodecTest$Line");

@@ -165,7 +165,7 @@ class LocksTest {
     }
 
     @Test
-    void waitsWithAWatchAndThenCountsTheTtlAnew() {
+    void waitsWithAWatchAndThenRestartsTheTtl() {
         respond(HELD, granted(5), after(4000, granted(6)), after(4000, absent()), granted(7));
         assertThat(acquire(MINUTE).isValid()).isTrue();
         assertThat(cluster.requests()).containsExactly(ACQUIRE, READ, READ, READ, ACQUIRE);

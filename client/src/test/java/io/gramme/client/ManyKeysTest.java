@@ -24,8 +24,8 @@ class ManyKeysTest {
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final Map<String, String> FULL = Map.of("gramme-coverage", "full");
 
-    /** Both nodes answer, so that neither rests; neither knows a ring. */
-    private static final Fate UNKNOWN_RING = Fate.answer(0, 503, Map.of(), "");
+    /** Both nodes respond, so the client backs off from neither. Neither has a ring. */
+    private static final Fate UNKNOWN_RING = Fate.response(0, 503, Map.of(), "");
 
     private static VirtualWire wire(Function<RawRequest, Fate> script) {
         return new VirtualWire(
@@ -44,8 +44,8 @@ class ManyKeysTest {
     }
 
     @Test
-    void aPageHasKeysOfAnyBytesAndSaysWhereTheNextBegins() {
-        VirtualWire wire = wire(request -> Fate.answer(
+    void aPageHasBinaryKeysAndTheStartOfTheNextPage() {
+        VirtualWire wire = wire(request -> Fate.response(
                 1,
                 200,
                 FULL,
@@ -62,8 +62,9 @@ class ManyKeysTest {
     }
 
     @Test
-    void aPageFromWhichKeysAreMissingSaysSo() {
-        VirtualWire wire = wire(request -> Fate.answer(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
+    void aPageReportsThatKeysAreMissing() {
+        VirtualWire wire =
+                wire(request -> Fate.response(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
         assertThat(wire.run(bucket(client(wire)).async().keys(KeyQuery.all())).join())
                 .isEqualTo(new KeyPage<>(List.of(), Optional.empty(), false));
     }
@@ -76,8 +77,8 @@ class ManyKeysTest {
         VirtualWire wire = wire(request -> {
             sizes.add(request.body().length);
             return sizes.size() == 1
-                    ? Fate.answer(1, 200, Map.of(), "{\"results\":[" + written + "," + written + "]}")
-                    : Fate.answer(1, 400, Map.of(), "{\"type\":\"x/invalid-parameter\"}");
+                    ? Fate.response(1, 200, Map.of(), "{\"results\":[" + written + "," + written + "]}")
+                    : Fate.response(1, 400, Map.of(), "{\"type\":\"x/invalid-parameter\"}");
         });
         GrammeClient client = client(wire);
         Batch batch = client.batch();
@@ -104,7 +105,7 @@ class ManyKeysTest {
         VirtualWire wire = wire(request -> {
             assertThat(request.body().length).isLessThanOrEqualTo(1 << 20);
             int count = new String(request.body(), StandardCharsets.UTF_8).split("\"op\"", -1).length - 1;
-            return Fate.answer(
+            return Fate.response(
                     1, 200, Map.of(), "{\"results\":[" + String.join(",", Collections.nCopies(count, written)) + "]}");
         });
         GrammeClient client = client(wire);
@@ -120,7 +121,7 @@ class ManyKeysTest {
 
     @Test
     void aBatchGivesEachOperationItsOwnResult() throws IOException {
-        VirtualWire wire = wire(request -> Fate.answer(1, 200, Map.of(), """
+        VirtualWire wire = wire(request -> Fate.response(1, 200, Map.of(), """
                 {"results":[
                  {"op":"put","status":204,"context":"c1","etag":"e1","durable":3,"owners":2,"hinted":1},
                  {"op":"get","status":300,"context":"c2","etag":"e2","siblings":[{"tag":"a","text":"x"},{"tag":"b","text":"y"}]},
@@ -152,10 +153,10 @@ class ManyKeysTest {
     }
 
     @Test
-    void aSessionDemandsWhatABatchWrote() {
+    void aSessionRequiresTheVersionsThatABatchWrote() {
         VirtualWire wire = wire(request -> request.method().equals("POST")
-                ? Fate.answer(1, 200, Map.of(), "{\"results\":[{\"op\":\"put\",\"status\":204,\"context\":\"c1\"}]}")
-                : Fate.answer(1, 200, Map.of("gramme-context", "c1"), "v"));
+                ? Fate.response(1, 200, Map.of(), "{\"results\":[{\"op\":\"put\",\"status\":204,\"context\":\"c1\"}]}")
+                : Fate.response(1, 200, Map.of("gramme-context", "c1"), "v"));
         GrammeClient client = client(wire);
         Bucket<String, String> mine = bucket(client).in(client.session());
         Batch batch = client.batch();
@@ -181,35 +182,35 @@ class ManyKeysTest {
                 .hasSize(1);
     }
 
-    /** A key as the server of a watch has it: polls that know it wait, and end after 20 s or when it changes. */
+    /** The server side of a watched key: a poll with the current version waits for 20 s or until the key changes. */
     @Test
-    void aWatchTellsWhatIsStoredAndThenEachChange() {
-        List<String> told = new ArrayList<>();
+    void aWatchDeliversTheStoredValueAndThenEachChange() {
+        List<String> notified = new ArrayList<>();
         int[] polls = {0};
         VirtualWire wire = wire(request -> {
             String known = request.headers().get("If-None-Match");
             polls[0]++;
             return switch (polls[0]) {
-                case 1 -> Fate.answer(1, 404, Map.of("etag", "\"0\""), "");
+                case 1 -> Fate.response(1, 404, Map.of("etag", "\"0\""), "");
                 case 2 ->
-                    known.equals("\"0\"") ? Fate.answer(20_000, 304, Map.of("etag", "\"0\""), "") : Fate.refused();
+                    known.equals("\"0\"") ? Fate.response(20_000, 304, Map.of("etag", "\"0\""), "") : Fate.refused();
                 case 3 -> Fate.reset(5);
-                case 4 -> Fate.answer(50, 200, Map.of("etag", "\"1\""), "first");
+                case 4 -> Fate.response(50, 200, Map.of("etag", "\"1\""), "first");
                 case 5 ->
-                    known.equals("\"1\"") ? Fate.answer(9, 200, Map.of("etag", "\"2\""), "second") : Fate.refused();
+                    known.equals("\"1\"") ? Fate.response(9, 200, Map.of("etag", "\"2\""), "second") : Fate.refused();
                 default -> Fate.silence();
             };
         });
         GrammeClient client = client(wire);
         CompletableFuture<Void> both = new CompletableFuture<>();
         Watch watch = bucket(client).watch("k", siblings -> {
-            told.add(siblings.all().stream().map(Sibling::value).toList().toString());
-            if (told.size() == 3) {
+            notified.add(siblings.all().stream().map(Sibling::value).toList().toString());
+            if (notified.size() == 3) {
                 both.complete(null);
             }
         });
         wire.run(both);
-        assertThat(told).containsExactly("[]", "[first]", "[second]");
+        assertThat(notified).containsExactly("[]", "[first]", "[second]");
         assertThat(wire.data().get(1).request().headers()).containsEntry("Prefer", "wait=20");
         Sent afterReset = wire.data().get(3);
         assertThat(afterReset.node()).isNotEqualTo(wire.data().get(2).node());

@@ -202,7 +202,7 @@ class NearCacheModelTest {
         }
 
         private void read(History key) {
-            long begun = now;
+            long startNanos = now;
             int own = now - key.ownNanos <= NearCacheCore.OWN_WRITE_NANOS ? key.ownVersion : 0;
             int withinBound =
                     key.majorityByTime.floorEntry(now - BOUND.toNanos()).getValue();
@@ -210,7 +210,7 @@ class NearCacheModelTest {
             State hit = core.hit(key.key, now);
             if (hit != null) {
                 check(hit.version >= oldest, "the oldest version of a hit, " + oldest, hit);
-                check(hit.expiresNanos > begun, "expiry", hit);
+                check(hit.expiresNanos > startNanos, "expiry", hit);
                 return;
             }
             Miss<State> miss = core.miss(key.key, now);

@@ -40,7 +40,7 @@ class NearCacheTest {
     private final Map<String, String> headers = new HashMap<>(Map.of("gramme-ring-epoch", "1"));
     private int status = 200;
     private String stored = "old";
-    private Fate written = Fate.answer(
+    private Fate written = Fate.response(
             1,
             200,
             Map.of("gramme-context", "mine"),
@@ -54,7 +54,7 @@ class NearCacheTest {
                 return written;
             }
             reads.add(request);
-            return Fate.answer(1, status, headers, stored);
+            return Fate.response(1, status, headers, stored);
         };
         cache = cluster.bucket.nearCache();
         cluster.pass(Duration.ofMillis(5));

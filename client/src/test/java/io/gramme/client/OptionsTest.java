@@ -18,34 +18,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the options of each operation send, and what no operation takes. */
+/** How each operation sends its options, and which arguments are rejected. */
 class OptionsTest {
     private static final WriteOptions SESSION =
             WriteOptions.defaults().withW(2).withTtl(Duration.ofMinutes(30)).withRequestId("login-17");
 
-    private final VirtualWire wire = new VirtualWire(one -> answer(one.request().target()));
+    private final VirtualWire wire =
+            new VirtualWire(one -> respond(one.request().target()));
     private final GrammeClient client =
             GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
     private final Bucket<String, String> bucket = client.bucket("cart", Codec.utf8(), Codec.utf8());
 
-    private static Fate answer(String target) {
+    private static Fate respond(String target) {
         if (target.startsWith("/v1/ring")) {
-            return Fate.answer(0, 503, Map.of(), "");
+            return Fate.response(0, 503, Map.of(), "");
         }
         if (target.startsWith("/v1/kv/cart?")) {
             boolean second = target.contains("cursor=");
             String body = second ? "{\"keys\":[\"c\"]}" : "{\"keys\":[\"a\",\"b\"],\"cursor\":\"2\"}";
-            return Fate.answer(1, 200, Map.of("gramme-coverage", target.contains("gone") ? "partial" : "full"), body);
+            return Fate.response(1, 200, Map.of("gramme-coverage", target.contains("gone") ? "partial" : "full"), body);
         }
         if (target.contains("both")) {
-            return Fate.answer(
+            return Fate.response(
                     1,
                     300,
                     Map.of(),
                     "{\"siblings\":[{\"text\":\"x\",\"expires\":\"2026-01-02T00:00:00.5Z\"},"
                             + "{\"text\":\"y\",\"expires\":\"2026-01-01T00:00:00Z\"},{\"text\":\"z\"}]}");
         }
-        return Fate.answer(1, 200, Map.of("gramme-expires", "2026-01-01T00:00:00.250Z"), "x");
+        return Fate.response(1, 200, Map.of("gramme-expires", "2026-01-01T00:00:00.250Z"), "x");
     }
 
     private String lastTarget() {
@@ -57,7 +58,7 @@ class OptionsTest {
     }
 
     @Test
-    void goWithEveryWrite() {
+    void sendsOptionsWithEveryWrite() {
         AsyncBucket<String, String> async = bucket.async();
         wire.run(async.create("a", "x", SESSION)).join();
         assertThat(lastTarget()).isEqualTo("/v1/kv/cart/a?w=2&ttl=1800000ms");
@@ -73,7 +74,7 @@ class OptionsTest {
     }
 
     @Test
-    void goWithTheWritesOfABatch() throws IOException {
+    void sendsOptionsWithTheWritesOfABatch() throws IOException {
         Batch batch = client.batch();
         batch.put(bucket, "a", "x", Context.none(), SESSION.rejectingSiblings());
         batch.create(bucket, "b", "x", WriteOptions.defaults().withPw(1));
@@ -98,7 +99,7 @@ class OptionsTest {
     }
 
     @Test
-    void aValueSaysWhenItExpires() {
+    void aValueHasItsExpiryTime() {
         assertThat(wire.run(bucket.async().get("a")).join().orElseThrow().expires())
                 .isEqualTo(Instant.parse("2026-01-01T00:00:00.250Z"));
         Bucket<String, String> joined = bucket.withResolver(Resolver.merging((a, b) -> a + b));
@@ -117,7 +118,7 @@ class OptionsTest {
 
     @Test
     @SuppressWarnings("NullAway")
-    void nothingTakesNull() {
+    void rejectsNullArguments() {
         AsyncBucket<String, String> async = bucket.async();
         Map<String, Supplier<?>> calls = Map.of(
                 "value is null: to remove", () -> async.put("a", null, Context.none()),
@@ -137,17 +138,17 @@ class OptionsTest {
     }
 
     @Test
-    void everyKeyIsToldPageAfterPage() {
-        List<String> told = new ArrayList<>();
-        assertThat(wire.run(bucket.async().forEachKey(KeyQuery.all(), told::add)))
+    void listsEveryKeyAcrossPages() {
+        List<String> listed = new ArrayList<>();
+        assertThat(wire.run(bucket.async().forEachKey(KeyQuery.all(), listed::add)))
                 .isCompleted();
-        assertThat(told).containsExactly("a", "b", "c");
-        assertThat(wire.run(bucket.async().forEachKey(KeyQuery.all().withPrefix("gone"), told::add)))
+        assertThat(listed).containsExactly("a", "b", "c");
+        assertThat(wire.run(bucket.async().forEachKey(KeyQuery.all().withPrefix("gone"), listed::add)))
                 .isCompletedExceptionally();
     }
 
     @Test
-    void answersThatNobodyTakesAreBounded() {
+    void undeliveredResponsesCountAsPending() {
         List<Runnable> callbacks = new ArrayList<>();
         AsyncBucket<String, String> slow = GrammeClient.builder()
                 .endpoint("http://127.0.0.1:7070")

@@ -21,7 +21,7 @@ class PatchBatchTest {
     private static final String WRITTEN = "{\"status\":204}";
     private static final String UNKNOWN = "{\"status\":504,\"problem\":" + problem("timeout", "unknown") + "}";
     private static final String REJECTED = "{\"status\":409,\"problem\":" + problem("wrong-type", "none") + "}";
-    private static final Fate NO_CONTENT = Fate.answer(1, 204, Map.of(), "");
+    private static final Fate NO_CONTENT = Fate.response(1, 204, Map.of(), "");
 
     private final ScriptedCluster cluster = new ScriptedCluster(
             builder -> builder.requestTimeout(Duration.ofMinutes(10)).attemptTimeout(Duration.ofMinutes(10)));
@@ -30,7 +30,7 @@ class PatchBatchTest {
     private Batch batch = cluster.client.batch();
 
     private static Fate results(long millis, String... results) {
-        return Fate.answer(millis, 200, Map.of(), "{\"results\":[" + String.join(",", results) + "]}");
+        return Fate.response(millis, 200, Map.of(), "{\"results\":[" + String.join(",", results) + "]}");
     }
 
     private static Fate written(int count) {
@@ -138,14 +138,14 @@ class PatchBatchTest {
 
     @Test
     void manyPatchesOfOneKeyAreSplitAndWaitForRepeats() throws IOException {
-        int most = BatchSender.MAX_PATCHES_PER_KEY;
-        IntStream.rangeClosed(0, most).forEach(i -> batch.add(hits, "home", 1));
+        int max = BatchSender.MAX_PATCHES_PER_KEY;
+        IntStream.rangeClosed(0, max).forEach(i -> batch.add(hits, "home", 1));
         batch.get(cluster.client.documents("hits"), "home");
-        String[] first = Collections.nCopies(most, WRITTEN).toArray(String[]::new);
+        String[] first = Collections.nCopies(max, WRITTEN).toArray(String[]::new);
         first[0] = UNKNOWN;
-        send(results(1, first), Fate.answer(500, 204, Map.of(), ""), written(2));
+        send(results(1, first), Fate.response(500, 204, Map.of(), ""), written(2));
 
-        assertThat(operations(0)).hasSize(most);
+        assertThat(operations(0)).hasSize(max);
         assertThat(sequences(2)).containsExactly("1:2", "");
         assertThat(cluster.wire.data().get(2).atMillis()
                         - cluster.wire.data().get(1).atMillis())

@@ -23,7 +23,7 @@ class PatchRetriesTest {
     private ScriptedCluster cluster = new ScriptedCluster();
 
     private static Fate failed(int status, String type, String outcome) {
-        return Fate.answer(1, status, Map.of(), problem(type, outcome));
+        return Fate.response(1, status, Map.of(), problem(type, outcome));
     }
 
     private CompletableFuture<Long> start(Fate... script) {
@@ -66,7 +66,8 @@ class PatchRetriesTest {
 
     @Test
     void aSenderIsRetiredIfASlowAttemptWinsWhileItsRepeatIsInFlight() {
-        assertThat(add(Fate.answer(1_500, 200, Map.of(), "1"), Fate.silence())).isCompletedWithValue(1L);
+        assertThat(add(Fate.response(1_500, 200, Map.of(), "1"), Fate.silence()))
+                .isCompletedWithValue(1L);
         add(COUNTED);
         assertThat(sequences()).containsExactly("1:1", "1:1", "2:1");
     }
@@ -131,7 +132,7 @@ class PatchRetriesTest {
     @Test
     void patchesGoToTheFirstLiveOwner() {
         // The first request makes the client fetch the ring.
-        add(Fate.answer(5, 200, Map.of("gramme-ring-epoch", "1"), "1"));
+        add(Fate.response(5, 200, Map.of("gramme-ring-epoch", "1"), "1"));
         cluster.wire.sent.clear();
         cluster.wire.run(CompletableFuture.allOf(
                 IntStream.range(0, 20).mapToObj(i -> start(COUNTED)).toArray(CompletableFuture<?>[]::new)));
@@ -146,7 +147,7 @@ class PatchRetriesTest {
 
     @Test
     void anOwnerThatMissesItsQuorumGetsOnlyOccasionalPatchesUntilOneSucceeds() {
-        add(Fate.answer(5, 200, Map.of("gramme-ring-epoch", "1"), "1"));
+        add(Fate.response(5, 200, Map.of("gramme-ring-epoch", "1"), "1"));
         cluster.wire.sent.clear();
 
         add(failed(503, "quorum-failed", "partial"), COUNTED);

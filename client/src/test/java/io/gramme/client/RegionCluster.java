@@ -77,7 +77,7 @@ final class RegionCluster {
     }
 
     static Fate problem(int status, String type) {
-        return Fate.answer(1, status, Map.of(), "{\"type\":\"x/" + type + "\",\"outcome\":\"none\"}");
+        return Fate.response(1, status, Map.of(), "{\"type\":\"x/" + type + "\",\"outcome\":\"none\"}");
     }
 
     private Fate respond(Sent sent) {
@@ -89,7 +89,7 @@ final class RegionCluster {
         // The other regions respond sooner than eu, so a client that trusts the first response guesses wrongly.
         long millis = site == eu ? 5 : 1;
         if (isRing(sent)) {
-            return Fate.answer(millis, 200, Map.of(), ring(site, sent.node().getHost()));
+            return Fate.response(millis, 200, Map.of(), ring(site, sent.node().getHost()));
         }
         if (!site.state.equals("serving") || site.drained) {
             return problem(503, site.drained ? "draining" : "region-not-serving");
@@ -98,7 +98,7 @@ final class RegionCluster {
             return problem(503, "quorum-failed");
         }
         Map<String, String> headers = Map.of("gramme-context", "c-" + site.prefix, "gramme-ring-epoch", "1");
-        return Fate.answer(millis, sent.request().method().equals("GET") ? 200 : 204, headers, site.prefix);
+        return Fate.response(millis, sent.request().method().equals("GET") ? 200 : 204, headers, site.prefix);
     }
 
     private String ring(Site local, String node) {

@@ -124,7 +124,7 @@ class RegionsTest {
     void watchesAndFeedsWaitForTheNodesOfTheRegion() {
         RegionCluster cluster = new RegionCluster("us1", builder -> builder.region("eu"));
         List<String> seen = new ArrayList<>();
-        cluster.eu.fault = sent -> RegionCluster.isRing(sent) ? null : Fate.answer(50, 200, Map.of("etag", "e"), "v");
+        cluster.eu.fault = sent -> RegionCluster.isRing(sent) ? null : Fate.response(50, 200, Map.of("etag", "e"), "v");
 
         cluster.bucket.watch("k", now -> seen.add(now.all().get(0).value()));
         cluster.bucket.nearCache();
@@ -165,9 +165,9 @@ class RegionsTest {
     @Test
     void singleRequestsSendTheOptionAndReportTheRegionsReached() {
         Map<String, String> header = Map.of("gramme-regions", "2/3; local=eu");
-        Fate stored = Fate.answer(1, 204, header, "");
+        Fate stored = Fate.response(1, 204, header, "");
         ScriptedCluster cluster = ScriptedCluster.blocking(
-                stored, stored, stored, Fate.answer(1, 200, header, "v"), Fate.answer(1, 404, header, ""));
+                stored, stored, stored, Fate.response(1, 200, header, "v"), Fate.response(1, 404, header, ""));
 
         assertThat(cluster.bucket.put("k", "v", Context.none(), EACH.withW(1)).regions())
                 .isEqualTo(TWO);

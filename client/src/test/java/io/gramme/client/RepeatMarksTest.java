@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Every attempt of a write that may follow an applied one carries {@code Gramme-Repeat}. */
 class RepeatMarksTest {
-    private static final Fate WRITTEN = Fate.answer(1, 204, Map.of(), "");
-    private static final Fate ONE_RESULT = Fate.answer(1, 200, Map.of(), "{\"results\":[{\"status\":204}]}");
+    private static final Fate WRITTEN = Fate.response(1, 204, Map.of(), "");
+    private static final Fate ONE_RESULT = Fate.response(1, 200, Map.of(), "{\"results\":[{\"status\":204}]}");
     private static final Patch PATCH = Patch.merge("{\"a\":1}");
     private static final WriteOptions NAMED = WriteOptions.defaults().withRequestId("mine");
 
@@ -41,7 +41,7 @@ class RepeatMarksTest {
 
     @Test
     void marksTheCallsThatFollowOneWithTheSameIdAndAPossibleEffect() {
-        patch(NAMED, Fate.answer(1, 409, Map.of(), problem("wrong-type", "none")));
+        patch(NAMED, Fate.response(1, 409, Map.of(), problem("wrong-type", "none")));
         patch(NAMED, WRITTEN);
         patch(NAMED, WRITTEN);
         CompletableFuture<Boolean> later = new CompletableFuture<>();

@@ -43,7 +43,7 @@ class RequestsTest {
 
     private static VirtualWire wire(Function<Sent, Fate> script) {
         return new VirtualWire(one -> one.request().target().startsWith("/v1/ring")
-                ? Fate.answer(0, 503, Map.of(), problem("overloaded", "none"))
+                ? Fate.response(0, 503, Map.of(), problem("overloaded", "none"))
                 : script.apply(one));
     }
 
@@ -63,8 +63,8 @@ class RequestsTest {
     }
 
     @Test
-    void aWriteSaysWhatItAchieved() {
-        VirtualWire wire = wire(one -> Fate.answer(1, 204, WRITTEN, ""));
+    void aWriteReturnsItsContextAndReplicaCounts() {
+        VirtualWire wire = wire(one -> Fate.response(1, 204, WRITTEN, ""));
         WriteResult written = wire.run(bucket(client(wire, 1)).put("alice", "x", new Context("c0")))
                 .join();
         assertThat(written).isEqualTo(new WriteResult(new Context("c1"), "", 3, 2, 1, "q1"));
@@ -76,11 +76,11 @@ class RequestsTest {
     }
 
     @Test
-    void aLostAnswerIsRepeatedElsewhereUnderTheSameIdempotencyKey() {
+    void retriesElsewhereWithTheSameIdempotencyKeyAfterALostResponse() {
         List<Integer> calls = new ArrayList<>();
         VirtualWire wire = wire(one -> {
             calls.add(1);
-            return calls.size() == 1 ? Fate.reset(5) : Fate.answer(1, 204, WRITTEN, "");
+            return calls.size() == 1 ? Fate.reset(5) : Fate.response(1, 204, WRITTEN, "");
         });
         wire.run(bucket(client(wire, 2)).put("alice", "x", Context.none())).join();
         assertThat(wire.data()).hasSize(2);
@@ -93,13 +93,13 @@ class RequestsTest {
 
     @Test
     void anUnknownEarlierAttemptMakesALaterRefusalUnknown() {
-        VirtualWire wire = wire(one -> Fate.answer(1, 412, Map.of(), problem("precondition-failed", "none")));
+        VirtualWire wire = wire(one -> Fate.response(1, 412, Map.of(), problem("precondition-failed", "none")));
         List<Integer> calls = new ArrayList<>();
         VirtualWire lossy = wire(one -> {
             calls.add(1);
             return calls.size() == 1
                     ? Fate.reset(5)
-                    : Fate.answer(1, 412, Map.of(), problem("precondition-failed", "none"));
+                    : Fate.response(1, 412, Map.of(), problem("precondition-failed", "none"));
         });
         assertThat(failure(wire, bucket(client(wire, 2)).create("a", "x")))
                 .isInstanceOfSatisfying(
@@ -114,25 +114,25 @@ class RequestsTest {
     @Test
     void aSilentClusterEndsAtTheDeadlineWithAnUnknownOutcome() {
         VirtualWire wire = wire(one -> Fate.silence());
-        long begun = wire.nanos();
+        long startNanos = wire.nanos();
         Throwable failure = failure(wire, bucket(client(wire, 3)).put("a", "x", Context.none()));
         assertThat(failure)
                 .isInstanceOfSatisfying(
                         QuorumTimeoutException.class,
                         e -> assertThat(e.outcome()).isEqualTo(Outcome.UNKNOWN));
-        assertThat(Duration.ofNanos(wire.nanos() - begun)).isLessThanOrEqualTo(Duration.ofMillis(2_000));
+        assertThat(Duration.ofNanos(wire.nanos() - startNanos)).isLessThanOrEqualTo(Duration.ofMillis(2_000));
         assertThat(wire.data()).hasSize(2);
         assertThat(wire.data().get(1).timeout()).isLessThanOrEqualTo(Duration.ofMillis(1_000));
     }
 
     @Test
-    void aTokenThatHasUsedUpItsLimitIsWaitedForAndSentAgain() {
+    void waitsAndRetriesAfterATokenExceedsItsRateLimit() {
         List<Integer> calls = new ArrayList<>();
         VirtualWire wire = wire(one -> {
             calls.add(1);
             return calls.size() == 1
-                    ? Fate.answer(1, 429, Map.of("retry-after", "1"), problem("rate-limited", "none"))
-                    : Fate.answer(1, 204, WRITTEN, "");
+                    ? Fate.response(1, 429, Map.of("retry-after", "1"), problem("rate-limited", "none"))
+                    : Fate.response(1, 204, WRITTEN, "");
         });
         wire.run(bucket(client(wire, 2)).put("alice", "x", Context.none())).join();
         assertThat(wire.data()).hasSize(2);
@@ -141,22 +141,22 @@ class RequestsTest {
     }
 
     @Test
-    void aLimitThatOutlastsTheRequestEndsItAtOnceWithNothingDone() {
+    void aRateLimitBeyondTheDeadlineFailsAtOnceWithoutEffect() {
         VirtualWire wire =
-                wire(one -> Fate.answer(1, 429, Map.of("retry-after", "9"), problem("rate-limited", "none")));
-        long begun = wire.nanos();
+                wire(one -> Fate.response(1, 429, Map.of("retry-after", "9"), problem("rate-limited", "none")));
+        long startNanos = wire.nanos();
         assertThat(failure(wire, bucket(client(wire, 2)).put("a", "x", Context.none())))
                 .isInstanceOfSatisfying(OverloadedException.class, e -> {
                     assertThat(e.outcome()).isEqualTo(Outcome.NONE);
                     assertThat(e.failure().retryAfter()).isEqualTo(Duration.ofSeconds(9));
                 });
-        assertThat(Duration.ofNanos(wire.nanos() - begun)).isLessThan(Duration.ofMillis(100));
+        assertThat(Duration.ofNanos(wire.nanos() - startNanos)).isLessThan(Duration.ofMillis(100));
     }
 
-    /** A timer that outlives its request holds the request's value, for as long as the request might have taken. */
+    /** A timer that outlives its request retains the request's value until the request's timeout. */
     @Test
     void aRequestThatHasEndedLeavesNoTimer() {
-        VirtualWire wire = wire(one -> Fate.answer(5, 200, WRITTEN, "x"));
+        VirtualWire wire = wire(one -> Fate.response(5, 200, WRITTEN, "x"));
         AsyncBucket<String, String> bucket =
                 bucket(builder(3).maxInFlightPerNode(4).build(wire));
         for (int round = 0; round < 20; round++) {
@@ -170,12 +170,12 @@ class RequestsTest {
         }
     }
 
-    /** The late answer comes while the request pauses before it is sent once more. */
+    /** The late response arrives during the backoff before a retry. */
     @Test
-    void aRequestThatALateAnswerEndsLeavesNoTimer() {
+    void aRequestCompletedByALateResponseLeavesNoTimer() {
         VirtualWire wire = wire(one -> one.request().target().endsWith("timeout=5000")
-                ? Fate.answer(1_500, 204, WRITTEN, "")
-                : Fate.answer(1, 429, Map.of("retry-after", "2"), problem("rate-limited", "none")));
+                ? Fate.response(1_500, 204, WRITTEN, "")
+                : Fate.response(1, 429, Map.of("retry-after", "2"), problem("rate-limited", "none")));
         AsyncBucket<String, String> bucket =
                 bucket(builder(2).requestTimeout(Duration.ofSeconds(5)).build(wire));
         assertThat(wire.run(bucket.put("k", "x", Context.none()))).isCompleted();
@@ -183,10 +183,10 @@ class RequestsTest {
         assertThat(wire.timers()).isZero();
     }
 
-    /** As on machines that have too much to do: what is given up after a second would never be done. */
+    /** On overloaded machines, a request would never complete if each attempt were abandoned after a second. */
     @Test
-    void whereAllAreSlowARequestHasAllItsTime() {
-        VirtualWire wire = wire(one -> Fate.answer(1_500, 204, WRITTEN, ""));
+    void aRequestGetsItsFullTimeoutWhenAllNodesAreSlow() {
+        VirtualWire wire = wire(one -> Fate.response(1_500, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket = bucket(builder(3).build(wire));
         for (int i = 0; i < 1_000; i++) {
             assertThat(wire.run(bucket.put("k" + i, "x", Context.none())))
@@ -196,22 +196,22 @@ class RequestsTest {
         assertThat(wire.data()).as("who is slow is asked no more often").hasSizeBetween(1_100, 1_400);
     }
 
-    /** Nodes refuse to be given more than a minute. */
+    /** Nodes reject a timeout of more than a minute. */
     @Test
-    void aRequestMayTakeLongerThanANodeLetsOneAsk() {
-        VirtualWire wire = wire(one -> Fate.answer(1, 204, WRITTEN, ""));
+    void capsTheTimeoutParameterAtTheNodesMaximum() {
+        VirtualWire wire = wire(one -> Fate.response(1, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket =
                 bucket(builder(3).requestTimeout(Duration.ofMinutes(5)).build(wire));
         assertThat(wire.run(bucket.put("k", "x", Context.none()))).isCompleted();
         assertThat(wire.data().get(0).request().target()).endsWith("?timeout=60000");
     }
 
-    /** The first may have made it, and may yet: the second one's refusal proves nothing. */
+    /** The first attempt may have been applied, or may still be, so the refusal of the second proves nothing. */
     @Test
-    void aRefusalBesideALateAttemptIsUnknown() {
+    void aRefusalWhileAnEarlierAttemptIsInFlightIsUnknown() {
         VirtualWire wire = wire(one -> one.request().target().endsWith("timeout=2000")
                 ? Fate.silence()
-                : Fate.answer(1, 412, Map.of(), problem("precondition-failed", "none")));
+                : Fate.response(1, 412, Map.of(), problem("precondition-failed", "none")));
         assertThat(failure(wire, bucket(client(wire, 2)).create("a", "x")))
                 .isInstanceOfSatisfying(
                         PreconditionFailedException.class,
@@ -219,9 +219,9 @@ class RequestsTest {
     }
 
     @Test
-    void aNodeThatStandsStillCostsNoRequestAfterTheFirstOnes() {
+    void anUnresponsiveNodeGetsOnlyProbesAfterTheFirstRequests() {
         VirtualWire wire = new VirtualWire(
-                one -> one.node().getPort() == port(0) ? Fate.silence() : Fate.answer(5, 204, WRITTEN, ""));
+                one -> one.node().getPort() == port(0) ? Fate.silence() : Fate.response(5, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket = bucket(builder(3).build(wire));
         rounds(wire, bucket, 2_000);
         long known = wire.data().get(0).atMillis() + 1_000;
@@ -233,23 +233,24 @@ class RequestsTest {
         }
     }
 
-    /** What it was asked before is lost, and may be waited for much longer. */
+    /** Requests sent to the node before it recovered are lost, and their timeouts may be much longer. */
     @ParameterizedTest
     @ValueSource(ints = {2, 60})
-    void aNodeThatIsBackIsAskedAgain(int requestSeconds) {
+    void aRecoveredNodeReceivesRequestsAgain(int requestSeconds) {
         boolean[] still = {true};
-        VirtualWire wire = new VirtualWire(
-                one -> still[0] && one.node().getPort() == port(0) ? Fate.silence() : Fate.answer(5, 204, WRITTEN, ""));
+        VirtualWire wire = new VirtualWire(one ->
+                still[0] && one.node().getPort() == port(0) ? Fate.silence() : Fate.response(5, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket = bucket(
                 builder(3).requestTimeout(Duration.ofSeconds(requestSeconds)).build(wire));
         rounds(wire, bucket, 400);
         still[0] = false;
         long back = wire.nanos() / 1_000_000;
         rounds(wire, bucket, 1_500);
-        List<Long> asked = toFirst(wire.data(), back);
-        assertThat(asked).isNotEmpty();
-        // It has rested for at most five seconds, and its last probe may have waited for one.
-        assertThat(asked.get(0) - back).isLessThanOrEqualTo(6_100);
+        List<Long> requestTimes = toFirst(wire.data(), back);
+        assertThat(requestTimes).isNotEmpty();
+        // The client backs off from the node for at most five seconds, and its last probe may have waited for one
+        // second.
+        assertThat(requestTimes.get(0) - back).isLessThanOrEqualTo(6_100);
     }
 
     private static void rounds(VirtualWire wire, AsyncBucket<String, String> bucket, int rounds) {
@@ -262,7 +263,7 @@ class RequestsTest {
         }
     }
 
-    /** When the first node was asked, from then on. */
+    /** Returns the times of the requests to the first node, from the given time on. */
     private static List<Long> toFirst(List<Sent> sent, long fromMillis) {
         return sent.stream()
                 .filter(one -> one.node().getPort() == port(0))
@@ -273,7 +274,7 @@ class RequestsTest {
 
     @Test
     void aFailingClusterIsLoadedByABoundedShareOfRetries() {
-        VirtualWire wire = wire(one -> Fate.answer(1, 503, Map.of(), problem("quorum-failed", "partial")));
+        VirtualWire wire = wire(one -> Fate.response(1, 503, Map.of(), problem("quorum-failed", "partial")));
         AsyncBucket<String, String> bucket =
                 bucket(builder(3).maxInFlightPerNode(10).build(wire));
         for (int i = 0; i < 200; i++) {
@@ -283,20 +284,20 @@ class RequestsTest {
                             UnavailableException.class,
                             e -> assertThat(e.failure().received()).isEqualTo(1));
         }
-        // 200 first attempts, ten tokens to begin with, one more for each ten requests.
+        // 200 first attempts, ten initial retry tokens, and one more token for every ten requests.
         assertThat(wire.data()).hasSizeBetween(225, 232);
     }
 
     @Test
     void requestsBeyondTheBoundAreRefusedAtOnce() {
-        VirtualWire wire = wire(one -> Fate.answer(10, 204, WRITTEN, ""));
+        VirtualWire wire = wire(one -> Fate.response(10, 204, WRITTEN, ""));
         GrammeClient client =
                 builder(1).maxPending(8).maxInFlightPerNode(4).maxAttempts(10).build(wire);
         List<CompletableFuture<WriteResult>> all = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {
             all.add(bucket(client).put("a", "x", Context.none()));
         }
-        // The first thing asked is the ring, and it takes a place like any other.
+        // The first request fetches the ring, and it occupies a slot like any other.
         assertThat(wire.sent).hasSize(4);
         assertThat(all.stream().filter(CompletableFuture::isCompletedExceptionally))
                 .hasSize(4_992);
@@ -310,9 +311,9 @@ class RequestsTest {
     }
 
     @Test
-    void aNodeThatDiesUnderLoadCostsNoRequestMoreThanARetry() {
+    void retriesEveryRequestWhenANodeDiesUnderLoad() {
         VirtualWire wire =
-                wire(one -> one.node().getPort() == port(0) ? Fate.reset(5) : Fate.answer(5, 204, WRITTEN, ""));
+                wire(one -> one.node().getPort() == port(0) ? Fate.reset(5) : Fate.response(5, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket = bucket(client(wire, 3));
         List<CompletableFuture<WriteResult>> puts = IntStream.range(0, 120)
                 .mapToObj(i -> bucket.put("k" + i, "v", Context.none()))
@@ -323,13 +324,13 @@ class RequestsTest {
     }
 
     @Test
-    void aNodeWithAFullDiskCostsNoWriteAndServesReads() {
+    void aNodeWithAFullDiskFailsNoWriteAndServesReads() {
         boolean[] full = {true};
         VirtualWire wire = wire(one -> full[0]
                         && one.node().getPort() == port(0)
                         && one.request().method().equals("PUT")
-                ? Fate.answer(1, 507, Map.of(), problem("disk-full", "none"))
-                : Fate.answer(5, 204, WRITTEN, ""));
+                ? Fate.response(1, 507, Map.of(), problem("disk-full", "none"))
+                : Fate.response(5, 204, WRITTEN, ""));
         AsyncBucket<String, String> bucket = bucket(client(wire, 3));
         for (int i = 0; i < 400; i++) {
             assertThat(wire.run(bucket.put("k" + i, "v", Context.none())))
@@ -352,7 +353,7 @@ class RequestsTest {
         int[] millisOfCold = {20};
         VirtualWire wire = wire(one -> {
             boolean cold = one.node().getPort() == port(0);
-            return Fate.answer(cold ? millisOfCold[0] : 1, 204, WRITTEN, "");
+            return Fate.response(cold ? millisOfCold[0] : 1, 204, WRITTEN, "");
         });
         AsyncBucket<String, String> bucket = bucket(client(wire, 3));
         rounds(wire, bucket, 1_000);
@@ -372,8 +373,8 @@ class RequestsTest {
     }
 
     @Test
-    void requestsBeyondTheRoomAtNodesWaitForTheirTurn() {
-        VirtualWire wire = wire(one -> Fate.answer(10, 204, WRITTEN, ""));
+    void queuesRequestsBeyondThePerNodeLimit() {
+        VirtualWire wire = wire(one -> Fate.response(10, 204, WRITTEN, ""));
         GrammeClient client = builder(1).maxInFlightPerNode(2).build(wire);
         wire.run(bucket(client).put("settles", "the ring", Context.none()));
         wire.sent.clear();
@@ -389,9 +390,9 @@ class RequestsTest {
     }
 
     @Test
-    void aRequestWhoseTurnDoesNotComeInTimeSaysThatNothingWasSent() {
-        VirtualWire wire = wire(
-                one -> one.request().target().contains("settles") ? Fate.answer(1, 204, WRITTEN, "") : Fate.silence());
+    void aRequestThatTimesOutInTheQueueIsReportedAsUnsent() {
+        VirtualWire wire = wire(one ->
+                one.request().target().contains("settles") ? Fate.response(1, 204, WRITTEN, "") : Fate.silence());
         GrammeClient client = builder(1).maxInFlightPerNode(1).maxAttempts(1).build(wire);
         wire.run(bucket(client).put("settles", "the ring", Context.none()));
         wire.sent.clear();
@@ -406,20 +407,20 @@ class RequestsTest {
     }
 
     @Test
-    void aSlowReadIsHedgedAndTheFirstAnswerWins() {
+    void aSlowReadIsHedgedAndTheFirstResponseWins() {
         List<Integer> calls = new ArrayList<>();
         VirtualWire wire = wire(one -> {
             calls.add(1);
-            return Fate.answer(calls.size() == 101 ? 900 : 3, 200, Map.of("gramme-context", "c"), "v");
+            return Fate.response(calls.size() == 101 ? 900 : 3, 200, Map.of("gramme-context", "c"), "v");
         });
         AsyncBucket<String, String> bucket = bucket(client(wire, 2));
         for (int i = 0; i < 100; i++) {
             wire.run(bucket.get("a")).join();
         }
-        long begun = wire.nanos();
+        long startNanos = wire.nanos();
         Optional<Versioned<String>> value = wire.run(bucket.get("a")).join();
         assertThat(value.orElseThrow().value()).isEqualTo("v");
-        assertThat(Duration.ofNanos(wire.nanos() - begun)).isLessThan(Duration.ofMillis(20));
+        assertThat(Duration.ofNanos(wire.nanos() - startNanos)).isLessThan(Duration.ofMillis(20));
         List<Sent> data = wire.data();
         assertThat(data).hasSize(102);
         assertThat(data.get(100).node()).isNotEqualTo(data.get(101).node());
@@ -437,9 +438,9 @@ class RequestsTest {
         boolean[] ownersFail = {false};
         VirtualWire wire = new VirtualWire(one -> {
             if (one.request().target().startsWith("/v1/ring")) {
-                return Fate.answer(1, 200, Map.of(), ring);
+                return Fate.response(1, 200, Map.of(), ring);
             }
-            return ownersFail[0] && isOwner(one) ? Fate.refused() : Fate.answer(1, 404, Map.of(), "");
+            return ownersFail[0] && isOwner(one) ? Fate.refused() : Fate.response(1, 404, Map.of(), "");
         });
         GrammeClient client = client(wire, 1);
         wire.run(bucket(client).get("warm")).join();

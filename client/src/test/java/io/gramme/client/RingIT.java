@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** The ring as an application asks for it, for its health among other things. */
+/** Ring requests by the application, for example for a health check. */
 class RingIT {
     private static final String RING = "{\"epoch\":\"3\",\"partitions\":1,\"members\":"
             + "[{\"index\":0,\"name\":\"n1\",\"data\":\"ITSELF\",\"state\":\"alive\"}],\"rows\":[[0]]}";
@@ -29,8 +29,9 @@ class RingIT {
         return new TestNode(TestNode.Offers.HTTP, request -> {
             await(respond);
             Fields fields = new Fields().add("Gramme-Request-Id", "q");
-            String told = body.replace("ITSELF", String.valueOf(request.fields().get("Host")));
-            return new Frame.Response(request.id(), status, fields, told.getBytes(StandardCharsets.UTF_8));
+            String responseBody =
+                    body.replace("ITSELF", String.valueOf(request.fields().get("Host")));
+            return new Frame.Response(request.id(), status, fields, responseBody.getBytes(StandardCharsets.UTF_8));
         });
     }
 
@@ -38,9 +39,9 @@ class RingIT {
         return GrammeClient.builder().requestTimeout(WAIT_LIMIT).attemptTimeout(WAIT_LIMIT);
     }
 
-    /** Which one is asked first is drawn, so ten clients ask. */
+    /** The first node is chosen at random, so the test uses ten clients. */
     @Test
-    void isToldWhileAnyNodeTellsIt() throws Exception {
+    void returnsTheRingIfAnyNodeServesIt() throws Exception {
         String draining = "{\"type\":\"https://gramme.io/problems/draining\",\"outcome\":\"none\",\"retryable\":true}";
         try (TestNode stops = node(503, draining);
                 TestNode serves = node(200, RING)) {
@@ -54,19 +55,21 @@ class RingIT {
         }
     }
 
-    /** Whoever asks for nothing else, as a health check does, must not gather news that nobody is told. */
+    /**
+     * A client that only requests the ring, as a health check does, must not accumulate undelivered listener events.
+     */
     @Test
-    void isARequestThatListenersHearOf() throws Exception {
-        List<String> heard = new ArrayList<>();
+    void reportsARingRequestToListeners() throws Exception {
+        List<String> events = new ArrayList<>();
         ClientListener listener = new ClientListener() {
             @Override
             public void onAttempt(URI node, String method, int status, Duration elapsed) {
-                heard.add(method + " " + status);
+                events.add(method + " " + status);
             }
 
             @Override
             public void onRequest(String operation, String result, Duration elapsed) {
-                heard.add(operation + " " + result);
+                events.add(operation + " " + result);
             }
         };
         try (TestNode node = node(200, RING);
@@ -75,13 +78,13 @@ class RingIT {
                         .listener(listener)
                         .build()) {
             gramme.ring();
-            assertThat(heard).contains("GET 200").endsWith("ring ok");
+            assertThat(events).contains("GET 200").endsWith("ring ok");
         }
     }
 
-    /** The question for the ring takes the only place; what it leaves is offered to whoever waits. */
+    /** The ring request occupies the only slot, which must then go to a queued request. */
     @Test
-    void oneThatCannotBeReadHoldsUpNobody() throws Exception {
+    void anUnreadableRingDoesNotBlockQueuedRequests() throws Exception {
         CountDownLatch respond = new CountDownLatch(1);
         try (TestNode node = node(200, RING.replace("ITSELF", "no address"), respond);
                 GrammeClient gramme = builder()

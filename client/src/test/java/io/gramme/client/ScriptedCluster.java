@@ -55,11 +55,11 @@ final class ScriptedCluster {
     }
 
     static Fate ok(String body) {
-        return Fate.answer(1, 200, Map.of(), body);
+        return Fate.response(1, 200, Map.of(), body);
     }
 
     static Fate problem(int status, String type) {
-        return Fate.answer(1, status, Map.of(), "{\"type\":\"https://gramme.io/problems/" + type + "\"}");
+        return Fate.response(1, status, Map.of(), "{\"type\":\"https://gramme.io/problems/" + type + "\"}");
     }
 
     RawRequest request(int index) {

@@ -65,8 +65,8 @@ class SecretsInMessagesTest {
     }
 
     @Test
-    void aTokenFileInPlaceOfASettingsFileIsNotShown(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("app.token"), SECRET + "\n");
+    void aTokenFileInPlaceOfASettingsFileIsNotShown(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("app.token"), SECRET + "\n");
         assertThat(trace(() -> SavedSettings.load(GrammeClient.builder(), file)))
                 .contains("unknown setting")
                 .doesNotContain("canary");

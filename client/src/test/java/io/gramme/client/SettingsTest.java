@@ -18,16 +18,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Settings as people write them: addresses, files of properties, the environment. */
+/** Settings from addresses, properties files and environment variables. */
 class SettingsTest {
     private static final Path AUTHORITY = Path.of("src/test/resources/tls/ec.crt");
 
     @TempDir
-    Path folder;
+    Path dir;
 
-    /** The first request of a client with these settings: where it goes, what it carries and how long it has. */
+    /** Returns the first request of a client with these settings, with its node, headers and timeout. */
     private static Sent first(GrammeClient.Builder builder) {
-        VirtualWire wire = new VirtualWire(one -> Fate.answer(1, 404, Map.of(), ""));
+        VirtualWire wire = new VirtualWire(one -> Fate.response(1, 404, Map.of(), ""));
         CompletableFuture<?> read = builder.build(wire)
                 .bucket("b", Codec.utf8(), Codec.utf8())
                 .async()
@@ -37,7 +37,7 @@ class SettingsTest {
     }
 
     private Path file(String text, Charset charset) throws IOException {
-        return Files.write(folder.resolve("app.properties"), text.getBytes(charset));
+        return Files.write(dir.resolve("app.properties"), text.getBytes(charset));
     }
 
     @ParameterizedTest
@@ -50,12 +50,12 @@ class SettingsTest {
         "HTTP://gramme.example/,http://gramme.example",
         "' , https://db:1 ,',https://db:1"
     })
-    void anEndpointIsWhatPeopleMean(String text, String address) {
+    void acceptsCommonFormsOfAnEndpoint(String text, String address) {
         assertThat(first(GrammeClient.builder().endpoint(text)).node()).hasToString(address);
     }
 
     @Test
-    void whoNamesAnAuthorityMeansTls() {
+    void aCertificateAuthorityImpliesTls() {
         GrammeClient.Builder builder =
                 GrammeClient.builder().endpoint("10.0.0.1").trust(AUTHORITY);
         assertThat(first(builder).node()).hasToString("https://10.0.0.1:7070");
@@ -63,14 +63,14 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "redis://a:1", "::1", "a:b", "a:99999", "http://", "a,http//b:1", "http:/b"})
-    void whatIsNoEndpointIsToldWhatToWrite(String text) {
+    void rejectsAnInvalidEndpointWithARemedy(String text) {
         assertThatThrownBy(() -> GrammeClient.builder().endpoint(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageMatching("(?s).*((use the form|such as) http://127.0.0.1:7070|as in \\[::1]:7070)");
     }
 
     @Test
-    void aTokenThatIsNotThereIsNone() {
+    void aNullTokenSendsNoAuthorizationHeader() {
         GrammeClient.Builder builder =
                 GrammeClient.builder().endpoint("a").token("old").token(null);
         assertThat(first(builder).request().headers()).doesNotContainKey("Authorization");
@@ -78,8 +78,8 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16"})
-    void aFileIsReadAsItWasSaved(String charset) throws IOException {
-        Files.writeString(folder.resolve("app.token"), "s3cret\r\n");
+    void readsASettingsFileInCommonEncodings(String charset) throws IOException {
+        Files.writeString(dir.resolve("app.token"), "s3cret\r\n");
         String text = "\ufeff# Größe\r\ngramme.Endpoints = 10.0.0.1:7070 , 10.0.0.1:7070\r\ntoken-file=app.token\r\n"
                 + "requestTimeout: 700 ms\r\nmax_attempts=3\r\nhedging=off\r\nca=\r\n";
         Path file = file(charset.equals("UTF-16") ? text.substring(1) : text, Charset.forName(charset));
@@ -101,14 +101,14 @@ class SettingsTest {
                 "token-file=none|none does not exist",
                 "token=two words|token in FILE: invalid access token: it must consist of visible ASCII"
             })
-    void aWrongSettingIsNamed(String line, String message) throws IOException {
+    void theErrorNamesAnInvalidSetting(String line, String message) throws IOException {
         Path file = file(line, StandardCharsets.UTF_8);
         assertThatThrownBy(() -> GrammeClient.builder().load(file))
                 .hasMessageContaining(message.replace("FILE", file.toString()));
     }
 
     @Test
-    void theEnvironmentHasTheToolsNames() {
+    void readsTheSameEnvironmentVariablesAsTheCli() {
         Map<String, String> variables = Map.of(
                 "GRAMME_ENDPOINTS", "10.0.0.1,10.0.0.1",
                 "GRAMME_TOKEN", "t",

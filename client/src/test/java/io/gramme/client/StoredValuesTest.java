@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** JSON values that stand inline in a node's documents reach their codec as they were stored. */
+/** JSON values that are inlined in a node's response reach their codec as they were stored. */
 class StoredValuesTest {
     private static final List<String> VALUES = List.of(
             "12345678901234567.89",
@@ -45,10 +45,10 @@ class StoredValuesTest {
     }
 
     @Test
-    void ofSiblings() {
+    void siblingsReachTheCodecUnchanged() {
         VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
-                ? Fate.answer(0, 503, Map.of(), "")
-                : Fate.answer(1, 300, Map.of("gramme-context", "c"), "{" + siblings() + "}"));
+                ? Fate.response(0, 503, Map.of(), "")
+                : Fate.response(1, 300, Map.of("gramme-context", "c"), "{" + siblings() + "}"));
         GrammeClient client =
                 GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
         Bucket<String, String> bucket = client.bucket("cart", Codec.utf8(), Codec.utf8());
@@ -56,10 +56,10 @@ class StoredValuesTest {
     }
 
     @Test
-    void ofABatch() {
+    void batchValuesReachTheCodecUnchanged() {
         VirtualWire wire = new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
-                ? Fate.answer(0, 503, Map.of(), "")
-                : Fate.answer(1, 200, Map.of(), "{\"results\":[{\"status\":300," + siblings() + "}]}"));
+                ? Fate.response(0, 503, Map.of(), "")
+                : Fate.response(1, 200, Map.of(), "{\"results\":[{\"status\":300," + siblings() + "}]}"));
         GrammeClient client =
                 GrammeClient.builder().endpoint("http://127.0.0.1:7070").build(wire);
         Batch batch = client.batch();

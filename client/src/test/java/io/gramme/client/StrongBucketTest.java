@@ -152,7 +152,7 @@ class StrongBucketTest {
     void anUpdateKeepsExpiryMetadataAndUnknownFields() {
         record Seat(String guest) {}
         Map<String, String> headers = Map.of("etag", "\"e\"", "gramme-ttl", "9000ms", "gramme-meta-by", "ann");
-        respond(Fate.answer(1, 200, headers, "{\"guest\":\"a\",\"row\":7}"), written(6));
+        respond(Fate.response(1, 200, headers, "{\"guest\":\"a\",\"row\":7}"), written(6));
         result(
                 cluster,
                 cluster.client

@@ -19,11 +19,11 @@ final class StrongResponses {
     }
 
     private static Fate value(int status, long version, String body) {
-        return Fate.answer(1, status, Map.of("gramme-version", "" + version, "etag", "\"e" + version + "\""), body);
+        return Fate.response(1, status, Map.of("gramme-version", "" + version, "etag", "\"e" + version + "\""), body);
     }
 
     static Fate absent() {
-        return Fate.answer(1, 404, Map.of("etag", "\"absent\""), "");
+        return Fate.response(1, 404, Map.of("etag", "\"absent\""), "");
     }
 
     static String problem(String type, String outcome) {
@@ -31,7 +31,7 @@ final class StrongResponses {
     }
 
     static Fate failed(int status, String type, String outcome) {
-        return Fate.answer(1, status, Map.of(), problem(type, outcome));
+        return Fate.response(1, status, Map.of(), problem(type, outcome));
     }
 
     static Fate refused() {
@@ -39,11 +39,11 @@ final class StrongResponses {
     }
 
     static Fate tooLate(long version, String outcome) {
-        return Fate.answer(1, 409, Map.of("gramme-version", "" + version), problem("too-late", outcome));
+        return Fate.response(1, 409, Map.of("gramme-version", "" + version), problem("too-late", outcome));
     }
 
-    static Fate after(long millis, Fate fate) {
-        return new Fate(millis, fate.answer(), fate.failure());
+    static Fate after(long millis, Fate response) {
+        return new Fate(millis, response.answer(), response.failure());
     }
 
     /** Returns the request id, the {@code since} and the repeat mark of each change that was sent. */

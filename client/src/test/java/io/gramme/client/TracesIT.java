@@ -23,15 +23,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class TracesIT {
     private final Spans spans = new Spans();
 
-    /** All but the first request are made by threads of the client's, for the same caller. */
+    /** The client's own threads send all but the first request, on behalf of the same caller. */
     @ParameterizedTest
     @EnumSource(TestNode.Offers.class)
     void chainedRequestsKeepTheCallersParentSpan(TestNode.Offers offers) throws Exception {
-        Map<String, String> told = new ConcurrentHashMap<>();
+        Map<String, String> traceparents = new ConcurrentHashMap<>();
         CountDownLatch callerIsGone = new CountDownLatch(1);
         TestNode node = new TestNode(offers, request -> {
             String path = request.target().replaceAll("\\?.*", "");
-            told.put(
+            traceparents.put(
                     request.method() + " " + path,
                     String.valueOf(request.fields().get("traceparent")));
             await(path.startsWith("/v1/kv") ? callerIsGone : new CountDownLatch(0));
@@ -60,10 +60,10 @@ class TracesIT {
                 .hasSize(2)
                 .allSatisfy(
                         request -> assertThat(request.getParentSpanContext()).isEqualTo(caller.getSpanContext()));
-        assertThat(spans.one("get cart").getParentSpanContext()).isEqualTo(caller.getSpanContext());
+        assertThat(spans.single("get cart").getParentSpanContext()).isEqualTo(caller.getSpanContext());
         String read = "get " + node.address().getAuthority();
-        assertThat(told).containsEntry("GET /v1/kv/cart/alice", TracesTest.traceparent(spans.one(read)));
-        assertThat(told.get("PUT /v1/kv/cart/bob"))
+        assertThat(traceparents).containsEntry("GET /v1/kv/cart/alice", TracesTest.traceparent(spans.single(read)));
+        assertThat(traceparents.get("PUT /v1/kv/cart/bob"))
                 .contains(caller.getSpanContext().getTraceId());
     }
 }

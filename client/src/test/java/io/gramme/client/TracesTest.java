@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** What a trace shows of requests, and what nodes are told of it. */
+/** The spans of requests, and the trace context that is sent to nodes. */
 class TracesTest {
     private static final Map<String, String> FIELDS = Map.of("gramme-request-id", "q", "gramme-context", "c");
     private static final String FIRST = "127.0.0.1:7070";
@@ -40,8 +40,9 @@ class TracesTest {
     }
 
     private static VirtualWire wire(Function<VirtualWire.Sent, Fate> script) {
-        return new VirtualWire(sent ->
-                sent.request().target().startsWith("/v1/ring") ? Fate.answer(0, 503, FIELDS, "") : script.apply(sent));
+        return new VirtualWire(sent -> sent.request().target().startsWith("/v1/ring")
+                ? Fate.response(0, 503, FIELDS, "")
+                : script.apply(sent));
     }
 
     static String traceparent(SpanData span) {
@@ -62,21 +63,21 @@ class TracesTest {
             public Fate apply(VirtualWire.Sent sent) {
                 boolean first = !failed;
                 failed = true;
-                return first ? Fate.reset(3) : Fate.answer(1, 200, FIELDS, "x");
+                return first ? Fate.reset(3) : Fate.response(1, 200, FIELDS, "x");
             }
         });
         Span caller = spans.application().spanBuilder("POST /order").startSpan();
         try (Scope current = caller.makeCurrent()) {
             wire.run(bucket(wire, FIRST, SECOND).get("alice")).join();
         }
-        SpanData request = spans.one("get cart");
+        SpanData request = spans.single("get cart");
         assertThat(request.getParentSpanContext()).isEqualTo(caller.getSpanContext());
         assertThat(request.getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
         assertThat(request.getAttributes().get(AttributeKey.stringKey("db.collection.name")))
                 .isEqualTo("cart");
         List<VirtualWire.Sent> sent = wire.data();
-        SpanData failed = spans.one(name(sent.get(0)));
-        SpanData successor = spans.one(name(sent.get(1)));
+        SpanData failed = spans.single(name(sent.get(0)));
+        SpanData successor = spans.single(name(sent.get(1)));
         assertThat(List.of(failed, successor))
                 .allSatisfy(attempt -> assertThat(attempt.getParentSpanId()).isEqualTo(request.getSpanId()));
         assertThat(failed.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
@@ -91,7 +92,7 @@ class TracesTest {
     @Test
     void aHedgedReadIsTwoAttempts() {
         int[] count = {0};
-        VirtualWire wire = wire(sent -> Fate.answer(++count[0] == 101 ? 500 : 5, 200, FIELDS, "x"));
+        VirtualWire wire = wire(sent -> Fate.response(++count[0] == 101 ? 500 : 5, 200, FIELDS, "x"));
         AsyncBucket<String, String> bucket = bucket(wire, FIRST, SECOND);
         for (int i = 0; i < 100; i++) {
             wire.run(bucket.get("k" + i)).join();
@@ -100,23 +101,23 @@ class TracesTest {
         wire.run(bucket.get("slow")).join();
         wire.run(new CompletableFuture<>());
         List<String> after = spans.names().subList(before, spans.names().size());
-        // The one that was faster, the request, the one that it was faster than.
+        // The faster attempt, then the request, then the slower attempt.
         assertThat(after).hasSize(3).element(1).isEqualTo("get cart");
         assertThat(after).contains("get " + FIRST, "get " + SECOND);
     }
 
     @Test
-    void aFailureSaysWhatItIsAndANotFoundIsNone() {
+    void recordsTheErrorOfAFailureButNotOfAMissingKey() {
         String problem =
                 "{\"type\":\"https://gramme.io/problems/quorum-failed\",\"outcome\":\"none\",\"retryable\":false}";
         VirtualWire wire = wire(sent -> sent.request().target().contains("/none")
-                ? Fate.answer(1, 404, FIELDS, "")
-                : Fate.answer(1, 503, FIELDS, problem));
+                ? Fate.response(1, 404, FIELDS, "")
+                : Fate.response(1, 503, FIELDS, problem));
         AsyncBucket<String, String> bucket = bucket(wire, FIRST);
         assertThat(wire.run(bucket.get("none")).join()).isEmpty();
-        assertThat(spans.one("get cart").getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
+        assertThat(spans.single("get cart").getStatus().getStatusCode()).isEqualTo(StatusCode.UNSET);
         assertThat(wire.run(bucket.create("a", "x"))).isCompletedExceptionally();
-        SpanData failed = spans.one("create cart");
+        SpanData failed = spans.single("create cart");
         assertThat(failed.getStatus().getStatusCode()).isEqualTo(StatusCode.ERROR);
         assertThat(failed.getAttributes().get(AttributeKey.stringKey("error.type")))
                 .isEqualTo("quorum-failed");
@@ -124,24 +125,24 @@ class TracesTest {
                 .isEqualTo("503");
     }
 
-    /** Java's own addresses know no host that has an underscore, as those of containers often have. */
+    /** Java's URI class does not parse a host name with an underscore, which container names often have. */
     @Test
     void everyAttemptNamesItsNode() {
-        VirtualWire wire = wire(sent -> Fate.answer(1, 200, FIELDS, "x"));
+        VirtualWire wire = wire(sent -> Fate.response(1, 200, FIELDS, "x"));
         wire.run(bucket(wire, "shop_node_1").get("alice")).join();
-        assertThat(spans.one("get shop_node_1:7070").getAttributes().asMap())
+        assertThat(spans.single("get shop_node_1:7070").getAttributes().asMap())
                 .containsEntry(AttributeKey.stringKey("server.address"), "shop_node_1")
                 .containsEntry(AttributeKey.longKey("server.port"), 7070L);
     }
 
-    /** Who sends everybody to another scheme repeats the whole address. */
+    /** A proxy that redirects to another scheme repeats the whole URL. */
     @Test
     void aProxyThatRedirectsPutsNoKeyIntoSpans() {
         Map<String, String> elsewhere = Map.of("location", "https://shop.test:7071/v1/kv/cart/alice?timeout=2000");
         VirtualWire wire = wire(sent -> Fate.foreign(1, 301, elsewhere, ""));
         assertThat(wire.run(bucket(wire, FIRST).get("alice"))).isCompletedExceptionally();
         List<SpanData> all = new ArrayList<>(spans.named("get " + FIRST));
-        all.add(spans.one("get cart"));
+        all.add(spans.single("get cart"));
         assertThat(all)
                 .extracting(span -> span.getStatus().getDescription())
                 .allSatisfy(words -> assertThat(words)
@@ -150,8 +151,8 @@ class TracesTest {
     }
 
     @Test
-    void aTracerThatFailsCostsNoAnswer() {
-        VirtualWire wire = wire(sent -> Fate.answer(1, 200, FIELDS, "x"));
+    void aFailingTracerDoesNotFailRequests() {
+        VirtualWire wire = wire(sent -> Fate.response(1, 200, FIELDS, "x"));
         GrammeClient client = GrammeClient.builder()
                 .endpoint(FIRST)
                 .tracer((operation, bucket) -> {

@@ -36,8 +36,8 @@ class UpdateTest {
     /** Runs an update against a node that responds to the read as given, and returns the write. */
     private static <V> RawRequest update(Fate read, Codec<V> codec, UnaryOperator<V> change, WriteOptions options) {
         VirtualWire wire = new VirtualWire(sent -> sent.request().method().equals("PUT")
-                ? Fate.answer(1, 204, Map.of(), "")
-                : sent.request().target().startsWith("/v1/ring") ? Fate.answer(0, 503, Map.of(), "") : read);
+                ? Fate.response(1, 204, Map.of(), "")
+                : sent.request().target().startsWith("/v1/ring") ? Fate.response(0, 503, Map.of(), "") : read);
         GrammeClient client = GrammeClient.builder().endpoint("127.0.0.1:7070").build(wire);
         Bucket<String, V> bucket = client.bucket("b", Codec.utf8(), codec).withResolver(values -> values.get(0));
         wire.run(bucket.async().update("k", () -> null, change, options)).join();
@@ -46,12 +46,12 @@ class UpdateTest {
 
     private static <V> String updated(String stored, Class<V> type, UnaryOperator<V> change) {
         RawRequest write =
-                update(Fate.answer(1, 200, Map.of(), stored), Codec.json(type), change, WriteOptions.defaults());
+                update(Fate.response(1, 200, Map.of(), stored), Codec.json(type), change, WriteOptions.defaults());
         return new String(write.body(), StandardCharsets.UTF_8);
     }
 
     private static RawRequest updateText(Map<String, String> headers, WriteOptions options) {
-        return update(Fate.answer(1, 200, headers, "a"), Codec.utf8(), text -> text + "b", options);
+        return update(Fate.response(1, 200, headers, "a"), Codec.utf8(), text -> text + "b", options);
     }
 
     @Test
@@ -85,7 +85,7 @@ class UpdateTest {
 
     @Test
     void keepsTheNewestMetadataAndTheUnknownFieldsOfAllSiblings() {
-        Fate siblings = Fate.answer(1, 300, Map.of("gramme-context", "c"), """
+        Fate siblings = Fate.response(1, 300, Map.of("gramme-context", "c"), """
                 {"siblings":[
                  {"lastModified":"2026-01-01T00:00:00Z","metadata":{"by":"old"},"value":{"item":"a","x":1,"y":1}},
                  {"lastModified":"2026-01-02T00:00:00Z","metadata":{"by":"new","two words":"-"},"value":{"item":"b","y":2}}]}""");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 /** Application code never runs on a thread where it could block the client. */
 @Timeout(120)
 class UsersThreadsIT {
-    /** Tells by which thread it was used. */
+    /** Records the threads that use it. */
     private static final class Tracing implements Codec<String> {
         final Set<String> encoders = ConcurrentHashMap.newKeySet();
         final Set<String> decoders = ConcurrentHashMap.newKeySet();
@@ -151,10 +151,10 @@ class UsersThreadsIT {
             AsyncBucket<String, String> bucket = bucket(other).async();
             assertThat(bucket.get("a").get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isPresent();
-            CompletableFuture<String> told = new CompletableFuture<>();
+            CompletableFuture<String> listenerThread = new CompletableFuture<>();
             try (Watch watch = bucket.watch(
-                    "a", now -> told.complete(Thread.currentThread().getName()))) {
-                assertThat(told.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    "a", now -> listenerThread.complete(Thread.currentThread().getName()))) {
+                assertThat(listenerThread.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
                         .as("%s", watch)
                         .isEqualTo("mine");
             }

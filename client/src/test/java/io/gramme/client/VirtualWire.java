@@ -19,26 +19,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A world on virtual time: each request goes to a script, which says what happens to it and when. Single-threaded. */
+/** A wire on virtual time. A script determines the outcome and the delay of each request. Single-threaded. */
 final class VirtualWire implements Wire {
     /** One request as it was sent. */
     record Sent(long atMillis, URI node, RawRequest request, Duration timeout) {}
 
-    /** What becomes of a request: an answer, or none, after a while; neither means silence until its timeout. */
+    /** The outcome of a request: a response or a failure after a delay. With neither, the request times out. */
     record Fate(
             long millis,
             @Nullable RawAnswer answer,
             @Nullable WireException failure) {
         private static final String NOT_FOUND = "{\"type\":\"https://gramme.io/problems/key-not-found\"}";
 
-        /** A node's answer: named as each of them is, and a 404 without a body says that there is no such key. */
-        static Fate answer(long millis, int status, Map<String, String> headers, String body) {
+        /** A node's response, with the header that identifies it as such. A 404 without a body means a missing key. */
+        static Fate response(long millis, int status, Map<String, String> headers, String body) {
             Map<String, String> all = new HashMap<>(headers);
             all.putIfAbsent("gramme-request-id", "q0");
             return foreign(millis, status, all, status == 404 && body.isEmpty() ? NOT_FOUND : body);
         }
 
-        /** What another server than a node answers. */
+        /** A response from a server that is not a node. */
         static Fate foreign(long millis, int status, Map<String, String> headers, String body) {
             return new Fate(millis, new RawAnswer(status, headers, body.getBytes(StandardCharsets.UTF_8)), null);
         }
@@ -69,14 +69,14 @@ final class VirtualWire implements Wire {
 
     private long sequence;
     private int ids;
-    /** Who hears what nodes tell unasked. */
+    /** The listener for the nodes' notifications. */
     @Nullable
-    NodeNews news;
+    NodeNews nodeListener;
 
-    /** Callers that were woken and do not run yet. */
+    /** Callers that have been woken but are not running yet. */
     int waking;
 
-    /** Runs whenever the clock is read: what another thread does at that moment. */
+    /** Runs whenever the clock is read, to simulate another thread at that moment. */
     Runnable meanwhile = () -> {};
 
     /** Whether responses arrive during {@link #send}, which lets a test make blocking calls. */
@@ -98,15 +98,15 @@ final class VirtualWire implements Wire {
         Sent one = new Sent(now / 1_000_000, node, request, timeout);
         sent.add(one);
         CompletableFuture<RawAnswer> result = new CompletableFuture<>();
-        Fate fate = script.apply(one);
+        Fate outcome = script.apply(one);
         if (immediate) {
-            result.complete(fate.answer());
-        } else if (fate.millis() >= timeout.toMillis()) {
+            result.complete(outcome.answer());
+        } else if (outcome.millis() >= timeout.toMillis()) {
             after(timeout, () -> result.completeExceptionally(new WireException("late", true, true)));
-        } else if (fate.answer() != null) {
-            after(Duration.ofMillis(fate.millis()), () -> result.complete(fate.answer()));
+        } else if (outcome.answer() != null) {
+            after(Duration.ofMillis(outcome.millis()), () -> result.complete(outcome.answer()));
         } else {
-            after(Duration.ofMillis(fate.millis()), () -> result.completeExceptionally(fate.failure()));
+            after(Duration.ofMillis(outcome.millis()), () -> result.completeExceptionally(outcome.failure()));
         }
         return result;
     }
@@ -116,7 +116,7 @@ final class VirtualWire implements Wire {
         now += time.toNanos();
     }
 
-    /** Lets time pass until the future is done. */
+    /** Advances the clock until the future is done. */
     <T> CompletableFuture<T> run(CompletableFuture<T> future) {
         while (!future.isDone() && !timers.isEmpty()) {
             Timer next = timers.remove();
@@ -133,14 +133,14 @@ final class VirtualWire implements Wire {
         return () -> timers.remove(timer);
     }
 
-    /** Timers that have not run and that nobody has cancelled. */
+    /** Timers that have neither run nor been cancelled. */
     int timers() {
         return timers.size();
     }
 
     @Override
     public void hear(NodeNews listener) {
-        news = listener;
+        nodeListener = listener;
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A watch reports when its listener may be missing changes, and recovers by itself. */
 class WatchFailuresTest {
-    private static final Fate EXPIRED = Fate.answer(
+    private static final Fate EXPIRED = Fate.response(
             1,
             401,
             Map.of(),
@@ -22,7 +22,7 @@ class WatchFailuresTest {
     private Fate response = value("1");
     private final VirtualWire wire = new VirtualWire(sent -> {
         if (sent.request().target().startsWith("/v1/ring")) {
-            return Fate.answer(0, 503, Map.of(), "");
+            return Fate.response(0, 503, Map.of(), "");
         }
         return response;
     });
@@ -35,11 +35,11 @@ class WatchFailuresTest {
             .watch("k", siblings -> values.add(siblings.all().get(0).value()), failures::add);
 
     private static Fate value(String text) {
-        return Fate.answer(100, 200, Map.of("etag", text), text);
+        return Fate.response(100, 200, Map.of("etag", text), text);
     }
 
-    private void respond(Fate fate, int seconds) {
-        response = fate;
+    private void respond(Fate outcome, int seconds) {
+        response = outcome;
         CompletableFuture<Void> over = new CompletableFuture<>();
         wire.after(Duration.ofSeconds(seconds), () -> over.complete(null));
         wire.run(over);
@@ -80,7 +80,7 @@ class WatchFailuresTest {
 
     @Test
     void pollsOnceASecondIfTheNodeDoesNotWait() {
-        respond(Fate.answer(1, 304, Map.of("etag", "1"), ""), 10);
+        respond(Fate.response(1, 304, Map.of("etag", "1"), ""), 10);
         assertThat(wire.data()).hasSizeBetween(10, 12);
 
         respond(value("2"), 2);

@@ -43,14 +43,14 @@ final class ApiServer implements AutoCloseable {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             server.createContext("/", exchange -> {
                 String document = documents.get(exchange.getRequestURI().getPath());
-                answer(exchange, document == null ? 404 : 200, document == null ? NONE : document);
+                respond(exchange, document == null ? 404 : 200, document == null ? NONE : document);
             });
         } catch (IOException broken) {
             throw new UncheckedIOException(broken);
         }
     }
 
-    /** From now on it is the cluster that Helm asks. */
+    /** Starts the server, which Helm queries as its cluster from then on. */
     void start() {
         server.start();
         try {
@@ -65,7 +65,7 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    private static void answer(HttpExchange exchange, int status, String json) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String json) throws IOException {
         byte[] body = json.getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Content-Type", "application/json");
         exchange.sendResponseHeaders(status, body.length);

@@ -34,7 +34,7 @@ class CertificateIT {
     private static Secret installed;
 
     @TempDir
-    Path folder;
+    Path dir;
 
     @BeforeAll
     static void install() {
@@ -64,9 +64,9 @@ class CertificateIT {
 
     /** Returns a Secret whose CA has the release's name, as up to chart 0.3.0, and whose node has the given name. */
     private Secret secretWithNodeName(String commonName) throws IOException {
-        Files.writeString(folder.resolve("Chart.yaml"), "{apiVersion: v2, name: old, version: 0.3.0}");
+        Files.writeString(dir.resolve("Chart.yaml"), "{apiVersion: v2, name: old, version: 0.3.0}");
         Files.writeString(
-                Files.createDirectory(folder.resolve("templates")).resolve("secret.yaml"), """
+                Files.createDirectory(dir.resolve("templates")).resolve("secret.yaml"), """
                 {{- $ca := genCA "shop-gramme" 3650 }}
                 {{- $node := genSignedCert "%s" (list "127.0.0.1") (list "shop-gramme") 3650 $ca }}
                 apiVersion: v1
@@ -78,7 +78,7 @@ class CertificateIT {
                   tls.crt: {{ b64enc $node.Cert }}
                   tls.key: {{ b64enc $node.Key }}
                 """.formatted(commonName));
-        return Chart.render(folder, "shop", Map.of(), List.of()).the(Secret.class, NAME);
+        return Chart.render(dir, "shop", Map.of(), List.of()).the(Secret.class, NAME);
     }
 
     @Test
@@ -143,7 +143,7 @@ class CertificateIT {
     }
 
     @Test
-    void asksCertManagerForASubjectFromAnyIssuerGroup() {
+    void requestsASubjectFromCertManagerForAnyIssuerGroup() {
         Map<String, Object> values = Map.of(
                 "tls.certManager.enabled", true,
                 "tls.certManager.issuer.name", "shop-ca",

@@ -14,26 +14,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The chart as Helm's own library renders it for a Kubernetes that a test stands in for, object by object. */
+/** The objects of the chart, as Helm's own library renders them for a fake Kubernetes cluster. */
 record Chart(List<HasMetadata> objects) {
-    static final Path FOLDER = Path.of("helm", "gramme").toAbsolutePath();
+    static final Path DIRECTORY = Path.of("helm", "gramme").toAbsolutePath();
 
     private static final KubernetesSerialization READER = new KubernetesSerialization();
 
     /** Renders the release {@code shop} for a cluster that contains the given objects. */
     static Chart with(Map<String, Object> values, HasMetadata... existing) {
-        return render(FOLDER, "shop", values, List.of(existing));
+        return render(DIRECTORY, "shop", values, List.of(existing));
     }
 
-    static Chart render(Path folder, String release, Map<String, Object> values, List<HasMetadata> existing) {
+    static Chart render(Path dir, String release, Map<String, Object> values, List<HasMetadata> existing) {
         try (ApiServer server = new ApiServer(existing)) {
             server.start();
-            return rendered(folder, release, values);
+            return rendered(dir, release, values);
         }
     }
 
-    private static Chart rendered(Path folder, String release, Map<String, Object> values) {
-        TemplateCommand helm = new Helm(folder)
+    private static Chart rendered(Path dir, String release, Map<String, Object> values) {
+        TemplateCommand helm = new Helm(dir)
                 .template()
                 .withName(release)
                 .withNamespace("stores")
@@ -52,15 +52,15 @@ record Chart(List<HasMetadata> objects) {
     /** Copies the chart into a directory, and returns the copy's directory. */
     static Path copyTo(Path parent) throws IOException {
         Path copy = parent.resolve("gramme");
-        try (Stream<Path> files = Files.walk(FOLDER)) {
+        try (Stream<Path> files = Files.walk(DIRECTORY)) {
             for (Path file : files.toList()) {
-                Files.copy(file, copy.resolve(FOLDER.relativize(file)));
+                Files.copy(file, copy.resolve(DIRECTORY.relativize(file)));
             }
         }
         return copy;
     }
 
-    /** The one object of that type and name. */
+    /** Returns the only object with the given type and name. */
     <T extends HasMetadata> T the(Class<T> type, String name) {
         return objects.stream()
                 .filter(type::isInstance)

@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code helm install} gives to Kubernetes. */
+/** The objects that {@code helm install} sends to Kubernetes. */
 class ChartIT {
     private static final String NAME = "shop-gramme";
     private static final Map<String, Object> EVERYTHING = Map.of(
@@ -66,7 +66,7 @@ class ChartIT {
         return pod(chart).getContainers().get(0);
     }
 
-    /** As a pod finds it: what names the node comes from its environment, the rest from files. */
+    /** Loads the configuration as a pod does: the node's identity from its environment, and the rest from files. */
     private static GrammeConfig settings(Chart chart, int pod) {
         Map<String, String> environment = new HashMap<>();
         for (EnvVar variable : node(chart).getEnv()) {
@@ -92,13 +92,13 @@ class ChartIT {
     }
 
     @Test
-    void everyObjectIsOneThatKubernetesKnows() {
+    void everyObjectMatchesTheKubernetesSchema() {
         isKnown(Chart.with(Map.of()));
         isKnown(Chart.with(EVERYTHING));
     }
 
     @Test
-    void aFieldThatKubernetesDoesNotKnowIsFound() {
+    void detectsAFieldOutsideTheKubernetesSchema() {
         Chart chart = Chart.with(Map.of("tolerations[0].operater", "Exists"));
 
         assertThat(Unknown.in(chart.the(StatefulSet.class, NAME)))
@@ -106,19 +106,19 @@ class ChartIT {
     }
 
     @Test
-    void theChartIsOfThisRelease() {
+    void usesTheImageOfThisRelease() {
         assertThat(node(Chart.with(Map.of())).getImage()).isEqualTo("gramme:" + System.getProperty("gramme.version"));
     }
 
     @Test
-    void helmHasNothingToSayAgainstIt() {
-        assertThat(new Helm(Chart.FOLDER).lint().strict().call().getMessages())
+    void passesStrictHelmLint() {
+        assertThat(new Helm(Chart.DIRECTORY).lint().strict().call().getMessages())
                 .filteredOn(message -> !message.startsWith("[INFO]"))
                 .isEmpty();
     }
 
     @Test
-    void nodesTakeTheSettingsAndTheCertificates() {
+    void nodesAcceptTheSettingsAndTheCertificates() {
         Chart chart = Chart.with(Map.of("settings.limits.maxValue", "4MiB"));
         GrammeConfig third = settings(chart, 2);
 
@@ -141,7 +141,7 @@ class ChartIT {
     }
 
     @Test
-    void behindAMeshNodesSpeakPlainHttp() {
+    void nodesUsePlainHttpBehindAMesh() {
         Chart chart = Chart.with(Map.of("tls.enabled", false));
 
         assertThat(settings(chart, 0).tls().isOn()).isFalse();
@@ -161,7 +161,7 @@ class ChartIT {
     }
 
     @Test
-    void servicesFindThePods() {
+    void servicesSelectThePods() {
         Chart chart = Chart.with(Map.of());
         Map<String, String> labels = chart.the(StatefulSet.class, NAME)
                 .getSpec()
@@ -176,7 +176,7 @@ class ChartIT {
     }
 
     @Test
-    void theOperatorTakesTheAlerts() {
+    void rendersTheAlertsAsAPrometheusRule() {
         Chart chart = Chart.with(Map.of("prometheusRule.enabled", true, "prometheusRule.labels.release", "watch"));
         isKnown(chart);
         PrometheusRule rules = chart.the(PrometheusRule.class, NAME);
@@ -231,7 +231,7 @@ class ChartIT {
 
     @Test
     void shortensNamesToTheLimitsOfKubernetes() {
-        Chart chart = Chart.render(Chart.FOLDER, "a".repeat(53), Map.of("image.tag", "b".repeat(128)), List.of());
+        Chart chart = Chart.render(Chart.DIRECTORY, "a".repeat(53), Map.of("image.tag", "b".repeat(128)), List.of());
 
         assertThat(chart.objects()).allSatisfy(object -> {
             assertThat(object.getMetadata().getName())
@@ -257,9 +257,9 @@ class ChartIT {
     }
 
     @Test
-    void admitsAndSchedulesTheTestPodLikeTheNodes(@TempDir Path folder) throws IOException {
+    void admitsAndSchedulesTheTestPodLikeTheNodes(@TempDir Path dir) throws IOException {
         // Helm's library does not render hooks, so turn the pod into an ordinary one.
-        Path copy = Chart.copyTo(folder);
+        Path copy = Chart.copyTo(dir);
         Path test = copy.resolve("templates/tests/put-and-get.yaml");
         Files.writeString(test, Files.readString(test).replace("helm.sh/hook", "example.org/hook"));
         Map<String, Object> values = Map.of(
@@ -287,7 +287,7 @@ class ChartIT {
 
     @Test
     void aReleaseJoinsAnExistingClusterAsANewRegion() {
-        Chart europe = Chart.render(Chart.FOLDER, "eu", Map.of("region.name", "eu"), List.of());
+        Chart europe = Chart.render(Chart.DIRECTORY, "eu", Map.of("region.name", "eu"), List.of());
         Secret first = europe.the(Secret.class, "eu-gramme");
         first.getMetadata().setNamespace("stores");
         Map<String, Object> values = Map.of(

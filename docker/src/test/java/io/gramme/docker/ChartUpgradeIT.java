@@ -63,7 +63,7 @@ class ChartUpgradeIT {
                         .build());
             }
         }
-        return Chart.render(Chart.FOLDER, "shop", values, existing).the(StatefulSet.class, NAME);
+        return Chart.render(Chart.DIRECTORY, "shop", values, existing).the(StatefulSet.class, NAME);
     }
 
     private static PodTemplateSpec template(Map<String, Object> values, Secret existing) {
@@ -128,8 +128,8 @@ class ChartUpgradeIT {
 
     /** {@code helm upgrade --reuse-values} renders the new templates with the defaults of the installed chart. */
     @Test
-    void rendersTheSameObjectsFromTheValuesOfAnOldChart(@TempDir Path folder) throws IOException {
-        Path copy = Chart.copyTo(folder);
+    void rendersTheSameObjectsFromTheValuesOfAnOldChart(@TempDir Path dir) throws IOException {
+        Path copy = Chart.copyTo(dir);
         Files.copy(
                 Path.of("src/test/resources/values-0.3.0.yaml"),
                 copy.resolve("values.yaml"),

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The chart's pod run by {@code podman play kube}: its command, user, volumes and read-only root hold a node that serves. For
- * an image that podman has, by root: {@code -Dgramme.image=localhost/gramme:latest}.
+ * Runs the chart's pod with {@code podman play kube}, to check that a node serves with its command, user, volumes and
+ * read-only root. Run it as root, with an image that podman has: {@code -Dgramme.image=localhost/gramme:latest}.
  */
 @EnabledIfSystemProperty(named = "gramme.image", matches = ".+:.+")
 class PodIT {
@@ -38,25 +38,25 @@ class PodIT {
     private static final String POD = NAME + "-0";
 
     @TempDir
-    Path folder;
+    Path dir;
 
-    private String podman(String... words) throws IOException, InterruptedException {
+    private String podman(String... args) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("podman"));
-        command.addAll(List.of(words));
-        Path said = folder.resolve("said");
+        command.addAll(List.of(args));
+        Path output = dir.resolve("said");
         ProcessBuilder podman =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said.toFile());
-        // As many files as this process may have: podman asks for more than it may give where root is not almighty.
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        // Podman's default limits exceed those that it may grant where root is restricted, so set lower ones.
         Path limits = Files.writeString(
-                folder.resolve("containers.conf"),
+                dir.resolve("containers.conf"),
                 "[containers]\ndefault_ulimits = [\"nofile=10000:10000\", \"nproc=10000:10000\"]\n");
         podman.environment().put("CONTAINERS_CONF", limits.toString());
         Process process = podman.start();
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(command.toString()).isTrue();
-        return process.exitValue() + " " + Files.readString(said);
+        return process.exitValue() + " " + Files.readString(output);
     }
 
-    /** What podman does not know of a pod is said in other words: Secrets, names of ports, variables in variables. */
+    /** Rewrites the pod without the features that podman lacks: Secrets, named ports and nested variables. */
     private static String pod() {
         String[] image = System.getProperty("gramme.image").split(":(?=[^:]*$)", 2);
         Chart chart =
@@ -125,8 +125,8 @@ class PodIT {
     }
 
     @Test
-    void aNodeServesInIt() throws IOException, InterruptedException {
-        Path file = Files.writeString(folder.resolve("pod.yaml"), pod());
+    void thePodRunsANodeThatServesRequests() throws IOException, InterruptedException {
+        Path file = Files.writeString(dir.resolve("pod.yaml"), pod());
         assertThat(podman("play", "kube", "--network", "none", file.toString())).startsWith("0 ");
         String node = POD + "-gramme";
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Fields that Kubernetes does not know. The client's model keeps them aside as additional properties instead of refusing them,
- * as an API server drops them with a warning.
+ * Finds fields that are not in the Kubernetes schema. The client's model keeps them as additional properties instead of
+ * rejecting them, and an API server drops them with a warning.
  */
 final class Unknown {
     private static final String ASIDE = "additionalProperties";
@@ -20,21 +20,21 @@ final class Unknown {
 
     private Unknown() {}
 
-    /** The fields, each with its path from the object. */
+    /** Returns the unknown fields, each with its path from the object. */
     static List<String> in(Object object) {
         Unknown unknown = new Unknown();
-        unknown.look("", object);
+        unknown.visit("", object);
         return unknown.found;
     }
 
-    private void look(String path, Object value) {
+    private void visit(String path, Object value) {
         if (value instanceof Collection<?> all) {
             int i = 0;
             for (Object each : all) {
-                look(path + "[" + i++ + "]", each);
+                visit(path + "[" + i++ + "]", each);
             }
         } else if (value instanceof Map<?, ?> map) {
-            map.forEach((key, each) -> look(path + "." + key, each));
+            map.forEach((key, each) -> visit(path + "." + key, each));
         } else if (value != null && value.getClass().getName().startsWith("io.fabric8.")) {
             bean(path, value);
         }
@@ -45,7 +45,7 @@ final class Unknown {
         for (BeanPropertyDefinition property : bean.findProperties()) {
             if (property.getAccessor() != null) {
                 property.getAccessor().fixAccess(true);
-                look(path + "." + property.getName(), property.getAccessor().getValue(value));
+                visit(path + "." + property.getName(), property.getAccessor().getValue(value));
             }
         }
         if (bean.findAnyGetter() != null) {

@@ -9,12 +9,12 @@ final class Announcements {
     private final @Nullable Announcement[] byKind = new Announcement[Bounds.ANNOUNCEMENT_KINDS];
 
     /** Stores the announcement if it beats the current one of its kind, and returns whether it did. */
-    boolean hear(Announcement heard) {
-        Announcement held = byKind[heard.kind()];
-        if (held != null && !heard.wins(held)) {
+    boolean merge(Announcement received) {
+        Announcement held = byKind[received.kind()];
+        if (held != null && !received.wins(held)) {
             return false;
         }
-        byKind[heard.kind()] = heard;
+        byKind[received.kind()] = received;
         return true;
     }
 

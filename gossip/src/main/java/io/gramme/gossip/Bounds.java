@@ -31,11 +31,11 @@ final class Bounds {
         }
     }
 
-    static void requireText(String text, int maxBytes, String what) {
+    static void requireText(String text, int maxBytes, String description) {
         if (text.length() * 3 <= maxBytes) {
             return;
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
-        require(bytes <= maxBytes, what + " has " + bytes + " bytes, at most " + maxBytes + " are allowed");
+        require(bytes <= maxBytes, description + " has " + bytes + " bytes, at most " + maxBytes + " are allowed");
     }
 }

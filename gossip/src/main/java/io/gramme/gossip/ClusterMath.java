@@ -13,17 +13,17 @@ final class ClusterMath {
     }
 
     /** The independent confirmations that reduce a suspicion timeout to its minimum; 0 if n is too small. */
-    static int confirmationsWanted(GossipConfig config, int n) {
-        int wanted = Math.max(0, config.suspicionMult() - 2);
-        return n - 2 < wanted ? 0 : wanted;
+    static int expectedConfirmations(GossipConfig config, int n) {
+        int expected = Math.max(0, config.suspicionMult() - 2);
+        return n - 2 < expected ? 0 : expected;
     }
 
     /** max - (max - min) * ln(c + 1) / ln(k + 1), not below min (Lifeguard §IV-B). */
-    static long suspicionMillis(int confirmations, int wanted, long min, long max) {
-        if (wanted < 1) {
+    static long suspicionMillis(int confirmations, int expected, long min, long max) {
+        if (expected < 1) {
             return min;
         }
-        double fraction = Math.log(confirmations + 1.0) / Math.log(wanted + 1.0);
+        double fraction = Math.log(confirmations + 1.0) / Math.log(expected + 1.0);
         return Math.max(min, (long) Math.floor(max - fraction * (max - min)));
     }
 

@@ -58,15 +58,15 @@ final class Disseminator {
     private List<Member> recipients(long now) {
         int fanout = local.config.gossipFanout();
         if (!local.regions.hasRegions()) {
-            return members.pick(fanout, member -> hearsRounds(member, now));
+            return members.pick(fanout, member -> isGossipTarget(member, now));
         }
         List<Member> recipients = members.pick(1, member -> member.isPresent() && local.regions.isLocal(member.node()));
         recipients.addAll(members.pick(
-                fanout - recipients.size(), member -> hearsRounds(member, now) && !recipients.contains(member)));
+                fanout - recipients.size(), member -> isGossipTarget(member, now) && !recipients.contains(member)));
         return recipients;
     }
 
-    private boolean hearsRounds(Member member, long now) {
+    private boolean isGossipTarget(Member member, long now) {
         boolean newlyDead =
                 member.state == MemberState.DEAD && now - member.sinceMillis <= local.config.gossipToDeadMillis();
         return member.isPresent() || newlyDead;
@@ -87,23 +87,23 @@ final class Disseminator {
         PacketCodec.writeHead(out, local.process, local.marks, message);
         int limit = ClusterMath.retransmitLimit(local.config, members.size());
         byte[] must = first == null ? new byte[0] : PacketCodec.encoded(first);
-        int room = Bounds.DATAGRAM_BYTES - out.size() - COUNTS - must.length;
+        int freeBytes = Bounds.DATAGRAM_BYTES - out.size() - COUNTS - must.length;
         int count = first == null ? 0 : 1;
-        List<byte[]> kinds = announcements.take(room, Bounds.ANNOUNCEMENT_KINDS, limit);
+        List<byte[]> kinds = announcements.take(freeBytes, Bounds.ANNOUNCEMENT_KINDS, limit);
         for (byte[] kind : kinds) {
-            room -= kind.length;
+            freeBytes -= kind.length;
         }
-        List<byte[]> riders = changes.take(room, Bounds.DELTAS - count, limit);
-        riders.removeIf(rider -> Arrays.equals(rider, must));
-        out.varint(count + riders.size()).array(must);
-        riders.forEach(out::array);
+        List<byte[]> piggybacked = changes.take(freeBytes, Bounds.DELTAS - count, limit);
+        piggybacked.removeIf(change -> Arrays.equals(change, must));
+        out.varint(count + piggybacked.size()).array(must);
+        piggybacked.forEach(out::array);
         out.varint(kinds.size());
         kinds.forEach(out::array);
         send(to, out);
     }
 
     private void send(Address to, ByteSink packet) {
-        local.tally.sent++;
+        local.counters.sent++;
         local.outbox.add(new Effect.SendDatagram(to, envelope.seal(packet)));
     }
 }

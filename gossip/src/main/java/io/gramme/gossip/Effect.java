@@ -31,7 +31,7 @@ public sealed interface Effect {
      * restored. The host must raise its generation and boot counter above the known ones, make both durable and call
      * {@link Gossip#onIdentityRaised}. Emitted again for each peer that reports it.
      */
-    record RestoredDiskDetected(HighestMarks told, NodeId by) implements Effect {
+    record RestoredDiskDetected(HighestMarks reported, NodeId by) implements Effect {
         @Override
         public Kind kind() {
             return Kind.TOLD_OF_GREATER_SELF;
@@ -145,7 +145,7 @@ public sealed interface Effect {
 
     /**
      * Ping a process over TCP, subject to the health rule of {@link Gossip#onHealth}. Report a response through
-     * {@link Gossip#onTcpAnswer} with the same sequence number. A timeout need not be reported.
+     * {@link Gossip#onTcpAck} with the same sequence number. A timeout need not be reported.
      */
     record TcpPing(long sequence, NodeId target, Address to) implements Effect {
         @Override

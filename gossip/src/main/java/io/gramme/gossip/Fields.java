@@ -69,8 +69,8 @@ final class Fields {
         Meta meta = profile.meta();
         writeText(out, meta.name());
         write(out, meta.peer());
-        writeBeside(out, meta.data(), meta.peer());
-        writeBeside(out, meta.admin(), meta.peer());
+        writeRelative(out, meta.data(), meta.peer());
+        writeRelative(out, meta.admin(), meta.peer());
         writeText(out, meta.zone()).varint(meta.weight());
         out.varint(meta.ring().term())
                 .varint(meta.ring().number())
@@ -82,8 +82,8 @@ final class Fields {
     static Delta.Profile profile(ByteReader<Malformed> in) {
         String name = text(in);
         Address peer = address(in);
-        Address data = addressBeside(in, peer);
-        Address admin = addressBeside(in, peer);
+        Address data = relativeAddress(in, peer);
+        Address admin = relativeAddress(in, peer);
         String zone = text(in);
         int weight = in.upTo(Bounds.WEIGHT);
         RingVersionId ring = new RingVersionId(in.varint(), in.varint(), in.fixed64());
@@ -92,7 +92,7 @@ final class Fields {
     }
 
     /** Writes an address, leaving the host empty if it equals that of the known address, as it usually does. */
-    private static void writeBeside(ByteSink out, Address address, Address known) {
+    private static void writeRelative(ByteSink out, Address address, Address known) {
         if (address.host().equals(known.host())) {
             out.raw(SAME_HOST).fixed16(address.port());
         } else {
@@ -100,7 +100,7 @@ final class Fields {
         }
     }
 
-    private static Address addressBeside(ByteReader<Malformed> in, Address known) {
+    private static Address relativeAddress(ByteReader<Malformed> in, Address known) {
         String host = text(in);
         if (host.equals(known.host())) {
             throw new Malformed("a repeated host must be encoded as empty");

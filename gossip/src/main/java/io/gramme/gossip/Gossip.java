@@ -30,9 +30,9 @@ public final class Gossip {
     private final MemberTable members;
     private final HighestMarksTable greatest = new HighestMarksTable();
     private final Announcements announcements = new Announcements();
-    private final Disseminator spreader;
-    private final Refutation selfDefence;
-    private final MemberStates beliefs;
+    private final Disseminator disseminator;
+    private final Refutation refutation;
+    private final MemberStates states;
     private final Prober prober;
     private final IndirectProbes helperPings;
     private final CloneDetector cloneWatch;
@@ -49,28 +49,28 @@ public final class Gossip {
         local = new Local(config, self, chance);
         envelope = new Envelope(self.cluster(), secrets);
         members = new MemberTable(chance);
-        spreader = new Disseminator(local, members, envelope);
-        selfDefence = new Refutation(local, spreader);
-        beliefs = new MemberStates(local, members, spreader, selfDefence, greatest);
-        prober = new Prober(local, members, beliefs, spreader);
-        helperPings = new IndirectProbes(local, spreader);
-        cloneWatch = new CloneDetector(local, members, prober, spreader);
+        disseminator = new Disseminator(local, members, envelope);
+        refutation = new Refutation(local, disseminator);
+        states = new MemberStates(local, members, disseminator, refutation, greatest);
+        prober = new Prober(local, members, states, disseminator);
+        helperPings = new IndirectProbes(local, disseminator);
+        cloneWatch = new CloneDetector(local, members, prober, disseminator);
         stateMessages = new StateMessages(local, members, greatest, announcements, envelope);
         stateExchange = new StateExchange(local, members, stateMessages);
         inbox = new Inbox(new Inbox.Parts(
-                local, members, beliefs, spreader, prober, helperPings, cloneWatch, announcements, greatest));
+                local, members, states, disseminator, prober, helperPings, cloneWatch, announcements, greatest));
     }
 
     /** Starts the timers and requests the state of the seeds and the remembered ring members. */
     public Step onStart(long now, List<Address> seeds, List<RememberedMember> remembered) {
-        remembered.forEach(one -> greatest.hear(one.greatest()));
-        hearOwnMarks();
-        local.heardMillis = now;
+        remembered.forEach(one -> greatest.merge(one.greatest()));
+        recordOwnMarks();
+        local.lastContactMillis = now;
         prober.onStart(now);
         stateExchange.onStart(now, remembered);
         stateExchange.seeds(seeds, now);
         stateExchange.onTick(now);
-        spreader.spread(local.delta());
+        disseminator.spread(local.delta());
         forgetCheckMillis = now + FORGET_CHECK_MILLIS;
         return step(now);
     }
@@ -78,19 +78,19 @@ public final class Gossip {
     /** Runs the timers at {@link Step#wakeAtMillis}. An early call is harmless; a very late one counts as a pause. */
     public Step onTick(long now) {
         begin(now);
-        beliefs.onTick(now);
+        states.onTick(now);
         prober.onTick(now);
         helperPings.onTick(now);
         stateExchange.onTick(now);
-        forgetTheLongDead(now);
-        spreader.onTick(now);
+        pruneDeadMembers(now);
+        disseminator.onTick(now);
         return step(now);
     }
 
     /** Handles a UDP packet. A packet that is unsigned or malformed is counted and dropped. */
     public Step onDatagram(long now, Address from, byte[] bytes) {
         begin(now);
-        local.tally.received++;
+        local.counters.received++;
         Packet packet = opened(bytes, from, now);
         if (packet != null) {
             inbox.onPacket(packet, from, now);
@@ -103,7 +103,7 @@ public final class Gossip {
         begin(now);
         FullState state = stateMessages.open(bytes);
         if (state != null) {
-            answer(state, now);
+            replyWithState(state, now);
         }
         return step(now);
     }
@@ -113,15 +113,15 @@ public final class Gossip {
         begin(now);
         FullState state = stateMessages.open(bytes);
         if (state != null && !members.isBanned(state.sender().node()) && !isDisputed(state, now)) {
-            takeIn(state, now);
+            mergeState(state, now);
         }
         return step(now);
     }
 
     /** Handles the response to the {@link Effect.TcpPing} with the given sequence number. */
-    public Step onTcpAnswer(long now, long sequence, ProcessId answered) {
+    public Step onTcpAck(long now, long sequence, ProcessId responder) {
         begin(now);
-        inbox.onTcpAnswer(sequence, answered, now);
+        inbox.onTcpAck(sequence, responder, now);
         return step(now);
     }
 
@@ -156,7 +156,7 @@ public final class Gossip {
         if (!meta.equals(local.meta)) {
             local.meta = meta;
             local.incarnation++;
-            spreader.spread(local.delta());
+            disseminator.spread(local.delta());
         }
         return step(now);
     }
@@ -165,7 +165,7 @@ public final class Gossip {
     public Step onMarks(long now, Marks marks) {
         begin(now);
         local.marks = local.marks.max(marks);
-        hearOwnMarks();
+        recordOwnMarks();
         return step(now);
     }
 
@@ -176,9 +176,9 @@ public final class Gossip {
      */
     public Step onHealth(long now, boolean healthy) {
         begin(now);
-        local.able = healthy;
+        local.healthy = healthy;
         if (healthy) {
-            selfDefence.onAble();
+            refutation.onHealthy();
         }
         return step(now);
     }
@@ -186,8 +186,8 @@ public final class Gossip {
     /** Publishes an announcement, if it beats the current one of its kind. */
     public Step onAnnounce(long now, Announcement announcement) {
         begin(now);
-        if (announcements.hear(announcement)) {
-            spreader.spread(announcement);
+        if (announcements.merge(announcement)) {
+            disseminator.spread(announcement);
         }
         return step(now);
     }
@@ -200,8 +200,8 @@ public final class Gossip {
         local.process = new ProcessId(local.node(), bootCounter, local.process.nonce());
         local.incarnation = 0;
         local.marks = local.marks.max(marks);
-        hearOwnMarks();
-        spreader.spread(local.delta());
+        recordOwnMarks();
+        disseminator.spread(local.delta());
         stateExchange.reconnectNow(now);
         return step(now);
     }
@@ -210,7 +210,7 @@ public final class Gossip {
     public Step onLeave(long now) {
         begin(now);
         local.leaving = true;
-        spreader.spread(local.delta());
+        disseminator.spread(local.delta());
         return step(now);
     }
 
@@ -245,9 +245,9 @@ public final class Gossip {
      * Whether no member has sent anything for several probe intervals, although each interval should bring an ack and a
      * ping. This detects isolation much sooner than suspecting every member individually.
      */
-    public boolean hearsNobody(long now) {
+    public boolean isIsolated(long now) {
         return !members.all().isEmpty()
-                && now - local.heardMillis >= SILENT_INTERVALS * local.config.probeIntervalMillis();
+                && now - local.lastContactMillis >= SILENT_INTERVALS * local.config.probeIntervalMillis();
     }
 
     /** Lifeguard's local health score: 0 is healthy, 7 the worst. */
@@ -257,16 +257,16 @@ public final class Gossip {
 
     /** A snapshot of the counters. */
     public Counters counters() {
-        return local.tally.snapshot();
+        return local.counters.snapshot();
     }
 
     /** The number of changes that are still being disseminated. */
-    int unspread() {
-        return spreader.backlog();
+    int backlog() {
+        return disseminator.backlog();
     }
 
     @Nullable
-    Member lookedUp(NodeId node) {
+    Member findMember(NodeId node) {
         return members.get(node);
     }
 
@@ -277,17 +277,17 @@ public final class Gossip {
     private void begin(long now) {
         long late = now - wakeAtMillis;
         if (late >= local.config.stallMillis()) {
-            local.tally.stalls++;
+            local.counters.stalls++;
             local.health.add(1);
-            beliefs.prolong(late);
-            prober.excuse(now);
-            helperPings.excuse();
+            states.prolong(late);
+            prober.onLocalPause(now);
+            helperPings.onLocalPause();
         }
     }
 
     private Step step(long now) {
-        long due = Math.min(Math.min(prober.dueMillis(), beliefs.dueMillis()), helperPings.dueMillis());
-        due = Math.min(Math.min(due, spreader.dueMillis()), Math.min(stateExchange.dueMillis(), forgetCheckMillis));
+        long due = Math.min(Math.min(prober.dueMillis(), states.dueMillis()), helperPings.dueMillis());
+        due = Math.min(Math.min(due, disseminator.dueMillis()), Math.min(stateExchange.dueMillis(), forgetCheckMillis));
         wakeAtMillis = Math.max(due, now);
         return new Step(local.outbox.drain(), wakeAtMillis);
     }
@@ -297,7 +297,7 @@ public final class Gossip {
         switch (envelope.check(Envelope.Form.DATAGRAM, bytes)) {
             case OPENED -> packet = PacketCodec.decode(bytes);
             case OTHER_CLUSTER -> {
-                local.tally.otherCluster++;
+                local.counters.otherCluster++;
                 if (now - otherClusterMillis >= ALARM_QUIET_MILLIS) {
                     otherClusterMillis = now;
                     local.outbox.add(new Effect.ForeignClusterDetected(Envelope.clusterOf(bytes), from));
@@ -305,22 +305,22 @@ public final class Gossip {
                 return null;
             }
             case UNSIGNED -> {
-                local.tally.unsigned++;
+                local.counters.unsigned++;
                 return null;
             }
             case MALFORMED -> {}
         }
         if (packet == null) {
-            local.tally.malformed++;
+            local.counters.malformed++;
         }
         return packet;
     }
 
-    private void answer(FullState state, long now) {
+    private void replyWithState(FullState state, long now) {
         if (members.isBanned(state.sender().node()) || isDisputed(state, now)) {
             stateMessages.replyBare(state.sender().node());
         } else {
-            takeIn(state, now);
+            mergeState(state, now);
             stateMessages.reply();
         }
     }
@@ -339,7 +339,7 @@ public final class Gossip {
         if (at == null) {
             return false;
         } else if (sender.node().equals(local.node())) {
-            return isSecondSelf(sender, at, now);
+            return isOwnClone(sender, at, now);
         }
         Member known = members.get(sender.node());
         if (known == null || !known.isClaimedBy(sender, at)) {
@@ -350,24 +350,24 @@ public final class Gossip {
     }
 
     /** Whether the sender duplicates this process's identity. This process refuses it only if it has peers itself. */
-    private boolean isSecondSelf(ProcessId sender, Address at, long now) {
+    private boolean isOwnClone(ProcessId sender, Address at, long now) {
         boolean elsewhere = !at.equals(local.meta.peer());
         boolean itself = sender.nonce() == local.process.nonce();
         if (itself || !(sender.isCloneOf(local.process) || elsewhere)) {
             return false;
         }
-        selfDefence.conflict(sender, now);
+        refutation.conflict(sender, now);
         if (!members.isAlone()) {
             cloneWatch.refuseOwnClone(sender, at);
         }
         return true;
     }
 
-    private void takeIn(FullState state, long now) {
-        local.heardMillis = now;
-        NodeId teller = state.sender().node();
+    private void mergeState(FullState state, long now) {
+        local.lastContactMillis = now;
+        NodeId source = state.sender().node();
         for (FullState.Entry entry : state.entries()) {
-            Member claimed = beliefs.hear(entry, teller, now);
+            Member claimed = states.merge(entry, source, now);
             if (claimed != null) {
                 cloneWatch.onClaim(
                         claimed, entry.process(), entry.profile().meta().peer(), now);
@@ -375,19 +375,19 @@ public final class Gossip {
         }
         for (HighestMarks one : state.greatest()) {
             if (one.node().equals(local.node())) {
-                selfDefence.hear(one, teller);
+                refutation.checkMarks(one, source);
             } else {
-                greatest.hear(one);
+                greatest.merge(one);
             }
         }
-        state.announcements().forEach(announcement -> inbox.hear(announcement, teller));
+        state.announcements().forEach(announcement -> inbox.onAnnouncement(announcement, source));
     }
 
-    private void hearOwnMarks() {
-        greatest.hear(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
+    private void recordOwnMarks() {
+        greatest.merge(new HighestMarks(local.node(), local.process.bootCounter(), local.marks));
     }
 
-    private void forgetTheLongDead(long now) {
+    private void pruneDeadMembers(long now) {
         if (now < forgetCheckMillis) {
             return;
         }
@@ -398,6 +398,6 @@ public final class Gossip {
     }
 
     private void forgetIf(Predicate<Member> condition) {
-        members.all().stream().filter(condition).toList().forEach(beliefs::forget);
+        members.all().stream().filter(condition).toList().forEach(states::forget);
     }
 }

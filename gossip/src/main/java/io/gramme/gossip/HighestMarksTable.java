@@ -11,12 +11,12 @@ final class HighestMarksTable {
     /** Always sorted before iteration, so its order does not matter. */
     private final Map<NodeId, HighestMarks> byNode = new HashMap<>();
 
-    void hear(HighestMarks heard) {
-        HighestMarks known = byNode.get(heard.node());
+    void merge(HighestMarks received) {
+        HighestMarks known = byNode.get(received.node());
         if (known != null) {
-            byNode.put(heard.node(), known.max(heard));
+            byNode.put(received.node(), known.max(received));
         } else if (byNode.size() < Bounds.MEMBERS) {
-            byNode.put(heard.node(), heard);
+            byNode.put(received.node(), received);
         }
     }
 

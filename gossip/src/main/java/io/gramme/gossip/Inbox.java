@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 final class Inbox {
     private final Local local;
     private final MemberTable members;
-    private final MemberStates beliefs;
-    private final Disseminator spreader;
+    private final MemberStates states;
+    private final Disseminator disseminator;
     private final Prober prober;
     private final IndirectProbes helperPings;
     private final CloneDetector cloneWatch;
@@ -18,8 +18,8 @@ final class Inbox {
     record Parts(
             Local local,
             MemberTable members,
-            MemberStates beliefs,
-            Disseminator spreader,
+            MemberStates states,
+            Disseminator disseminator,
             Prober prober,
             IndirectProbes helperPings,
             CloneDetector cloneWatch,
@@ -29,8 +29,8 @@ final class Inbox {
     Inbox(Parts parts) {
         local = parts.local();
         members = parts.members();
-        beliefs = parts.beliefs();
-        spreader = parts.spreader();
+        states = parts.states();
+        disseminator = parts.disseminator();
         prober = parts.prober();
         helperPings = parts.helperPings();
         cloneWatch = parts.cloneWatch();
@@ -46,13 +46,13 @@ final class Inbox {
             }
             return;
         }
-        local.heardMillis = now;
+        local.lastContactMillis = now;
         Member member = members.get(sender.node());
         if (member != null && !isCurrent(member, packet, from, now)) {
             return;
         }
         for (Delta delta : packet.deltas()) {
-            Member claimed = beliefs.hear(delta, sender.node(), now);
+            Member claimed = states.merge(delta, sender.node(), now);
             Delta.Profile profile = delta.profile();
             if (claimed != null && profile != null) {
                 cloneWatch.onClaim(claimed, delta.process(), profile.meta().peer(), now);
@@ -61,13 +61,13 @@ final class Inbox {
         if (member != null && sender.equals(member.process) && isSuspectOrDead(member)) {
             correct(member, from, now);
         }
-        packet.announcements().forEach(announcement -> hear(announcement, sender.node()));
+        packet.announcements().forEach(announcement -> onAnnouncement(announcement, sender.node()));
         dispatch(packet, from, now);
     }
 
-    void hear(Announcement announcement, NodeId from) {
-        if (announcements.hear(announcement)) {
-            spreader.spread(announcement);
+    void onAnnouncement(Announcement announcement, NodeId from) {
+        if (announcements.merge(announcement)) {
+            disseminator.spread(announcement);
             local.outbox.add(new Effect.AnnouncementChanged(announcement, from));
         }
     }
@@ -79,7 +79,7 @@ final class Inbox {
     private boolean isCurrent(Member member, Packet packet, Address from, long now) {
         ProcessId sender = packet.sender();
         if (sender.isCloneOf(member.process)) {
-            answerProbe(packet, from, now);
+            replyToProbe(packet, from, now);
             cloneWatch.onClaim(member, sender, from, now);
             return false;
         }
@@ -88,10 +88,10 @@ final class Inbox {
             return false;
         }
         if (sender.equals(member.process)) {
-            member.answers.onHeard(now);
+            member.pingHistory.onPacket(now);
             if (packet.marks().exceeds(member.marks)) {
                 member.marks = packet.marks();
-                greatest.hear(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
+                greatest.merge(new HighestMarks(sender.node(), sender.bootCounter(), packet.marks()));
             }
         }
         return true;
@@ -105,12 +105,12 @@ final class Inbox {
     private void correct(Member member, Address from, long now) {
         if (now - member.correctedMillis >= local.config.probeIntervalMillis()) {
             member.correctedMillis = now;
-            spreader.send(from, new Message.News(), member.delta(local.node()));
+            disseminator.send(from, new Message.News(), member.delta(local.node()));
         }
     }
 
     /** Processes an ack even from an ignored sender, because it proves which process is at the address. */
-    private void answerProbe(Packet packet, Address from, long now) {
+    private void replyToProbe(Packet packet, Address from, long now) {
         if (packet.message() instanceof Message.Ack ack) {
             onAck(ack.sequence(), packet.sender(), from, now);
         }
@@ -126,8 +126,8 @@ final class Inbox {
             case INDIRECT_PING -> helperPings.onIndirectPing(from, (Message.IndirectPing) message, now);
             case INDIRECT_ACK -> {
                 Message.IndirectAck ack = (Message.IndirectAck) message;
-                Member other = prober.onIndirectAck(ack.sequence(), ack.answered(), now);
-                settle(ack.sequence(), other, ack.answered(), null, now);
+                Member other = prober.onIndirectAck(ack.sequence(), ack.responder(), now);
+                settle(ack.sequence(), other, ack.responder(), null, now);
             }
             case REFUSAL -> onRefusal((Message.Refusal) message, packet.sender().node());
         }
@@ -135,37 +135,37 @@ final class Inbox {
 
     /** Acknowledges only while all event loops make progress, so that peers detect a stalled process. */
     private void onPing(Message.Ping ping, Packet packet, Address from) {
-        if (!local.able) {
+        if (!local.healthy) {
             return;
         }
         boolean mistaken = !ping.target().equals(local.node())
                 || ping.bootCounter() != local.process.bootCounter()
-                || packet.deltas().stream().anyMatch(this::accusesThis);
-        spreader.send(from, new Message.Ack(ping.sequence()), mistaken ? local.delta() : null);
+                || packet.deltas().stream().anyMatch(this::accusesSelf);
+        disseminator.send(from, new Message.Ack(ping.sequence()), mistaken ? local.delta() : null);
     }
 
-    private boolean accusesThis(Delta delta) {
+    private boolean accusesSelf(Delta delta) {
         return delta.node().equals(local.node()) && delta.state() != MemberState.ALIVE;
     }
 
-    private void onAck(long sequence, ProcessId answered, Address from, long now) {
-        if (!helperPings.onAck(sequence, answered)) {
-            settle(sequence, prober.onAck(sequence, answered, now), answered, from, now);
+    private void onAck(long sequence, ProcessId responder, Address from, long now) {
+        if (!helperPings.onAck(sequence, responder)) {
+            settle(sequence, prober.onAck(sequence, responder, now), responder, from, now);
         }
     }
 
-    void onTcpAnswer(long sequence, ProcessId answered, long now) {
-        local.heardMillis = now;
-        settle(sequence, prober.onTcpAnswer(sequence, answered, now), answered, null, now);
+    void onTcpAck(long sequence, ProcessId responder, long now) {
+        local.lastContactMillis = now;
+        settle(sequence, prober.onTcpAck(sequence, responder, now), responder, null, now);
     }
 
     private void settle(
-            long sequence, @Nullable Member impersonated, ProcessId answered, @Nullable Address from, long now) {
+            long sequence, @Nullable Member impersonated, ProcessId responder, @Nullable Address from, long now) {
         if (impersonated != null) {
             Address address = from == null ? impersonated.meta.peer() : from;
-            cloneWatch.onClaim(impersonated, answered, address, now);
+            cloneWatch.onClaim(impersonated, responder, address, now);
         } else {
-            cloneWatch.onAnswer(sequence, answered, now);
+            cloneWatch.onAck(sequence, responder, now);
         }
     }
 

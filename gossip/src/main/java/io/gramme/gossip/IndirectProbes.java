@@ -10,74 +10,75 @@ import java.util.Map;
  * helper is reachable (Lifeguard §IV-A).
  */
 final class IndirectProbes {
-    private static final int MOST = 1_024;
+    private static final int MAX_RELAYED = 1_024;
 
     private final Local local;
-    private final Disseminator spreader;
-    private final Map<Long, RelayedProbe> errands = new LinkedHashMap<>();
+    private final Disseminator disseminator;
+    private final Map<Long, RelayedProbe> relayed = new LinkedHashMap<>();
 
     private static final class RelayedProbe {
-        final Address asker;
+        final Address requester;
         final long sequence;
         final long nackAtMillis;
         final long endsAtMillis;
         boolean nacked;
 
-        RelayedProbe(Address asker, long sequence, long nackAtMillis, long endsAtMillis) {
-            this.asker = asker;
+        RelayedProbe(Address requester, long sequence, long nackAtMillis, long endsAtMillis) {
+            this.requester = requester;
             this.sequence = sequence;
             this.nackAtMillis = nackAtMillis;
             this.endsAtMillis = endsAtMillis;
         }
     }
 
-    IndirectProbes(Local local, Disseminator spreader) {
+    IndirectProbes(Local local, Disseminator disseminator) {
         this.local = local;
-        this.spreader = spreader;
+        this.disseminator = disseminator;
     }
 
-    void onIndirectPing(Address asker, Message.IndirectPing ask, long now) {
-        if (!local.able || errands.size() >= MOST) {
+    void onIndirectPing(Address requester, Message.IndirectPing request, long now) {
+        if (!local.healthy || relayed.size() >= MAX_RELAYED) {
             return;
         }
         long own = local.nextSequence();
         long nackAt = now + local.config.probeTimeoutMillis() * 4L / 5;
-        errands.put(own, new RelayedProbe(asker, ask.sequence(), nackAt, now + local.config.probeIntervalMillis()));
-        spreader.send(ask.address(), new Message.Ping(own, ask.target(), ask.bootCounter()), null);
+        relayed.put(
+                own, new RelayedProbe(requester, request.sequence(), nackAt, now + local.config.probeIntervalMillis()));
+        disseminator.send(request.address(), new Message.Ping(own, request.target(), request.bootCounter()), null);
     }
 
     /** Relays an ack. Returns false if the sequence number does not belong to an indirect probe. */
-    boolean onAck(long sequence, ProcessId answered) {
-        RelayedProbe errand = errands.remove(sequence);
-        if (errand == null) {
+    boolean onAck(long sequence, ProcessId responder) {
+        RelayedProbe probe = relayed.remove(sequence);
+        if (probe == null) {
             return false;
         }
-        spreader.send(errand.asker, new Message.IndirectAck(errand.sequence, answered), null);
+        disseminator.send(probe.requester, new Message.IndirectAck(probe.sequence, responder), null);
         return true;
     }
 
     void onTick(long now) {
-        for (Map.Entry<Long, RelayedProbe> entry : new ArrayList<>(errands.entrySet())) {
-            RelayedProbe errand = entry.getValue();
-            if (!errand.nacked && errand.nackAtMillis <= now) {
-                errand.nacked = true;
-                spreader.send(errand.asker, new Message.Nack(errand.sequence), null);
+        for (Map.Entry<Long, RelayedProbe> entry : new ArrayList<>(relayed.entrySet())) {
+            RelayedProbe probe = entry.getValue();
+            if (!probe.nacked && probe.nackAtMillis <= now) {
+                probe.nacked = true;
+                disseminator.send(probe.requester, new Message.Nack(probe.sequence), null);
             }
-            if (errand.endsAtMillis <= now) {
-                errands.remove(entry.getKey());
+            if (probe.endsAtMillis <= now) {
+                relayed.remove(entry.getKey());
             }
         }
     }
 
     long dueMillis() {
         long due = Long.MAX_VALUE;
-        for (RelayedProbe errand : errands.values()) {
-            due = Math.min(due, errand.nacked ? errand.endsAtMillis : errand.nackAtMillis);
+        for (RelayedProbe probe : relayed.values()) {
+            due = Math.min(due, probe.nacked ? probe.endsAtMillis : probe.nackAtMillis);
         }
         return due;
     }
 
-    void excuse() {
-        errands.clear();
+    void onLocalPause() {
+        relayed.clear();
     }
 }

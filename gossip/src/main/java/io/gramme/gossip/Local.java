@@ -4,9 +4,9 @@ package io.gramme.gossip;
 final class Local {
     final GossipConfig config;
     final ClusterId cluster;
-    final RandomSource chance;
+    final RandomSource random;
     final LocalHealth health = new LocalHealth();
-    final MutableCounters tally = new MutableCounters();
+    final MutableCounters counters = new MutableCounters();
     final Outbox outbox = new Outbox();
 
     final RegionMap regions;
@@ -16,16 +16,16 @@ final class Local {
     long incarnation;
     boolean leaving;
     /** Whether the host's event loops are making progress, which is required for acknowledging probes. */
-    boolean able = true;
+    boolean healthy = true;
     /** The time of the last message from any other member, over UDP or TCP. */
-    long heardMillis;
+    long lastContactMillis;
 
     private long lastSequence;
 
-    Local(GossipConfig config, Self self, RandomSource chance) {
+    Local(GossipConfig config, Self self, RandomSource random) {
         this.config = config;
         this.cluster = self.cluster();
-        this.chance = chance;
+        this.random = random;
         this.regions = new RegionMap(self.process().node());
         this.process = self.process();
         this.meta = self.meta();

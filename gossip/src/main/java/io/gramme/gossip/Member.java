@@ -18,7 +18,7 @@ final class Member {
      */
     boolean addressDisputed;
 
-    final PingHistory answers = new PingHistory();
+    final PingHistory pingHistory = new PingHistory();
     /** The time when the member was last notified that it is considered suspect or dead. */
     long correctedMillis = Long.MIN_VALUE / 2;
 
@@ -40,7 +40,7 @@ final class Member {
 
     void become(ProcessId newest, long newestIncarnation, Delta.Profile profile) {
         if (!process.equals(newest)) {
-            answers.forget();
+            pingHistory.forget();
         }
         process = newest;
         incarnation = newestIncarnation;
@@ -50,7 +50,7 @@ final class Member {
 
     MemberView view() {
         return new MemberView(
-                process, incarnation, state, meta, marks, sinceMillis, answers.link(), answers.areMissing());
+                process, incarnation, state, meta, marks, sinceMillis, pingHistory.link(), pingHistory.areMissing());
     }
 
     FullState.Entry entry() {
@@ -69,9 +69,9 @@ final class Member {
     }
 
     /** This entry as a delta for dissemination. */
-    Delta delta(NodeId teller) {
+    Delta delta(NodeId source) {
         return state == MemberState.ALIVE
                 ? Delta.alive(process, incarnation, new Delta.Profile(meta, marks))
-                : Delta.accusation(process, incarnation, state, teller);
+                : Delta.accusation(process, incarnation, state, source);
     }
 }

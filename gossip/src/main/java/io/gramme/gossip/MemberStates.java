@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class MemberStates {
     private final Local local;
     private final MemberTable members;
-    private final Disseminator spreader;
-    private final Refutation selfDefence;
+    private final Disseminator disseminator;
+    private final Refutation refutation;
     private final HighestMarksTable greatest;
     /** The suspects, in the order in which they were suspected. */
     private final Map<NodeId, Member> suspects = new LinkedHashMap<>();
@@ -29,13 +29,13 @@ final class MemberStates {
     MemberStates(
             Local local,
             MemberTable members,
-            Disseminator spreader,
-            Refutation selfDefence,
+            Disseminator disseminator,
+            Refutation refutation,
             HighestMarksTable greatest) {
         this.local = local;
         this.members = members;
-        this.spreader = spreader;
-        this.selfDefence = selfDefence;
+        this.disseminator = disseminator;
+        this.refutation = refutation;
         this.greatest = greatest;
     }
 
@@ -45,12 +45,12 @@ final class MemberStates {
      * @return the member whose identity the change's process claims, or null
      */
     @Nullable
-    Member hear(Delta delta, NodeId teller, long now) {
+    Member merge(Delta delta, NodeId source, long now) {
         if (members.isBanned(delta.node())) {
             return null;
         }
         if (delta.node().equals(local.node())) {
-            selfDefence.hear(delta, teller, now);
+            refutation.checkMarks(delta, source, now);
             return null;
         }
         Member member = members.get(delta.node());
@@ -68,7 +68,7 @@ final class MemberStates {
         switch (delta.state()) {
             case ALIVE -> alive(member, delta, now);
             case SUSPECT -> suspect(member, delta, now);
-            case DEAD, LEFT -> gone(member, delta, now);
+            case DEAD, LEFT -> onDeadOrLeft(member, delta, now);
         }
         return null;
     }
@@ -85,50 +85,51 @@ final class MemberStates {
         if (current && now - member.correctedMillis >= local.config.probeIntervalMillis()) {
             member.correctedMillis = now;
             members.probeNext(member);
-            spreader.send(member.meta.peer(), new Message.News(), accusation);
+            disseminator.send(member.meta.peer(), new Message.News(), accusation);
         }
     }
 
     /** Applies an entry of a peer's full state. A dead entry only causes a suspicion, so that it can be refuted. */
     @Nullable
-    Member hear(FullState.Entry entry, NodeId teller, long now) {
+    Member merge(FullState.Entry entry, NodeId source, long now) {
         NodeId node = entry.process().node();
         if (members.isBanned(node)) {
             return null;
         }
         Delta alive = Delta.alive(entry.process(), entry.incarnation(), entry.profile());
         if (entry.state() == MemberState.ALIVE) {
-            return hear(alive, teller, now);
+            return merge(alive, source, now);
         }
-        boolean credible = local.regions.isCredible(teller, node);
+        boolean credible = local.regions.isCredible(source, node);
         if (node.equals(local.node())) {
-            selfDefence.hear(
+            refutation.checkMarks(
                     new HighestMarks(
                             node, entry.process().bootCounter(), entry.profile().marks()),
-                    teller);
+                    source);
         } else {
             Member member = members.get(node);
-            boolean news = member == null || entry.process().bootCounter() > member.process.bootCounter();
-            if (news && !entry.state().isPresent()) {
+            boolean isNew = member == null || entry.process().bootCounter() > member.process.bootCounter();
+            if (isNew && !entry.state().isPresent()) {
                 if (credible || entry.state() == MemberState.LEFT) {
-                    adoptGone(member, entry, now);
+                    recordEnded(member, entry, now);
                 }
                 return null;
             }
-            Member claimed = news ? hear(alive, teller, now) : null;
+            Member claimed = isNew ? merge(alive, source, now) : null;
             if (claimed != null) {
                 return claimed;
             }
         }
         MemberState state = entry.state() == MemberState.DEAD ? MemberState.SUSPECT : entry.state();
-        NodeId accuser = credible ? local.node() : teller;
-        return hear(Delta.accusation(entry.process(), entry.incarnation(), state, accuser), teller, now);
+        NodeId accuser = credible ? local.node() : source;
+        return merge(Delta.accusation(entry.process(), entry.incarnation(), state, accuser), source, now);
     }
 
     /** Records a previously unknown process that has ended, but only for a known node or a ring member. */
-    private void adoptGone(@Nullable Member known, FullState.Entry entry, long now) {
-        boolean wanted = known != null || (members.isRingMember(entry.process().node()) && !members.isFull());
-        if (!wanted) {
+    private void recordEnded(@Nullable Member known, FullState.Entry entry, long now) {
+        boolean relevant =
+                known != null || (members.isRingMember(entry.process().node()) && !members.isFull());
+        if (!relevant) {
             return;
         }
         MemberView before = known == null ? null : known.view();
@@ -149,11 +150,11 @@ final class MemberStates {
         }
         if (member == null) {
             if (!members.isFull()) {
-                hearMarks(delta.process(), profile);
+                recordMarks(delta.process(), profile);
                 Member joined = new Member(delta.process(), delta.incarnation(), profile, now);
                 members.add(joined);
                 local.outbox.add(new Effect.MemberChanged(null, joined.view()));
-                spreader.spread(delta);
+                disseminator.spread(delta);
             }
             return;
         }
@@ -162,17 +163,17 @@ final class MemberStates {
         if (!newRun && !newIncarnation) {
             return;
         }
-        hearMarks(delta.process(), profile);
+        recordMarks(delta.process(), profile);
         MemberView before = member.view();
         member.addressDisputed = !newRun && (member.addressDisputed || member.state == MemberState.DEAD);
         member.become(delta.process(), delta.incarnation(), profile);
         changeState(member, MemberState.ALIVE, now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
-        spreader.spread(delta);
+        disseminator.spread(delta);
     }
 
-    private void hearMarks(ProcessId process, Delta.Profile profile) {
-        greatest.hear(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
+    private void recordMarks(ProcessId process, Delta.Profile profile) {
+        greatest.merge(new HighestMarks(process.node(), process.bootCounter(), profile.marks()));
     }
 
     /** Starts or confirms a suspicion. Ignores members and processes that are not known yet. */
@@ -189,7 +190,7 @@ final class MemberStates {
         // A higher incarnation has refuted the old suspicion, so it starts a new one with its own timeout.
         if (running != null && delta.incarnation() == member.incarnation) {
             if (running.confirm(delta.accuser())) {
-                spreader.spread(delta);
+                disseminator.spread(delta);
             }
             return;
         }
@@ -198,7 +199,7 @@ final class MemberStates {
         changeState(member, MemberState.SUSPECT, now);
         member.suspicion = new Suspicion(local.config, witnesses(member), delta.accuser(), now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
-        spreader.spread(delta);
+        disseminator.spread(delta);
     }
 
     /** The number of members that a suspicion can count on: those of this region, and the suspect. */
@@ -212,7 +213,7 @@ final class MemberStates {
         return 1 + (int) others;
     }
 
-    private void gone(@Nullable Member member, Delta delta, long now) {
+    private void onDeadOrLeft(@Nullable Member member, Delta delta, long now) {
         if (member == null || !delta.process().equals(member.process)) {
             return;
         }
@@ -225,12 +226,12 @@ final class MemberStates {
         member.incarnation = delta.incarnation();
         changeState(member, delta.state(), now);
         local.outbox.add(new Effect.MemberChanged(before, member.view()));
-        spreader.spread(delta);
+        disseminator.spread(delta);
     }
 
     /** Accuses a member on behalf of this process, at the member's known incarnation. */
     void accuse(Member member, MemberState state, long now) {
-        hear(Delta.accusation(member.process, member.incarnation, state, local.node()), local.node(), now);
+        merge(Delta.accusation(member.process, member.incarnation, state, local.node()), local.node(), now);
     }
 
     void onTick(long now) {
@@ -243,8 +244,8 @@ final class MemberStates {
         due.forEach(suspect -> accuse(suspect, MemberState.DEAD, now));
         for (Member suspect : suspects.values()) {
             Suspicion suspicion = suspect.suspicion;
-            if (suspicion != null && suspicion.hearingMillis(hearingLead()) <= now) {
-                suspicion.hearing();
+            if (suspicion != null && suspicion.finalProbeMillis(finalProbeLead()) <= now) {
+                suspicion.onFinalProbe();
                 members.probeNext(suspect);
             }
         }
@@ -255,21 +256,21 @@ final class MemberStates {
         for (Member suspect : suspects.values()) {
             Suspicion suspicion = suspect.suspicion;
             if (suspicion != null) {
-                due = Math.min(due, Math.min(suspicion.deadlineMillis(), suspicion.hearingMillis(hearingLead())));
+                due = Math.min(due, Math.min(suspicion.deadlineMillis(), suspicion.finalProbeMillis(finalProbeLead())));
             }
         }
         return due;
     }
 
     /** Restarts a suspect's timeout after it acknowledged a probe, which is direct evidence that it is alive. */
-    void answered(ProcessId process, long now) {
+    void onAck(ProcessId process, long now) {
         Member member = members.get(process.node());
         if (member != null && member.suspicion != null && member.process.equals(process)) {
-            member.suspicion.answered(now);
+            member.suspicion.onAck(now);
         }
     }
 
-    private long hearingLead() {
+    private long finalProbeLead() {
         return 2 * local.health.scaled(local.config.probeIntervalMillis());
     }
 

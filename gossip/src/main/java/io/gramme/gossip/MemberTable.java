@@ -18,15 +18,15 @@ final class MemberTable {
     private final Map<NodeId, Member> byNode = new LinkedHashMap<>();
     private final List<Member> list = new ArrayList<>();
     private final ProbeOrder probeOrder;
-    private final RandomSource chance;
+    private final RandomSource random;
 
     private Set<NodeId> ringMembers = Set.of();
     private Set<NodeId> banned = Set.of();
     private int present;
 
-    MemberTable(RandomSource chance) {
-        this.chance = chance;
-        this.probeOrder = new ProbeOrder(chance);
+    MemberTable(RandomSource random) {
+        this.random = random;
+        this.probeOrder = new ProbeOrder(random);
     }
 
     @Nullable
@@ -58,7 +58,7 @@ final class MemberTable {
             member.sinceMillis = now;
         }
         if (!state.isPresent()) {
-            member.answers.forget();
+            member.pingHistory.forget();
         }
         member.state = state;
     }
@@ -95,7 +95,7 @@ final class MemberTable {
         if (list.size() <= SMALL) {
             List<Member> left = new ArrayList<>(list);
             while (!left.isEmpty() && picked.size() < count) {
-                Member drawn = left.remove(chance.nextInt(left.size()));
+                Member drawn = left.remove(random.nextInt(left.size()));
                 if (qualifies.test(drawn)) {
                     picked.add(drawn);
                 }
@@ -103,7 +103,7 @@ final class MemberTable {
             return picked;
         }
         for (int draws = 3 * list.size(); draws > 0 && picked.size() < count; draws--) {
-            Member drawn = list.get(chance.nextInt(list.size()));
+            Member drawn = list.get(random.nextInt(list.size()));
             if (!picked.contains(drawn) && qualifies.test(drawn)) {
                 picked.add(drawn);
             }

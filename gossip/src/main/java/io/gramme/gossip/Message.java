@@ -66,7 +66,7 @@ sealed interface Message {
     }
 
     /** Relays the ack of an indirect ping and names the process that responded. */
-    record IndirectAck(long sequence, ProcessId answered) implements Message {
+    record IndirectAck(long sequence, ProcessId responder) implements Message {
         @Override
         public Kind kind() {
             return Kind.INDIRECT_ACK;

@@ -41,7 +41,7 @@ final class PacketCodec {
             case INDIRECT_ACK -> {
                 Message.IndirectAck ack = (Message.IndirectAck) message;
                 out.varint(ack.sequence());
-                Fields.write(out, ack.answered());
+                Fields.write(out, ack.responder());
             }
             case REFUSAL -> {
                 Message.Refusal refusal = (Message.Refusal) message;

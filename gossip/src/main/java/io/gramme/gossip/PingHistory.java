@@ -9,16 +9,16 @@ import java.util.Arrays;
  * link.
  */
 final class PingHistory {
-    static final int KEPT = 10;
+    static final int WINDOW = 10;
     /** This many non-consecutive losses within the window mark the link as lossy. */
     static final int LOSSY = 3;
-    /** This many consecutive losses mark the link as cut. A lossy link requires {@link #KEPT}. */
+    /** This many consecutive losses mark the link as cut. A lossy link requires {@link #WINDOW}. */
     static final int CUT = 6;
     /** A lossy link counts as good again after this many consecutive acks. */
-    static final int WELL = 20;
+    static final int RECOVERY_ACKS = 20;
 
     /** A ring buffer with the sequence number of each lost ping, or 0 for an acknowledged one. */
-    private final long[] lost = new long[KEPT];
+    private final long[] lost = new long[WINDOW];
 
     private int next;
     private boolean lossy;
@@ -27,9 +27,9 @@ final class PingHistory {
     /** The number of consecutive responses over TCP. */
     private int tcp;
     /** The arrival time of the last packet that came directly from the member. */
-    private long heardMillis;
+    private long lastPacketMillis;
     /** Whether such a packet has arrived during the current series of losses. */
-    private boolean heard;
+    private boolean packetReceived;
     /** Whether no packet has arrived for so long that the member must have sent some. */
     private boolean silent;
     /** Whether the latest ping had no response at all. */
@@ -41,8 +41,8 @@ final class PingHistory {
      * @param passMillis the period within which the member must have pinged this process
      */
     void onDetour(long sequence, boolean overTcp, long now, long passMillis) {
-        heard &= lostInRow() > 0;
-        silent = now - heardMillis > passMillis;
+        packetReceived &= lostInRow() > 0;
+        silent = now - lastPacketMillis > passMillis;
         missing = false;
         acks = 0;
         tcp = overTcp ? tcp + 1 : 0;
@@ -57,29 +57,29 @@ final class PingHistory {
         tcp = 0;
         acks++;
         add(0);
-        lossy &= acks < WELL;
+        lossy &= acks < RECOVERY_ACKS;
     }
 
     /** Records the ack of a completed ping, which was therefore late and not lost. */
     void onLateAck(long sequence) {
-        for (int i = 0; i < KEPT; i++) {
+        for (int i = 0; i < WINDOW; i++) {
             lost[i] = lost[i] == sequence ? 0 : lost[i];
         }
         tcp = 0;
     }
 
     /** Records a ping that had no response on any route. */
-    void onNone() {
+    void onNoResponse() {
         missing = true;
     }
 
     /** Records any packet that came directly from the member. */
-    void onHeard(long now) {
+    void onPacket(long now) {
         if (silent && isCut()) {
             forget();
         }
-        heardMillis = now;
-        heard = true;
+        lastPacketMillis = now;
+        packetReceived = true;
         missing = false;
         silent = false;
     }
@@ -96,7 +96,7 @@ final class PingHistory {
 
     private void add(long sequence) {
         lost[next] = sequence;
-        next = (next + 1) % KEPT;
+        next = (next + 1) % WINDOW;
         long all = Arrays.stream(lost).filter(one -> one != 0).count();
         // If all losses are consecutive, wait: the next pings will show whether the link is cut.
         lossy |= all >= LOSSY && all > lostInRow();
@@ -104,14 +104,14 @@ final class PingHistory {
 
     private int lostInRow() {
         int inRow = 0;
-        while (inRow < KEPT && lost[Math.floorMod(next - 1 - inRow, KEPT)] != 0) {
+        while (inRow < WINDOW && lost[Math.floorMod(next - 1 - inRow, WINDOW)] != 0) {
             inRow++;
         }
         return inRow;
     }
 
     private boolean isCut() {
-        return lostInRow() >= (lossy ? KEPT : CUT);
+        return lostInRow() >= (lossy ? WINDOW : CUT);
     }
 
     /** Whether more samples are needed to classify the link. */
@@ -131,11 +131,11 @@ final class PingHistory {
                 return LinkState.TCP_ALONE;
             } else if (silent) {
                 return LinkState.UNHEARD;
-            } else if (heard) {
+            } else if (packetReceived) {
                 return LinkState.DEAF;
             }
         }
         // The link is cut, but in a large cluster it takes a while to determine the direction.
-        return lossy || lostInRow() == KEPT ? LinkState.LOSSY : LinkState.GOOD;
+        return lossy || lostInRow() == WINDOW ? LinkState.LOSSY : LinkState.GOOD;
     }
 }

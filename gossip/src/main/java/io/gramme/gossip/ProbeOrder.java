@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * 1 intervals.
  */
 final class ProbeOrder {
-    private static final int MOST_URGENT = 64;
+    private static final int MAX_URGENT = 64;
 
-    private final RandomSource chance;
+    private final RandomSource random;
     private final List<NodeId> order = new ArrayList<>();
     private final Deque<NodeId> urgent = new ArrayDeque<>();
     private int next;
     private boolean lastWasUrgent;
 
-    ProbeOrder(RandomSource chance) {
-        this.chance = chance;
+    ProbeOrder(RandomSource random) {
+        this.random = random;
     }
 
     void add(NodeId node) {
-        int place = chance.nextInt(order.size() + 1);
+        int place = random.nextInt(order.size() + 1);
         order.add(place, node);
         if (place < next) {
             next++;
@@ -49,7 +49,7 @@ final class ProbeOrder {
      * probed early would not be probed again in this pass. At most every second probe is an extra one.
      */
     void promote(NodeId node) {
-        if (urgent.size() < MOST_URGENT && !urgent.contains(node)) {
+        if (urgent.size() < MAX_URGENT && !urgent.contains(node)) {
             urgent.addLast(node);
         }
     }
@@ -79,7 +79,7 @@ final class ProbeOrder {
 
     private void shuffle() {
         for (int last = order.size() - 1; last > 0; last--) {
-            Collections.swap(order, last, chance.nextInt(last + 1));
+            Collections.swap(order, last, random.nextInt(last + 1));
         }
         next = 0;
     }

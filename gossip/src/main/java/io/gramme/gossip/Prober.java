@@ -17,35 +17,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class Prober {
     /** Bounds the extra probes that resolve identity conflicts. */
-    private static final int MOST_PROBES = 64;
+    private static final int MAX_PROBES = 64;
 
     private final Local local;
     private final MemberTable members;
-    private final MemberStates beliefs;
-    private final Disseminator spreader;
+    private final MemberStates states;
+    private final Disseminator disseminator;
     private final Map<Long, Probe> probes = new LinkedHashMap<>();
     private long nextProbeMillis = Long.MAX_VALUE;
 
-    Prober(Local local, MemberTable members, MemberStates beliefs, Disseminator spreader) {
+    Prober(Local local, MemberTable members, MemberStates states, Disseminator disseminator) {
         this.local = local;
         this.members = members;
-        this.beliefs = beliefs;
-        this.spreader = spreader;
+        this.states = states;
+        this.disseminator = disseminator;
     }
 
     /** Schedules the first probe at a random time within one interval, so that members do not probe in lockstep. */
     void onStart(long now) {
-        nextProbeMillis = now + 1 + local.chance.nextInt(local.config.probeIntervalMillis());
+        nextProbeMillis = now + 1 + local.random.nextInt(local.config.probeIntervalMillis());
     }
 
     void onTick(long now) {
         for (Probe probe : new ArrayList<>(probes.values())) {
             if (!probe.sent && probe.startMillis <= now) {
                 probe.sent = true;
-                spreader.sendAlone(probe.address, ping(probe));
+                disseminator.sendAlone(probe.address, ping(probe));
             }
             if (!probe.indirect && probe.indirectAtMillis <= now) {
-                askOthers(probe);
+                probeIndirectly(probe);
             }
             if (probe.deadlineMillis <= now) {
                 fail(probe, now);
@@ -54,7 +54,7 @@ final class Prober {
         if (nextProbeMillis <= now) {
             long interval = local.health.scaled(local.config.probeIntervalMillis());
             nextProbeMillis = now + interval;
-            Member target = local.able && !local.leaving ? members.nextToProbe() : null;
+            Member target = local.healthy && !local.leaving ? members.nextToProbe() : null;
             if (target != null) {
                 ping(target, now, interval);
             }
@@ -71,7 +71,7 @@ final class Prober {
 
     /** Sends an extra ping to resolve an identity conflict. Returns its sequence number, or 0 at the probe limit. */
     long verify(Member member, long now) {
-        return probes.values().stream().filter(probe -> probe.ofLink == 0).count() < MOST_PROBES
+        return probes.values().stream().filter(probe -> probe.ofLink == 0).count() < MAX_PROBES
                 ? ping(member, now, local.health.scaled(local.config.probeIntervalMillis()))
                 : 0;
     }
@@ -81,7 +81,7 @@ final class Prober {
         probe.sent = true;
         // The buddy system (Lifeguard §IV-C): the ping itself notifies a suspect of the suspicion.
         Delta suspicion = target.state == MemberState.SUSPECT ? target.delta(local.node()) : null;
-        spreader.send(probe.address, ping(probe), suspicion);
+        disseminator.send(probe.address, ping(probe), suspicion);
         return probe.sequence;
     }
 
@@ -101,7 +101,7 @@ final class Prober {
     }
 
     /** Helpers come from this region, because a missing nack must indicate a local problem and not a cut link. */
-    private void askOthers(Probe probe) {
+    private void probeIndirectly(Probe probe) {
         probe.indirect = true;
         NodeId target = probe.target.node();
         List<Member> helpers = members.pick(
@@ -110,12 +110,12 @@ final class Prober {
                         && !member.node().equals(target)
                         && local.regions.isLocal(member.node()));
         probe.helpers = helpers.size();
-        Message ask = new Message.IndirectPing(probe.sequence, target, probe.target.bootCounter(), probe.address);
+        Message request = new Message.IndirectPing(probe.sequence, target, probe.target.bootCounter(), probe.address);
         for (Member helper : helpers) {
             if (probe.ofLink > 0) {
-                spreader.sendAlone(helper.meta.peer(), ask);
+                disseminator.sendAlone(helper.meta.peer(), request);
             } else {
-                spreader.send(helper.meta.peer(), ask, null);
+                disseminator.send(helper.meta.peer(), request, null);
             }
         }
         local.outbox.add(new Effect.TcpPing(probe.sequence, target, probe.address));
@@ -125,19 +125,19 @@ final class Prober {
         probes.remove(probe.sequence);
         Member member = members.get(probe.target.node());
         boolean known = member != null && member.process.equals(probe.target);
-        if (member != null && known && local.able) {
-            member.answers.onNone();
+        if (member != null && known && local.healthy) {
+            member.pingHistory.onNoResponse();
         }
         if (probe.ofLink > 0) {
             return;
         }
-        local.tally.probesFailed++;
+        local.counters.probesFailed++;
         int unaided = local.regions.isLocal(probe.target.node()) ? 1 : 0;
         local.health.add(probe.helpers > 0 ? Math.max(0, probe.helpers - probe.nacks) : unaided);
-        if (member != null && known && local.able) {
-            beliefs.accuse(member, MemberState.SUSPECT, now);
+        if (member != null && known && local.healthy) {
+            states.accuse(member, MemberState.SUSPECT, now);
             if (probe.nacks < probe.helpers) {
-                callAll(now);
+                probeAllLinks(now);
             }
         }
     }
@@ -146,12 +146,12 @@ final class Prober {
      * Probes all links after a helper failed to respond too, which suggests a network partition. Regular probes would
      * detect it late, because failures lengthen this process's probe interval.
      */
-    private void callAll(long now) {
-        if (members.size() > MOST_PROBES) {
+    private void probeAllLinks(long now) {
+        if (members.size() > MAX_PROBES) {
             return;
         }
         for (Member member : members.all()) {
-            if (member.state == MemberState.ALIVE && !member.answers.areMissing() && !isFollowed(member)) {
+            if (member.state == MemberState.ALIVE && !member.pingHistory.areMissing() && !isFollowed(member)) {
                 pingLink(member, now, 1);
             }
         }
@@ -170,65 +170,65 @@ final class Prober {
      * @return the probed member if a different process with the same boot counter responded, or else null
      */
     @Nullable
-    Member onAck(long sequence, ProcessId answered, long now) {
+    Member onAck(long sequence, ProcessId responder, long now) {
         Probe probe = probes.remove(sequence);
-        Member member = members.get(answered.node());
-        if (member != null && member.process.equals(answered)) {
+        Member member = members.get(responder.node());
+        if (member != null && member.process.equals(responder)) {
             if (probe == null) {
-                member.answers.onLateAck(sequence);
-            } else if (answered.equals(probe.target)) {
-                member.answers.onAck();
+                member.pingHistory.onLateAck(sequence);
+            } else if (responder.equals(probe.target)) {
+                member.pingHistory.onAck();
                 follow(probe, member, now);
             }
         }
-        return probe == null ? null : onUdp(probe, answered, now);
+        return probe == null ? null : onUdp(probe, responder, now);
     }
 
     /** Handles an ack that a helper relayed. */
     @Nullable
-    Member onIndirectAck(long sequence, ProcessId answered, long now) {
+    Member onIndirectAck(long sequence, ProcessId responder, long now) {
         Probe probe = probes.remove(sequence);
         if (probe == null) {
             return null;
         }
-        onDetour(probe, answered, false, now);
-        return onUdp(probe, answered, now);
+        onDetour(probe, responder, false, now);
+        return onUdp(probe, responder, now);
     }
 
-    private @Nullable Member onUdp(Probe probe, ProcessId answered, long now) {
+    private @Nullable Member onUdp(Probe probe, ProcessId responder, long now) {
         if (probe.ofLink > 0) {
             return null;
-        } else if (!answered.equals(probe.target)) {
-            return onOtherProcess(probe, answered, now);
+        } else if (!responder.equals(probe.target)) {
+            return onOtherProcess(probe, responder, now);
         }
         local.health.add(-1);
-        beliefs.answered(answered, now);
+        states.onAck(responder, now);
         return null;
     }
 
     /** Handles a response over TCP. The local health score does not improve, because UDP failed. */
     @Nullable
-    Member onTcpAnswer(long sequence, ProcessId answered, long now) {
+    Member onTcpAck(long sequence, ProcessId responder, long now) {
         Probe probe = probes.remove(sequence);
         if (probe == null) {
             return null;
         }
-        onDetour(probe, answered, true, now);
+        onDetour(probe, responder, true, now);
         if (probe.ofLink > 0) {
             return null;
-        } else if (answered.equals(probe.target)) {
-            beliefs.answered(answered, now);
+        } else if (responder.equals(probe.target)) {
+            states.onAck(responder, now);
             return null;
         }
-        return onOtherProcess(probe, answered, now);
+        return onOtherProcess(probe, responder, now);
     }
 
-    private void onDetour(Probe probe, ProcessId answered, boolean overTcp, long now) {
-        Member member = members.get(answered.node());
-        if (member != null && member.process.equals(answered) && answered.equals(probe.target)) {
+    private void onDetour(Probe probe, ProcessId responder, boolean overTcp, long now) {
+        Member member = members.get(responder.node());
+        if (member != null && member.process.equals(responder) && responder.equals(probe.target)) {
             // Every other member pings this process within two passes over the member list.
             long passMillis = 2L * (members.size() - 1) * local.config.probeIntervalMillis();
-            member.answers.onDetour(probe.sequence, overTcp, now, passMillis);
+            member.pingHistory.onDetour(probe.sequence, overTcp, now, passMillis);
             follow(probe, member, now);
         }
     }
@@ -236,8 +236,8 @@ final class Prober {
     /** Schedules the next link probe, if the link's state is still uncertain. */
     private void follow(Probe before, Member member, long now) {
         int left = before.ofLink - 1;
-        if (before.ofLink == 0 && member.answers.areTooFew() && !isFollowed(member)) {
-            left = PingHistory.KEPT - 1;
+        if (before.ofLink == 0 && member.pingHistory.areTooFew() && !isFollowed(member)) {
+            left = PingHistory.WINDOW - 1;
         }
         if (left > 0) {
             pingLink(member, Math.max(now, before.startMillis + local.config.gossipIntervalMillis()), left);
@@ -253,7 +253,7 @@ final class Prober {
      * is declared dead immediately. If it later returns, two members share an address or one advertises a wrong one,
      * and from then on it is only suspected.
      */
-    private @Nullable Member onOtherProcess(Probe probe, ProcessId answered, long now) {
+    private @Nullable Member onOtherProcess(Probe probe, ProcessId responder, long now) {
         Member member = members.get(probe.target.node());
         if (member == null
                 || !member.process.equals(probe.target)
@@ -261,19 +261,19 @@ final class Prober {
             return null;
         }
         boolean olderRun =
-                answered.node().equals(probe.target.node()) && answered.bootCounter() < probe.target.bootCounter();
-        beliefs.accuse(member, member.addressDisputed || olderRun ? MemberState.SUSPECT : MemberState.DEAD, now);
-        return answered.isCloneOf(probe.target) ? member : null;
+                responder.node().equals(probe.target.node()) && responder.bootCounter() < probe.target.bootCounter();
+        states.accuse(member, member.addressDisputed || olderRun ? MemberState.SUSPECT : MemberState.DEAD, now);
+        return responder.isCloneOf(probe.target) ? member : null;
     }
 
     /** Discards the probes in flight after a local pause, because their timeouts are no evidence about peers. */
-    void excuse(long now) {
+    void onLocalPause(long now) {
         probes.clear();
         nextProbeMillis = Math.max(nextProbeMillis, now + 1);
     }
 
     /** Whether the ping with this sequence number is still in flight. */
-    boolean isUnderWay(long sequence) {
+    boolean isInFlight(long sequence) {
         return probes.containsKey(sequence);
     }
 }

@@ -8,21 +8,21 @@ final class Refutation {
     private static final long QUIET_MILLIS = 30_000;
 
     private final Local local;
-    private final Disseminator spreader;
+    private final Disseminator disseminator;
     /** The highest incarnation accused while this process was unhealthy, or -1. */
     private long accusedIncarnation = -1;
 
     private long lastConflictMillis = Long.MIN_VALUE / 2;
 
-    Refutation(Local local, Disseminator spreader) {
+    Refutation(Local local, Disseminator disseminator) {
         this.local = local;
-        this.spreader = spreader;
+        this.disseminator = disseminator;
     }
 
-    void hear(Delta delta, NodeId teller, long now) {
+    void checkMarks(Delta delta, NodeId source, long now) {
         Delta.Profile profile = delta.profile();
         if (profile != null) {
-            hear(new HighestMarks(delta.node(), delta.process().bootCounter(), profile.marks()), teller);
+            checkMarks(new HighestMarks(delta.node(), delta.process().bootCounter(), profile.marks()), source);
         }
         if (delta.process().isCloneOf(local.process)) {
             conflict(delta.process(), now);
@@ -32,11 +32,11 @@ final class Refutation {
     }
 
     /** Checks a peer's highest known marks for this node, to detect a restored disk. */
-    void hear(HighestMarks known, NodeId teller) {
+    void checkMarks(HighestMarks known, NodeId source) {
         boolean restored = known.bootCounter() > local.process.bootCounter()
                 || known.marks().exceeds(local.marks);
         if (restored) {
-            local.outbox.add(new Effect.RestoredDiskDetected(known, teller));
+            local.outbox.add(new Effect.RestoredDiskDetected(known, source));
         }
     }
 
@@ -46,8 +46,8 @@ final class Refutation {
             return;
         }
         if (delta.incarnation() < local.incarnation) {
-            spreader.spread(local.delta());
-        } else if (local.able) {
+            disseminator.spread(local.delta());
+        } else if (local.healthy) {
             refute(delta.incarnation(), local.regions.isLocal(delta.accuser()));
         } else {
             accusedIncarnation = Math.max(accusedIncarnation, delta.incarnation());
@@ -58,12 +58,12 @@ final class Refutation {
     private void refute(long incarnation, boolean nearby) {
         local.incarnation = incarnation + 1;
         local.health.add(nearby ? 1 : 0);
-        local.tally.refutations++;
-        spreader.spread(local.delta());
+        local.counters.refutations++;
+        disseminator.spread(local.delta());
     }
 
     /** Refutes the accusations that arrived while this process was unhealthy. */
-    void onAble() {
+    void onHealthy() {
         if (accusedIncarnation >= local.incarnation) {
             refute(accusedIncarnation, true);
         }

@@ -15,7 +15,7 @@ import java.util.Map;
  */
 final class RetransmitQueue {
     /** A packet counts as full once this many changes have failed to fit. */
-    private static final int MISFITS = 8;
+    private static final int MAX_MISFITS = 8;
 
     private final int capacity;
     /** Never iterated; the queues define the order. */
@@ -48,13 +48,13 @@ final class RetransmitQueue {
     List<byte[]> take(int maxBytes, int maxCount, int limit) {
         List<byte[]> taken = new ArrayList<>();
         List<Entry> sent = new ArrayList<>();
-        int room = maxBytes;
+        int freeBytes = maxBytes;
         int misfits = 0;
         for (Deque<Entry> queue : bySends) {
-            for (int left = queue.size(); left > 0 && taken.size() < maxCount && misfits < MISFITS; left--) {
+            for (int left = queue.size(); left > 0 && taken.size() < maxCount && misfits < MAX_MISFITS; left--) {
                 Entry entry = queue.removeFirst();
-                if (entry.live && entry.encoded.length <= room) {
-                    room -= entry.encoded.length;
+                if (entry.live && entry.encoded.length <= freeBytes) {
+                    freeBytes -= entry.encoded.length;
                     taken.add(entry.encoded);
                     sent.add(entry);
                 } else if (entry.live) {

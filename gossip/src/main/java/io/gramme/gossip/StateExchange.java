@@ -13,7 +13,7 @@ import java.util.Map;
  * push-pull also happens within 5 s.
  */
 final class StateExchange {
-    private static final int SEEDS_AT_ONCE = 3;
+    private static final int PARALLEL_SEEDS = 3;
     /** The deadline of the first push-pull, which catches up on gossip missed while many members start together. */
     private static final int SETTLING_MILLIS = 5_000;
 
@@ -43,7 +43,7 @@ final class StateExchange {
             }
         }
         int settling = Math.min(SETTLING_MILLIS, local.config.pushPullMillis());
-        pushPullMillis = now + 1 + local.chance.nextInt(settling);
+        pushPullMillis = now + 1 + local.random.nextInt(settling);
         reconnectMillis = now;
     }
 
@@ -66,7 +66,7 @@ final class StateExchange {
             reconnect();
             int interval = reconnectIntervalMillis();
             // Jitter of 10% in each direction keeps the members' cycles from synchronizing.
-            reconnectMillis = now + interval - interval / 10 + local.chance.nextInt(interval / 5 + 1);
+            reconnectMillis = now + interval - interval / 10 + local.random.nextInt(interval / 5 + 1);
         } else if (members.isAlone() || missesAnotherRegion()) {
             reconnectMillis = Math.min(reconnectMillis, now + reconnectIntervalMillis());
         }
@@ -76,8 +76,8 @@ final class StateExchange {
         if (members.isAlone()) {
             return local.config.seedRetryMillis();
         }
-        int usual = local.config.reconnectMillis();
-        return missesAnotherRegion() ? Math.min(usual, REGION_RETRY_MILLIS) : usual;
+        int configured = local.config.reconnectMillis();
+        return missesAnotherRegion() ? Math.min(configured, REGION_RETRY_MILLIS) : configured;
     }
 
     private boolean missesAnotherRegion() {
@@ -93,7 +93,7 @@ final class StateExchange {
     }
 
     private void reconnect() {
-        members.pick(1, this::isWorthARetry).forEach(member -> messages.exchange(member.meta.peer()));
+        members.pick(1, this::shouldRetry).forEach(member -> messages.exchange(member.meta.peer()));
         remembered.keySet().removeIf(node -> members.get(node) != null || members.isBanned(node));
         tryRandom(new ArrayList<>(remembered.values()), 1);
         List<Address> absent = new ArrayList<>(seeds);
@@ -103,17 +103,17 @@ final class StateExchange {
                 absent.remove(member.meta.peer());
             }
         }
-        tryRandom(absent, members.isAlone() ? SEEDS_AT_ONCE : 1);
+        tryRandom(absent, members.isAlone() ? PARALLEL_SEEDS : 1);
     }
 
-    private boolean isWorthARetry(Member member) {
+    private boolean shouldRetry(Member member) {
         return member.state == MemberState.DEAD
                 || (member.state == MemberState.LEFT && members.isRingMember(member.node()));
     }
 
     private void tryRandom(List<Address> candidates, int count) {
         for (int left = Math.min(count, candidates.size()); left > 0; left--) {
-            messages.exchange(candidates.remove(local.chance.nextInt(candidates.size())));
+            messages.exchange(candidates.remove(local.random.nextInt(candidates.size())));
         }
     }
 }

@@ -64,17 +64,17 @@ final class StateMessages {
         switch (envelope.check(Envelope.Form.STATE, bytes)) {
             case OPENED -> state = StateCodec.decode(bytes);
             case OTHER_CLUSTER -> {
-                local.tally.otherCluster++;
+                local.counters.otherCluster++;
                 return null;
             }
             case UNSIGNED -> {
-                local.tally.unsigned++;
+                local.counters.unsigned++;
                 return null;
             }
             case MALFORMED -> {}
         }
         if (state == null) {
-            local.tally.malformed++;
+            local.counters.malformed++;
         }
         return state;
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * independent confirmation.
  */
 final class Suspicion {
-    private final int wanted;
+    private final int expected;
     private final long minMillis;
     private final long maxMillis;
     /** The counted accusers, starting with the first; at most 1 + wanted. */
@@ -16,10 +16,10 @@ final class Suspicion {
 
     private long startMillis;
     /** Whether the final probe before the deadline has been scheduled. */
-    private boolean heard;
+    private boolean finalProbeScheduled;
 
     Suspicion(GossipConfig config, int n, NodeId accuser, long now) {
-        wanted = ClusterMath.confirmationsWanted(config, n);
+        expected = ClusterMath.expectedConfirmations(config, n);
         minMillis = ClusterMath.minSuspicionMillis(config, n);
         maxMillis = minMillis * config.suspicionMaxMult();
         startMillis = now;
@@ -28,7 +28,7 @@ final class Suspicion {
 
     /** Counts a confirmation. Returns true if it is new and should be disseminated. */
     boolean confirm(NodeId accuser) {
-        if (accusers.size() > wanted || accusers.contains(accuser)) {
+        if (accusers.size() > expected || accusers.contains(accuser)) {
             return false;
         }
         accusers.add(accuser);
@@ -36,22 +36,22 @@ final class Suspicion {
     }
 
     long deadlineMillis() {
-        return startMillis + ClusterMath.suspicionMillis(accusers.size() - 1, wanted, minMillis, maxMillis);
+        return startMillis + ClusterMath.suspicionMillis(accusers.size() - 1, expected, minMillis, maxMillis);
     }
 
     /** The time to probe the suspect once more, in case only this process missed its refutation. */
-    long hearingMillis(long leadMillis) {
-        return heard ? Long.MAX_VALUE : deadlineMillis() - leadMillis;
+    long finalProbeMillis(long leadMillis) {
+        return finalProbeScheduled ? Long.MAX_VALUE : deadlineMillis() - leadMillis;
     }
 
-    void hearing() {
-        heard = true;
+    void onFinalProbe() {
+        finalProbeScheduled = true;
     }
 
     /** Restarts the timer, because the suspect acknowledged a probe from this process. */
-    void answered(long now) {
+    void onAck(long now) {
         startMillis = now;
-        heard = false;
+        finalProbeScheduled = false;
     }
 
     /** Extends the timer by the length of a local pause, during which no refutation could arrive. */

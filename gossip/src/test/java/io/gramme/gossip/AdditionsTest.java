@@ -6,31 +6,31 @@ import io.gramme.common.bytes.ByteSink;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What this project adds to the papers: identities, stalls, health, keys, memory of the dead. */
+/** This project's additions to the papers: identities, stalls, health, keys and the retention of dead members. */
 class AdditionsTest {
     @Test
-    void aQuietClusterIsNoStall() {
+    void aQuietClusterIsNotTreatedAsAStall() {
         Solo solo = new Solo().withMembers(4);
-        solo.runAnswered(60_000);
-        solo.hear(1, Solo.alive(2, 1));
-        solo.runAnswered(10_000);
+        solo.runWithAcks(60_000);
+        solo.receiveDeltas(1, Solo.alive(2, 1));
+        solo.runWithAcks(10_000);
         assertThat(solo.gossip.counters().stalls()).isZero();
     }
 
     @Test
-    void aStalledProcessBlamesNobodyForTheTimeItSlept() {
+    void aStalledProcessSuspectsNoMemberBecauseOfItsStall() {
         Solo solo = new Solo().withMembers(4);
-        solo.hear(1, Solo.suspect(2, 0, 3));
-        solo.runAnswered(2_000);
+        solo.receiveDeltas(1, Solo.suspect(2, 0, 3));
+        solo.runWithAcks(2_000);
         solo.now += 60_000;
-        solo.runAnswered(100);
+        solo.runWithAcks(100);
         assertThat(solo.gossip.counters().stalls()).isEqualTo(1);
         assertThat(solo.state(2)).isEqualTo(MemberState.SUSPECT);
         assertThat(List.of(solo.state(1), solo.state(3), solo.state(4))).containsOnly(MemberState.ALIVE);
     }
 
     @Test
-    void anUnhealthyProcessAnswersNoProbeAndRefutesOnlyWhenItIsWellAgain() {
+    void anUnhealthyProcessAcksNoProbeAndRefutesOnlyAfterItRecovers() {
         Solo solo = new Solo().withMembers(3);
         solo.did(solo.gossip.onHealth(solo.now, false));
         solo.forget();
@@ -43,23 +43,23 @@ class AdditionsTest {
     }
 
     @Test
-    void anOldDeadMessageDoesNotTouchTheNextRun() {
+    void anOldDeadMessageDoesNotAffectTheNextRun() {
         Solo solo = new Solo().withMembers(3);
         ProcessId next = new ProcessId(Solo.process(2).node(), 2, 5);
-        solo.hear(1, Solo.alive(2, 100), Delta.alive(next, 0, new Delta.Profile(Solo.meta(2), Solo.marks())));
-        solo.hear(1, Solo.dead(2, 100, 3), Solo.alive(2, 101));
+        solo.receiveDeltas(1, Solo.alive(2, 100), Delta.alive(next, 0, new Delta.Profile(Solo.meta(2), Solo.marks())));
+        solo.receiveDeltas(1, Solo.dead(2, 100, 3), Solo.alive(2, 101));
         assertThat(solo.state(2)).isEqualTo(MemberState.ALIVE);
         assertThat(solo.gossip.member(next.node()).orElseThrow().process()).isEqualTo(next);
     }
 
     @Test
-    void anotherProcessAtTheAddressProvesTheOldOneGoneOnceOnly() {
+    void anAckFromAnotherProcessMarksTheOldOneDeadOnlyOnce() {
         Solo solo = new Solo().withMembers(1);
         solo.run(1_001);
         Message.Ping ping = solo.messages(Message.Ping.class).get(0);
         solo.receive(5, new Message.Ack(ping.sequence()));
         assertThat(solo.state(1)).isEqualTo(MemberState.DEAD);
-        solo.hear(1, Solo.alive(1, 1));
+        solo.receiveDeltas(1, Solo.alive(1, 1));
         solo.forget();
         solo.run(1_001);
         solo.receive(5, new Message.Ack(solo.messages(Message.Ping.class).get(0).sequence()));
@@ -102,19 +102,19 @@ class AdditionsTest {
     }
 
     @Test
-    void ringMembersAreNeverForgottenOthersAfterTheirTime() {
+    void forgetsOnlyNonRingMembersAfterTheRetentionPeriod() {
         long hour = 3_600_000;
         assertThat(GossipConfig.lan().forgetMillis()).isEqualTo(72 * hour);
         Solo solo = new Solo(forgettingAfter(2 * hour)).withMembers(3);
         solo.did(solo.gossip.onRingMembers(solo.now, List.of(Solo.process(1).node())));
-        solo.hear(9, Solo.dead(1, 0, 9), Solo.dead(2, 0, 9));
-        solo.runAnswered(2 * hour - 60_000);
+        solo.receiveDeltas(9, Solo.dead(1, 0, 9), Solo.dead(2, 0, 9));
+        solo.runWithAcks(2 * hour - 60_000);
         assertThat(solo.state(2)).isEqualTo(MemberState.DEAD);
-        solo.runAnswered(3 * 60_000);
+        solo.runWithAcks(3 * 60_000);
         assertThat(solo.state(2)).isNull();
         assertThat(solo.state(1)).isEqualTo(MemberState.DEAD);
         solo.forget();
-        solo.runAnswered(hour);
+        solo.runWithAcks(hour);
         assertThat(solo.effects)
                 .filteredOn(effect -> effect instanceof Effect.ExchangeState exchange
                         && exchange.to().equals(Solo.address(1)))
@@ -127,24 +127,24 @@ class AdditionsTest {
     }
 
     @Test
-    void bannedNodesAreForgottenAndNotHeard() {
+    void bannedNodesAreForgottenAndIgnored() {
         Solo solo = new Solo().withMembers(2);
         solo.did(solo.gossip.onBanned(solo.now, List.of(Solo.process(1).node())));
         assertThat(solo.state(1)).isNull();
-        solo.hear(2, Solo.alive(1, 9));
-        solo.hear(1, Solo.alive(3, 0));
+        solo.receiveDeltas(2, Solo.alive(1, 9));
+        solo.receiveDeltas(1, Solo.alive(3, 0));
         assertThat(solo.state(1)).isNull();
         assertThat(solo.state(3)).isNull();
     }
 
     @Test
-    void theGreatestMarksOfADeadRunAreKeptAndTold() {
+    void theHighestMarksOfADeadRunAreKeptAndSent() {
         Solo solo = new Solo();
         ProcessId old = new ProcessId(Solo.process(1).node(), 9, 4);
-        solo.hear(2, Delta.alive(old, 0, new Delta.Profile(Solo.meta(1), new Marks(3, 70, 900))));
+        solo.receiveDeltas(2, Delta.alive(old, 0, new Delta.Profile(Solo.meta(1), new Marks(3, 70, 900))));
         solo.forget();
         // The node comes back with an older disk.
-        solo.hear(1, Solo.alive(1, 0));
+        solo.receiveDeltas(1, Solo.alive(1, 0));
         assertThat(solo.sent).anySatisfy(one -> {
             assertThat(one.to()).isEqualTo(Solo.address(1));
             assertThat(one.packet().deltas()).anyMatch(delta -> delta.process().equals(old));
@@ -153,11 +153,11 @@ class AdditionsTest {
     }
 
     @Test
-    void aProcessToldOfAGreaterBootCounterReportsARestoredDisk() {
+    void aProcessThatLearnsOfAHigherBootCounterReportsARestoredDisk() {
         Solo solo = new Solo().withMembers(1);
         solo.forget();
         ProcessId later = new ProcessId(Solo.process(0).node(), 4, 5);
-        solo.hear(1, Delta.alive(later, 0, new Delta.Profile(Solo.meta(0), Solo.marks())));
+        solo.receiveDeltas(1, Delta.alive(later, 0, new Delta.Profile(Solo.meta(0), Solo.marks())));
         assertThat(solo.effects.get(0))
                 .isEqualTo(new Effect.RestoredDiskDetected(
                         new HighestMarks(later.node(), 4, Solo.marks()),
@@ -168,35 +168,36 @@ class AdditionsTest {
     }
 
     @Test
-    void aSecondAccusationOfAHigherIncarnationHasItsOwnTime() {
+    void anAccusationOfAHigherIncarnationRestartsTheTimeout() {
         Solo solo = new Solo().withMembers(2);
-        solo.hear(1, Solo.suspect(2, 0, 1));
-        solo.runAnswered(3_900, 2);
-        solo.hear(1, Solo.suspect(2, 5, 1));
-        solo.runAnswered(3_900, 2);
+        solo.receiveDeltas(1, Solo.suspect(2, 0, 1));
+        solo.runWithAcks(3_900, 2);
+        solo.receiveDeltas(1, Solo.suspect(2, 5, 1));
+        solo.runWithAcks(3_900, 2);
         assertThat(solo.state(2)).isEqualTo(MemberState.SUSPECT);
-        solo.runAnswered(200, 2);
+        solo.runWithAcks(200, 2);
         assertThat(solo.state(2)).isEqualTo(MemberState.DEAD);
     }
 
     @Test
-    void aSuspectIsProbedOnceMoreBeforeItsTimeIsUp() {
+    void aSuspectIsProbedOnceMoreBeforeItsTimeout() {
         for (int suspect = 1; suspect <= 5; suspect++) {
             int number = suspect;
             Solo solo = new Solo().withMembers(30);
-            solo.runAnswered(40_000);
-            solo.hear(29, Solo.suspect(number, 0, 28), Solo.suspect(number, 0, 27), Solo.suspect(number, 0, 26));
+            solo.runWithAcks(40_000);
+            solo.receiveDeltas(
+                    29, Solo.suspect(number, 0, 28), Solo.suspect(number, 0, 27), Solo.suspect(number, 0, 26));
             long deadline = solo.now + ClusterMath.minSuspicionMillis(GossipConfig.lan(), 31);
-            solo.runAnswered(deadline - 2_001 - solo.now, number);
+            solo.runWithAcks(deadline - 2_001 - solo.now, number);
             solo.forget();
-            solo.runAnswered(2_000, number);
+            solo.runWithAcks(2_000, number);
             assertThat(solo.messages(Message.Ping.class))
                     .anyMatch(ping -> ping.target().equals(Solo.process(number).node()));
         }
     }
 
     @Test
-    void aProbeOutOfTurnCostsNoTurn() {
+    void anUrgentProbeSkipsNoRegularProbe() {
         ProbeOrder order = new ProbeOrder(bound -> 0);
         java.util.stream.IntStream.rangeClosed(1, 6)
                 .forEach(number -> order.add(Solo.process(number).node()));
@@ -211,19 +212,19 @@ class AdditionsTest {
     }
 
     @Test
-    void aSuspectThatAnswersIsNotDeclaredDeadHoweverLongItsRefutationIsMissing() {
+    void aSuspectThatAcksIsNotDeclaredDeadEvenWithoutARefutation() {
         Solo solo = new Solo().withMembers(2);
-        solo.hear(1, Solo.suspect(2, 0, 1));
-        solo.runAnswered(60_000);
+        solo.receiveDeltas(1, Solo.suspect(2, 0, 1));
+        solo.runWithAcks(60_000);
         assertThat(solo.state(2)).isEqualTo(MemberState.SUSPECT);
-        solo.runAnswered(10_000, 2);
+        solo.runWithAcks(10_000, 2);
         assertThat(solo.state(2)).isEqualTo(MemberState.DEAD);
     }
 
     @Test
-    void leavingIsNoFailure() {
+    void leavingIsNotAFailure() {
         Solo solo = new Solo().withMembers(2);
-        solo.hear(
+        solo.receiveDeltas(
                 1,
                 Delta.accusation(
                         Solo.process(1), 0, MemberState.LEFT, Solo.process(1).node()));

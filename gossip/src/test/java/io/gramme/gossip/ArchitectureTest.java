@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 
-/** What the membership machine may know of the world: nothing. */
+/** The membership state machine has no access to its environment. */
 class ArchitectureTest {
     private final JavaClasses production = new ClassFileImporter()
             .importUrl(Gossip.class.getProtectionDomain().getCodeSource().getLocation());
@@ -31,7 +31,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void knowsNoThreadsSocketsOrClocks() {
+    void usesNoThreadsSocketsOrClocks() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()

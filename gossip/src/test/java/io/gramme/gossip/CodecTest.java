@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The wire format: frozen bytes, round trips, nothing but valid messages accepted. */
+/** The wire format: frozen bytes, round trips and the rejection of invalid messages. */
 class CodecTest {
     private static final int ROUNDS = Integer.getInteger("gramme.gossip.rounds", 20_000);
 
@@ -87,7 +87,7 @@ class CodecTest {
     }
 
     @Test
-    void everyPacketComesBackAsItWasSent() {
+    void roundTripsEveryPacket() {
         Random random = new Random(1);
         for (int round = 0; round < ROUNDS; round++) {
             Packet packet = packet(random);
@@ -97,9 +97,9 @@ class CodecTest {
         }
     }
 
-    /** Whatever decodes is exactly what its encoding says: no two byte strings for one packet. */
+    /** The encoding is canonical: no two byte strings decode to the same packet. */
     @Test
-    void damagedPacketsAreRefusedOrReadAsWhatTheySay() {
+    void damagedPacketsAreRejectedOrDecodedExactly() {
         Random random = new Random(2);
         for (int round = 0; round < ROUNDS; round++) {
             byte[] bytes = sealed(packet(random));
@@ -118,7 +118,7 @@ class CodecTest {
     }
 
     @Test
-    void damagedStatesAreRefusedOrReadAsWhatTheySay() {
+    void damagedStatesAreRejectedOrDecodedExactly() {
         Random random = new Random(3);
         for (int round = 0; round < ROUNDS / 4; round++) {
             List<FullState.Entry> entries = new ArrayList<>();
@@ -163,7 +163,7 @@ class CodecTest {
     }
 
     @Test
-    void aSignedStateIsNoSignedPacket() {
+    void aSignedStateIsNotAcceptedAsAPacket() {
         byte[] state = sealed(new FullState(Solo.process(1), List.of(), List.of(), List.of()));
         assertThat(envelope.check(Envelope.Form.DATAGRAM, state)).isEqualTo(Envelope.Opening.MALFORMED);
         state[0] = 'g';
@@ -187,14 +187,14 @@ class CodecTest {
         Solo solo = new Solo();
         ProcessId process = new ProcessId(new NodeId(-1, -1), Long.MAX_VALUE, -1);
         solo.did(solo.gossip.onMarks(0, new Marks(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)));
-        solo.hear(1, Solo.alive(1, 0));
+        solo.receiveDeltas(1, Solo.alive(1, 0));
         solo.forget();
         Delta delta = Delta.alive(process, Long.MAX_VALUE, new Delta.Profile(huge, marks));
         byte[] alone = solo.bytes(process, new Message.News(), delta);
         assertThat(alone.length).isLessThanOrEqualTo(Bounds.DATAGRAM_BYTES);
         solo.did(solo.gossip.onDatagram(0, Solo.address(1), alone));
         for (int number = 2; number < 60; number++) {
-            solo.hear(1, Solo.alive(number, 0));
+            solo.receiveDeltas(1, Solo.alive(number, 0));
         }
         solo.run(5_000);
         assertThat(solo.spreadAny(process)).as("it is passed on").isPositive();

@@ -8,44 +8,44 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A few machines named a, b, c on a network without chance: every packet takes 1 ms, every exchange 2 ms. Says in plain
- * text what each one does.
+ * A few state machines named a, b, c on a deterministic network: every packet takes 1 ms, and every exchange 2 ms.
+ * Records their actions as plain text.
  */
 final class Conversation {
     private final SimNetwork network = new SimNetwork(1, GossipConfig.lan());
-    private final List<String> said = new ArrayList<>();
+    private final List<String> transcript = new ArrayList<>();
     private final Set<String> cut = new HashSet<>();
     private boolean silent;
 
     Conversation() {
         network.steadyDelays = true;
         network.link = (from, to) -> !cut.contains(name(from) + name(to));
-        network.listener = this::say;
+        network.listener = this::recordEffect;
     }
 
-    List<String> command(String[] words) {
-        said.clear();
-        SimNode node = words.length > 1 && words[1].length() == 1 ? node(words[1]) : null;
-        switch (words[0]) {
+    List<String> command(String[] args) {
+        transcript.clear();
+        SimNode node = args.length > 1 && args[1].length() == 1 ? node(args[1]) : null;
+        switch (args[0]) {
             case "start" ->
-                node.start(Arrays.stream(words)
+                node.start(Arrays.stream(args)
                         .skip(2)
                         .map(name -> node(name).address)
                         .toList());
-            case "run" -> network.run(Long.parseLong(words[1]));
-            case "quietly" -> quietly(Long.parseLong(words[1]));
+            case "run" -> network.run(Long.parseLong(args[1]));
+            case "quietly" -> quietly(Long.parseLong(args[1]));
             case "kill" -> node.kill();
-            case "stall" -> node.stall(Long.parseLong(words[2]));
-            case "cut" -> cut.add(words[1] + words[2]);
-            case "mend" -> cut.remove(words[1] + words[2]);
-            case "unhealthy" -> node.carryOut(node.gossip.onHealth(network.now(), false), null);
-            case "healthy" -> node.carryOut(node.gossip.onHealth(network.now(), true), null);
-            case "leave" -> node.carryOut(node.gossip.onLeave(network.now()), null);
-            case "copy" -> copy(node, words[2]);
+            case "stall" -> node.stall(Long.parseLong(args[2]));
+            case "cut" -> cut.add(args[1] + args[2]);
+            case "mend" -> cut.remove(args[1] + args[2]);
+            case "unhealthy" -> node.applyEffects(node.gossip.onHealth(network.now(), false), null);
+            case "healthy" -> node.applyEffects(node.gossip.onHealth(network.now(), true), null);
+            case "leave" -> node.applyEffects(node.gossip.onLeave(network.now()), null);
+            case "copy" -> copy(node, args[2]);
             case "members" -> members(node);
-            default -> throw new IllegalArgumentException(String.join(" ", words));
+            default -> throw new IllegalArgumentException(String.join(" ", args));
         }
-        return said;
+        return transcript;
     }
 
     private void quietly(long millis) {
@@ -70,7 +70,7 @@ final class Conversation {
 
     private void members(SimNode node) {
         for (MemberView view : node.gossip.members()) {
-            said.add("  " + view.meta().name() + " " + view.state().name().toLowerCase(Locale.ROOT) + "@"
+            transcript.add("  " + view.meta().name() + " " + view.state().name().toLowerCase(Locale.ROOT) + "@"
                     + view.incarnation() + " boot " + view.process().bootCounter());
         }
     }
@@ -103,7 +103,7 @@ final class Conversation {
                 .orElse("?");
     }
 
-    private void say(SimNode at, Effect effect) {
+    private void recordEffect(SimNode at, Effect effect) {
         if (silent) {
             return;
         }
@@ -122,11 +122,11 @@ final class Conversation {
                 "is refused by " + name(((Effect.Refused) effect).by()) + ": " + ((Effect.Refused) effect).verdict();
             case IDENTITY_CONFLICT ->
                 "alarm: two processes are "
-                        + name(((Effect.IdentityConflict) effect).known().node()) + ", the newcomer is "
+                        + name(((Effect.IdentityConflict) effect).known().node()) + ", the new node is "
                         + ((Effect.IdentityConflict) effect).verdict();
             case OTHER_CLUSTER_MET -> "alarm: another cluster";
         };
-        said.add(String.format(Locale.ROOT, "%7d %s %s", network.now(), name(at), text));
+        transcript.add(String.format(Locale.ROOT, "%7d %s %s", network.now(), name(at), text));
     }
 
     private String changed(Effect.MemberChanged change) {
@@ -165,7 +165,7 @@ final class Conversation {
             case NACK -> "nack";
             case INDIRECT_PING -> "ask to ping " + name(((Message.IndirectPing) message).target());
             case INDIRECT_ACK ->
-                "ack of " + name(((Message.IndirectAck) message).answered().node());
+                "ack of " + name(((Message.IndirectAck) message).responder().node());
             case REFUSAL -> "refusal " + ((Message.Refusal) message).verdict();
         };
     }

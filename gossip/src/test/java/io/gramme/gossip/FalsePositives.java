@@ -3,7 +3,7 @@ package io.gramme.gossip;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Counts members that somebody declared dead although they ran well; the slow ones do not count. */
+/** Counts healthy members that another member declared dead. Slow members are not counted. */
 final class FalsePositives implements SimNetwork.Observer {
     final Set<SimNode> faulty = new HashSet<>();
     boolean slowSeenDead;

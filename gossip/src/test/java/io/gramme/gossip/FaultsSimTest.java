@@ -7,8 +7,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Faults that a membership protocol must survive, on virtual time. {@code -Dgramme.gossip.large=true} plays them among 500
- * members too, which takes minutes; {@code -Dgramme.gossip.seeds=n} multiplies the runs.
+ * Faults that a membership protocol must survive, on virtual time. {@code -Dgramme.gossip.large=true} also runs them
+ * with 500 members, which takes minutes; {@code -Dgramme.gossip.seeds=n} multiplies the runs.
  */
 class FaultsSimTest {
     private static final int SEEDS = Integer.getInteger("gramme.gossip.seeds", 1);
@@ -22,7 +22,7 @@ class FaultsSimTest {
     }
 
     @Test
-    void oneSlowMemberMakesNobodyElseDead() {
+    void oneSlowMemberCausesNoFalseDeaths() {
         for (int size : new int[] {3, 50}) {
             int runs = 6 * SEEDS;
             int suspicions = 0;
@@ -46,7 +46,7 @@ class FaultsSimTest {
     }
 
     @Test
-    void everybodyIsVisibleAfterAMassRestart() {
+    void allMembersAreVisibleAfterAMassRestart() {
         for (int size : new int[] {3, 50}) {
             long worst = 0;
             for (int seed = 1; seed <= 3 * SEEDS; seed++) {
@@ -56,7 +56,7 @@ class FaultsSimTest {
                     "all restart at once (memberlist#311)",
                     size,
                     3 * SEEDS,
-                    "everybody sees every new run after at most " + Figures.seconds(worst));
+                    "every node sees every new run after at most " + Figures.seconds(worst));
         }
     }
 
@@ -80,12 +80,12 @@ class FaultsSimTest {
                 "30 minutes of partition into halves",
                 size,
                 1,
-                "everybody sees everybody " + Figures.seconds(healed) + " after the heal");
+                "all nodes see each other " + Figures.seconds(healed) + " after the heal");
         assertThat(healed).isLessThanOrEqualTo(60_000);
     }
 
     @Test
-    void aFifthOfThePacketsLostKillsNobody() {
+    void twentyPercentPacketLossCausesNoFalseDeaths() {
         for (int size : SIZES) {
             packetsLost(size, false);
         }
@@ -114,7 +114,7 @@ class FaultsSimTest {
     }
 
     @Test
-    void aLinkThatCarriesOneWayOnlyKillsNobody() {
+    void aOneWayLinkCausesNoFalseDeaths() {
         for (int size : SIZES) {
             SimCluster cluster = new SimCluster(13, size).started();
             FalsePositives counted = new FalsePositives();
@@ -131,7 +131,7 @@ class FaultsSimTest {
     }
 
     @Test
-    void aMemberThatHearsNothingTakesNobodyWithIt() {
+    void aMemberThatReceivesNothingCausesNoFalseDeaths() {
         SimCluster cluster = new SimCluster(37, 50).started();
         SimNode deaf = cluster.nodes.get(7);
         FalsePositives counted = new FalsePositives();
@@ -173,20 +173,20 @@ class FaultsSimTest {
     }
 
     @Test
-    void aStuckProcessIsSeenAsDeadAndComesBackWhenItTurns() {
+    void aStuckProcessIsSeenAsDeadAndReturnsWhenItRecovers() {
         SimCluster cluster = new SimCluster(19, 3).started();
         SimNode stuck = cluster.nodes.get(2);
-        stuck.carryOut(stuck.gossip.onHealth(cluster.network.now(), false), null);
-        stuck.tcpAnswers = false;
+        stuck.applyEffects(stuck.gossip.onHealth(cluster.network.now(), false), null);
+        stuck.acksTcp = false;
         cluster.runUntil(15_000, () -> cluster.allSee(stuck, MemberState.DEAD));
-        stuck.tcpAnswers = true;
-        stuck.carryOut(stuck.gossip.onHealth(cluster.network.now(), true), null);
+        stuck.acksTcp = true;
+        stuck.applyEffects(stuck.gossip.onHealth(cluster.network.now(), true), null);
         long back = cluster.runUntil(40_000, cluster::allSeeAll);
         FIGURES.row("a process whose loops are stuck", 3, 1, "seen dead; alive " + Figures.seconds(back) + " after");
     }
 
     @Test
-    void aCopiedDiskIsRefusedWhileItsOriginalAnswers() {
+    void aCopiedDiskIsRefusedWhileItsOriginalResponds() {
         SimCluster cluster = new SimCluster(23, 5).started();
         SimNode original = cluster.nodes.get(4);
         SimNode copy = copyOf(original, cluster);
@@ -208,7 +208,7 @@ class FaultsSimTest {
 
     /** The disk of a running process: the copy starts with a higher boot counter than the original has. */
     @Test
-    void aCopyOfARunningDiskIsRefusedWhileItsOriginalAnswers() {
+    void aCopyOfARunningDiskIsRefusedWhileItsOriginalResponds() {
         SimCluster cluster = new SimCluster(31, 5).started();
         SimNode original = cluster.nodes.get(1);
         SimNode copy = copyOf(original, cluster);
@@ -227,9 +227,9 @@ class FaultsSimTest {
         FIGURES.row("copy of a running disk", 5, 1, "the copy is refused, the original stays a member");
     }
 
-    /** Whoever moves without a good-bye is taken for a copy until the old process is seen to be dead. */
+    /** A node that moves without leaving first is treated as a copy until its old process is seen as dead. */
     @Test
-    void aNodeThatMovedIsTakenInOnceItsOldProcessIsSeenAsDead() {
+    void aNodeThatMovedIsAcceptedOnceItsOldProcessIsSeenAsDead() {
         SimCluster cluster = new SimCluster(37, 5).started();
         SimNode old = cluster.nodes.get(4);
         old.kill();
@@ -251,7 +251,7 @@ class FaultsSimTest {
             cluster.network.run(raiseAfterMillis);
 
             node.bootCounter++;
-            node.carryOut(node.gossip.onIdentityRaised(cluster.network.now(), node.bootCounter, node.marks), null);
+            node.applyEffects(node.gossip.onIdentityRaised(cluster.network.now(), node.bootCounter, node.marks), null);
             cluster.network.run(8_000);
 
             assertThat(cluster.nodes.stream().flatMap(each -> each.identityEffects.stream()))
@@ -277,12 +277,12 @@ class FaultsSimTest {
         assertThat(refused.verdict()).isEqualTo(Effect.Verdict.RESTORED);
         copy.bootCounter++;
         copy.marks = new Marks(copy.marks.generation() + 1, 0, 0);
-        copy.carryOut(copy.gossip.onIdentityRaised(cluster.network.now(), copy.bootCounter, copy.marks), null);
+        copy.applyEffects(copy.gossip.onIdentityRaised(cluster.network.now(), copy.bootCounter, copy.marks), null);
         long back = cluster.runUntil(
                 20_000,
                 () -> cluster.running().stream()
                         .allMatch(node -> node == copy
-                                || node.gossip.lookedUp(copy.id).process.bootCounter() == copy.bootCounter));
+                                || node.gossip.findMember(copy.id).process.bootCounter() == copy.bootCounter));
         FIGURES.row(
                 "cloned identity, original dead",
                 5,
@@ -292,10 +292,10 @@ class FaultsSimTest {
     }
 
     @Test
-    void aDiskPutBackFromABackupIsToldOfItsGreaterSelf() {
+    void aNodeRestoredFromABackupLearnsOfItsHigherMarks() {
         SimCluster cluster = new SimCluster(31, 3).started();
         SimNode node = cluster.nodes.get(2);
-        node.carryOut(node.gossip.onMarks(cluster.network.now(), new Marks(1, 20, 5_000)), null);
+        node.applyEffects(node.gossip.onMarks(cluster.network.now(), new Marks(1, 20, 5_000)), null);
         cluster.network.run(40_000);
         node.kill();
         node.marks = new Marks(1, 10, 100);
@@ -305,7 +305,8 @@ class FaultsSimTest {
                 .anySatisfy(effect -> assertThat(effect)
                         .isInstanceOfSatisfying(
                                 Effect.RestoredDiskDetected.class,
-                                outdated -> assertThat(outdated.told().marks().logSequence())
+                                outdated -> assertThat(
+                                                outdated.reported().marks().logSequence())
                                         .isEqualTo(5_000)));
         FIGURES.row("a disk put back from a backup", 3, 1, "told of its greater log sequence at the first exchange");
     }

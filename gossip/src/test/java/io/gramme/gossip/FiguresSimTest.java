@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bars for detection and traffic, at 3, 50 and 500 members. The figures are printed as a table;
- * {@code -Dgramme.gossip.seeds=n} runs n seeds, {@code -Dgramme.gossip.figures=file} writes the table there.
+ * The targets for detection time and traffic, at 3, 50 and 500 members. The figures are printed as a table; {@code
+ * -Dgramme.gossip.seeds=n} runs n seeds, and {@code -Dgramme.gossip.figures=file} writes the table to a file.
  */
 @Tag("slow")
 class FiguresSimTest {
@@ -88,7 +88,7 @@ class FiguresSimTest {
         FAULTS.row(
                 "all restart at once (memberlist#311)",
                 500,
-                "everybody sees every new run after " + Figures.seconds(restarted));
+                "every node sees every new run after " + Figures.seconds(restarted));
     }
 
     private static void table(List<List<Row>> sizes) {

@@ -12,21 +12,21 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Conversations as text: each file in src/test/resources/golden holds commands ({@code > ...}) and all that they led to.
- * {@code -Dgramme.golden.rewrite=true} writes the files anew; a difference may be committed only once it is understood.
+ * Golden transcripts: each file in src/test/resources/golden holds commands ({@code > ...}) and their effects. {@code
+ * -Dgramme.golden.rewrite=true} regenerates the files; commit a difference only once it is understood.
  */
 class GoldenScriptTest {
     private static final boolean REWRITE = Boolean.getBoolean("gramme.golden.rewrite");
 
     @TestFactory
-    List<DynamicTest> conversationsGoAsWritten() throws IOException {
-        Path folder = Stream.of("src/test/resources/golden", "gossip/src/test/resources/golden")
+    List<DynamicTest> transcriptsMatchTheGoldenFiles() throws IOException {
+        Path dir = Stream.of("src/test/resources/golden", "gossip/src/test/resources/golden")
                 .map(Path::of)
                 .filter(Files::isDirectory)
                 .findFirst()
                 .orElseThrow();
         List<DynamicTest> tests = new ArrayList<>();
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(dir)) {
             for (Path file : files.sorted().toList()) {
                 tests.add(DynamicTest.dynamicTest(file.getFileName().toString(), () -> compare(file)));
             }
@@ -55,7 +55,7 @@ class GoldenScriptTest {
                 out.append('\n').append(line).append('\n');
                 conversation
                         .command(line.substring(2).trim().split(" +"))
-                        .forEach(said -> out.append(said).append('\n'));
+                        .forEach(entry -> out.append(entry).append('\n'));
             }
         }
         return out.toString();

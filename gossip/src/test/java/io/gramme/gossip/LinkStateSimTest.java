@@ -6,13 +6,13 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What members find out about the links between them, from the pings that they send anyway. */
+/** How members derive the state of their links from their regular pings. */
 class LinkStateSimTest {
     private static LinkState link(SimNode at, SimNode to) {
         return at.gossip.member(to.id()).map(MemberView::link).orElse(LinkState.GOOD);
     }
 
-    /** All that anybody holds of any link, looked at once a second. */
+    /** Returns every link state that any member reports, sampled once a second. */
     private static Set<LinkState> seen(SimCluster cluster, long millis) {
         Set<LinkState> seen = EnumSet.noneOf(LinkState.class);
         for (long end = cluster.network.now() + millis; cluster.network.now() < end; ) {
@@ -29,14 +29,16 @@ class LinkStateSimTest {
                 .count();
     }
 
-    /** How long it took until both ends of a way that carries nothing said so, and never anything else. */
-    private static long oneWay(int seed, int members) {
+    /**
+     * Returns the time until both ends detect a one-way cut, and checks that neither reports another fault meanwhile.
+     */
+    private static long oneWayDetectionMillis(int seed, int members) {
         SimCluster cluster = new SimCluster(seed, members).started();
         cluster.network.run(5_000 + 100 * seed);
         SimNode mute = cluster.nodes.get(0);
         SimNode other = cluster.nodes.get(1);
         cluster.network.link = (from, to) -> !(from == mute && to == other);
-        long told = cluster.runUntil(60_000, () -> {
+        long detectionMillis = cluster.runUntil(60_000, () -> {
             assertThat(link(other, mute)).isIn(LinkState.GOOD, LinkState.UNHEARD);
             assertThat(link(mute, other)).isIn(LinkState.GOOD, LinkState.DEAF);
             return link(other, mute) == LinkState.UNHEARD && link(mute, other) == LinkState.DEAF;
@@ -46,13 +48,13 @@ class LinkStateSimTest {
         cluster.network.link = (from, to) -> true;
         cluster.network.run(5_000);
         assertThat(seen(cluster, 20_000)).containsExactly(LinkState.GOOD);
-        return told;
+        return detectionMillis;
     }
 
     @Test
-    void ofAWayThatCarriesNothingBothEndsKnowWithinSecondsWhoDoesNotHearWhom() {
+    void bothEndsDetectTheDirectionOfAOneWayCutWithinSeconds() {
         for (int seed = 1; seed <= 20; seed++) {
-            assertThat(oneWay(seed, 3)).as("seed %d", seed).isLessThanOrEqualTo(7_000);
+            assertThat(oneWayDetectionMillis(seed, 3)).as("seed %d", seed).isLessThanOrEqualTo(7_000);
         }
     }
 
@@ -68,28 +70,28 @@ class LinkStateSimTest {
     }
 
     @Test
-    void aMinorityKnowsWithinSecondsWhoIsSilent() {
+    void aMinorityDetectsSilentMembersWithinSeconds() {
         for (int seed = 1; seed <= 20; seed++) {
             SimCluster cluster = new SimCluster(seed, 5).started();
             cluster.network.run(5_000 + 100 * seed);
             cluster.network.link = (from, to) -> from.number < 2 == to.number < 2;
             SimNode first = cluster.nodes.get(0);
-            long told = cluster.runUntil(60_000, () -> silent(first) == 3);
-            assertThat(told).as("seed %d", seed).isLessThanOrEqualTo(4_000);
+            long detectionMillis = cluster.runUntil(60_000, () -> silent(first) == 3);
+            assertThat(detectionMillis).as("seed %d", seed).isLessThanOrEqualTo(4_000);
             cluster.network.link = (from, to) -> true;
             cluster.runUntil(60_000, () -> silent(first) == 0);
         }
     }
 
     @Test
-    void aShortPauseIsNoSilence() {
+    void aShortPauseDoesNotMarkAMemberSilent() {
         SimCluster cluster = new SimCluster(7, 3).started();
         for (int i = 0; i < 100; i++) {
             cluster.nodes.get(i % 3).stall(300);
             for (int step = 0; step < 20; step++) {
                 cluster.network.run(67);
                 assertThat(cluster.nodes).allMatch(node -> silent(node) == 0);
-                assertThat(cluster.nodes).noneMatch(node -> node.gossip.hearsNobody(cluster.network.now()));
+                assertThat(cluster.nodes).noneMatch(node -> node.gossip.isIsolated(cluster.network.now()));
             }
         }
     }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The order of the records: whatever order changes are heard in, and however often, the greatest one is believed. */
+/** The greatest record wins, in whatever order and however often changes are received. */
 class MemberStatesPropertyTest {
     private record Rank(long boot, long incarnation, MemberState state) {}
 
     @Test
-    void theGreatestRecordIsBelievedInEveryOrderOfHearing() {
+    void theGreatestRecordWinsInEveryDeliveryOrder() {
         Comparator<Rank> order = Comparator.comparingLong(Rank::boot)
                 .thenComparingLong(Rank::incarnation)
                 .thenComparing(Rank::state);
@@ -24,7 +24,7 @@ class MemberStatesPropertyTest {
             for (int count = 1 + random.nextInt(6); count > 0; count--) {
                 deltas.add(delta(1 + random.nextInt(2), random.nextInt(3), MemberState.values()[random.nextInt(4)]));
             }
-            // Each run is known to start with; what else is heard of a run has meaning then.
+            // Introduce each run first, because other changes apply only to a known run.
             deltas.add(delta(1, 0, MemberState.ALIVE));
             Rank greatest = deltas.stream()
                     .filter(delta -> delta.process().bootCounter() == 1
@@ -37,7 +37,7 @@ class MemberStatesPropertyTest {
             Solo solo = new Solo();
             for (int round = 0; round < 3; round++) {
                 Collections.shuffle(deltas, random);
-                solo.hear(9, deltas.toArray(new Delta[0]));
+                solo.receiveDeltas(9, deltas.toArray(new Delta[0]));
             }
             MemberView view = solo.gossip.member(Solo.process(1).node()).orElseThrow();
             assertThat(new Rank(view.process().bootCounter(), view.incarnation(), view.state()))

@@ -5,27 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class PingHistoryTest {
-    private final PingHistory answers = new PingHistory();
+    private final PingHistory history = new PingHistory();
 
-    private void answeredByTcp(boolean ackComesLate) {
+    private void ackOverTcp(boolean ackComesLate) {
         for (long sequence = 1; sequence <= PingHistory.CUT; sequence++) {
-            answers.onDetour(sequence, true, 1_000, 4_000);
+            history.onDetour(sequence, true, 1_000, 4_000);
             if (ackComesLate) {
-                answers.onHeard(1_000);
-                answers.onLateAck(sequence);
+                history.onPacket(1_000);
+                history.onLateAck(sequence);
             }
         }
     }
 
     @Test
-    void tcpThatIsFasterThanUdpIsNotAlone() {
-        answeredByTcp(true);
-        assertThat(answers.link()).isEqualTo(LinkState.GOOD);
+    void aLinkIsGoodIfTcpIsMerelyFasterThanUdp() {
+        ackOverTcp(true);
+        assertThat(history.link()).isEqualTo(LinkState.GOOD);
     }
 
     @Test
-    void tcpIsAloneWhenNoAckEverComes() {
-        answeredByTcp(false);
-        assertThat(answers.link()).isEqualTo(LinkState.TCP_ALONE);
+    void aLinkIsTcpOnlyIfNoUdpAckArrives() {
+        ackOverTcp(false);
+        assertThat(history.link()).isEqualTo(LinkState.TCP_ALONE);
     }
 }

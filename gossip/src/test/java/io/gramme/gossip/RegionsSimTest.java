@@ -35,7 +35,7 @@ class RegionsSimTest {
     private void locate(SimNode node) {
         Map<NodeId, Integer> regions = new HashMap<>();
         cluster.nodes.forEach(each -> regions.put(each.id(), region(each)));
-        node.carryOut(node.gossip.onRegions(cluster.network.now(), regions), null);
+        node.applyEffects(node.gossip.onRegions(cluster.network.now(), regions), null);
     }
 
     private void isolateTheFirstRegion() {
@@ -124,7 +124,7 @@ class RegionsSimTest {
         restarted.kill();
         cluster.network.link = (from, to) -> true;
         restarted.start(List.of(cluster.nodes.get(SIZE).address));
-        restarted.carryOut(restarted.gossip.onRingMembers(cluster.network.now(), cluster.ids()), null);
+        restarted.applyEffects(restarted.gossip.onRingMembers(cluster.network.now(), cluster.ids()), null);
         locate(restarted);
         cluster.runUntil(40_000, cluster::allSeeAll);
         assertThat(falseAccusations).noneMatch(text -> text.startsWith("0 sees"));

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The queue against a naive twin: a list sorted by (sends, age) at every take. */
+/** Compares the queue with a naive model: a list that is sorted by (sends, age) at every take. */
 class RetransmitQueuePropertyTest {
     private static final class Naive {
         private static final class Item {
@@ -41,9 +41,9 @@ class RetransmitQueuePropertyTest {
         void put(int subject, byte[] bytes) {
             boolean replaced = items.removeIf(item -> item.subject == subject);
             if (!replaced && items.size() >= capacity) {
-                int most = items.stream().mapToInt(item -> item.sends).max().orElseThrow();
+                int maxSends = items.stream().mapToInt(item -> item.sends).max().orElseThrow();
                 items.remove(sorted().stream()
-                        .filter(item -> item.sends == most)
+                        .filter(item -> item.sends == maxSends)
                         .findFirst()
                         .orElseThrow());
             }
@@ -65,7 +65,7 @@ class RetransmitQueuePropertyTest {
     }
 
     @Test
-    void takesWhatTheNaiveTwinTakes() {
+    void matchesTheNaiveModel() {
         for (int seed = 0; seed < 200; seed++) {
             Random random = new Random(seed);
             int capacity = 1 + random.nextInt(12);
@@ -89,14 +89,14 @@ class RetransmitQueuePropertyTest {
     }
 
     @Test
-    void neverGivesMoreThanFits() {
+    void neverReturnsMoreThanFits() {
         Random random = new Random(9);
         RetransmitQueue queue = new RetransmitQueue(100);
         for (int step = 0; step < 10_000; step++) {
             queue.put(random.nextInt(200), new byte[1 + random.nextInt(100)]);
-            int room = random.nextInt(300);
-            List<byte[]> taken = queue.take(room, 5, 4);
-            assertThat(taken.stream().mapToInt(bytes -> bytes.length).sum()).isLessThanOrEqualTo(room);
+            int freeBytes = random.nextInt(300);
+            List<byte[]> taken = queue.take(freeBytes, 5, 4);
+            assertThat(taken.stream().mapToInt(bytes -> bytes.length).sum()).isLessThanOrEqualTo(freeBytes);
             assertThat(taken).hasSizeLessThanOrEqualTo(5);
         }
     }

@@ -2,11 +2,11 @@ package io.gramme.gossip;
 
 import java.util.List;
 
-/** Faults played on a cluster of any size; after each one everybody sees everybody again. */
+/** Fault scenarios for a cluster of any size. After each one, all members see each other again. */
 final class Scenarios {
     private Scenarios() {}
 
-    /** One member handles nothing for so long. Gives what the others believed meanwhile and in the 10 s after. */
+    /** Stalls one member for the given time. Returns the false positives during the stall and the following 10 s. */
     static FalsePositives oneSlowMember(SimCluster cluster, long stallMillis) {
         FalsePositives counted = new FalsePositives();
         SimNode slow = cluster.nodes.get(cluster.nodes.size() / 2);
@@ -21,9 +21,9 @@ final class Scenarios {
     }
 
     /**
-     * memberlist#311: all restart at once with low incarnations while old dead messages are about. A tenth dies first
-     * and is declared dead, and a witness restarts last: what it spreads and hears until then is of the old runs. Gives
-     * the millis until everybody sees every new run.
+     * memberlist#311: all members restart at once with low incarnations while old dead messages circulate. A tenth dies
+     * first and is declared dead, and a witness restarts last, so until then it gossips about the old runs. Returns the
+     * milliseconds until every member sees every new run.
      */
     static long massRestart(SimCluster cluster) {
         SimNetwork network = cluster.network;

@@ -3,10 +3,10 @@ package io.gramme.gossip;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the scenarios have in common: a cluster that is up and quiet, and the questions asked of it. */
+/** The fixture of the scenarios: a running, converged cluster and queries on its state. */
 public final class SimCluster {
     final SimNetwork network;
-    /** When everybody first saw everybody. */
+    /** The time at which all members first saw each other. */
     long joinedMillis;
 
     final List<SimNode> nodes;
@@ -27,12 +27,12 @@ public final class SimCluster {
         }
     }
 
-    /** Everybody up within half a second, then time until all is told. */
+    /** Starts all members within half a second, then runs until all changes are disseminated. */
     SimCluster started() {
         for (SimNode node : nodes) {
             network.schedule(network.now() + network.random.nextInt(500), () -> {
                 node.start(seeds);
-                node.carryOut(node.gossip.onRingMembers(network.now(), ids()), null);
+                node.applyEffects(node.gossip.onRingMembers(network.now(), ids()), null);
             });
         }
         network.run(600);
@@ -40,7 +40,7 @@ public final class SimCluster {
         joinedMillis = network.now();
         runUntil(
                 120_000,
-                () -> nodes.stream().filter(node -> node.running).allMatch(node -> node.gossip.unspread() == 0));
+                () -> nodes.stream().filter(node -> node.running).allMatch(node -> node.gossip.backlog() == 0));
         return this;
     }
 
@@ -62,12 +62,15 @@ public final class SimCluster {
         return running().stream().filter(at -> at != node).allMatch(at -> at.sees(node) == state);
     }
 
-    /** Runs in steps of 50 ms (250 in large clusters) until the condition holds; the millis it took. Fails when it does not come to hold. */
-    public long runUntil(long atMost, java.util.function.BooleanSupplier condition) {
+    /**
+     * Runs in steps of 50 ms (250 in large clusters) until the condition holds, and returns the elapsed milliseconds.
+     * Fails on timeout.
+     */
+    public long runUntil(long timeoutMillis, java.util.function.BooleanSupplier condition) {
         long start = network.now();
         while (!condition.getAsBoolean()) {
-            if (network.now() - start > atMost) {
-                throw new AssertionError("not reached within " + atMost + " ms of virtual time");
+            if (network.now() - start > timeoutMillis) {
+                throw new AssertionError("not reached within " + timeoutMillis + " ms of virtual time");
             }
             network.run(nodes.size() > 100 ? 250 : 50);
         }

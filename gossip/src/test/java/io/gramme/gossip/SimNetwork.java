@@ -8,16 +8,16 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * A cluster of gossip machines on virtual time: one queue ordered by (time, sequence), one seed. Links deliver, lose or
- * cut; a stalled node handles nothing until its stall ends and then everything that waited.
+ * A cluster of gossip state machines on virtual time, with one seed and one queue ordered by (time, sequence). Links
+ * deliver packets, lose them or are cut. A stalled node handles its queued events when the stall ends.
  */
 final class SimNetwork {
-    /** Decides whether a link carries what is sent over it now. */
+    /** Decides whether a link currently delivers messages. */
     interface Link {
         boolean carries(SimNode from, SimNode to);
     }
 
-    /** Sees every change of every node's view. */
+    /** Observes every change of every node's view. */
     interface Observer {
         void changed(long now, SimNode at, Effect.MemberChanged change);
     }
@@ -35,10 +35,10 @@ final class SimNetwork {
     private long sequence;
     private long now;
 
-    /** Share of packets lost; TCP sends a lost one again after 200 ms, then 400 and so on. */
+    /** The fraction of packets lost. TCP retransmits after 200 ms, then 400 ms and so on. */
     double loss;
 
-    /** Whether TCP connections that come up under loss fail instead. */
+    /** Whether TCP connections that are opened under packet loss fail instead. */
     boolean tcpFails;
 
     Link link = (from, to) -> true;
@@ -62,7 +62,7 @@ final class SimNetwork {
         return now;
     }
 
-    /** A node at its own address, not started. */
+    /** Adds a node with its own address, without starting it. */
     SimNode add(int number) {
         SimNode node = new SimNode(this, number, new Address("10.0." + number / 250 + "." + (number % 250 + 1), 7000));
         nodes.add(node);
@@ -77,7 +77,7 @@ final class SimNetwork {
         queue.add(new Event(Math.max(at, now), sequence++, action));
     }
 
-    /** Runs everything due in the next millis. */
+    /** Runs all events that are due within the given milliseconds. */
     void run(long millis) {
         long end = now + millis;
         long steps = 0;
@@ -92,7 +92,7 @@ final class SimNetwork {
         now = end;
     }
 
-    /** Delivers to whoever listens at the address then; action gets the receiver. */
+    /** Delivers to the node that listens at the address on arrival, and passes that node to the action. */
     void transmit(SimNode from, Address to, boolean tcp, java.util.function.Consumer<SimNode> action) {
         long delay = tcp ? 2 + random.nextInt(5) : 1 + random.nextInt(3);
         if (steadyDelays) {
@@ -111,7 +111,7 @@ final class SimNetwork {
         schedule(arrival, () -> {
             SimNode receiver = listening.get(to);
             if (receiver != null && receiver.running) {
-                receiver.whenAwake(() -> action.accept(receiver));
+                receiver.afterStall(() -> action.accept(receiver));
             }
         });
     }

@@ -3,7 +3,7 @@ package io.gramme.gossip;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One simulated process and its disk: the host of a machine, carrying out its effects on the network. */
+/** One simulated process and its disk. Hosts a state machine and applies its effects to the network. */
 final class SimNode {
     final SimNetwork network;
     final int number;
@@ -13,8 +13,8 @@ final class SimNode {
     Gossip gossip;
     ProcessId process;
     boolean running;
-    /** Whether its host answers TCP pings, as it does while its loops turn. */
-    boolean tcpAnswers = true;
+    /** Whether the host acknowledges TCP pings, as it does while its event loops make progress. */
+    boolean acksTcp = true;
 
     long bootCounter;
     Marks marks = new Marks(1, 10, 100);
@@ -49,13 +49,13 @@ final class SimNode {
                 0);
     }
 
-    /** A new run of the node: boot counter raised, table empty. */
+    /** Starts a new run of the node, with a higher boot counter and an empty member table. */
     void start(List<Address> seeds) {
         bootCounter++;
         startAs(network.random.nextLong(), seeds, List.of());
     }
 
-    /** A new run with this boot counter as it stands and the given nonce. */
+    /** Starts a new run with the current boot counter and the given nonce. */
     void startAs(long nonce, List<Address> seeds, List<RememberedMember> remembered) {
         run++;
         running = true;
@@ -68,7 +68,7 @@ final class SimNode {
                 new Self(SimNetwork.CLUSTER, process, meta(), marks),
                 SimNetwork.SECRETS,
                 chance::nextInt);
-        carryOut(gossip.onStart(network.now(), seeds, remembered), null);
+        applyEffects(gossip.onStart(network.now(), seeds, remembered), null);
     }
 
     void kill() {
@@ -76,17 +76,17 @@ final class SimNode {
         running = false;
     }
 
-    /** Handles nothing for so long; what arrives waits. */
+    /** Stalls the process for the given time. Incoming events are queued. */
     void stall(long millis) {
         stalledUntil = network.now() + millis;
     }
 
-    void whenAwake(Runnable action) {
+    void afterStall(Runnable action) {
         if (stalledUntil > network.now()) {
             int in = run;
             network.schedule(stalledUntil, () -> {
                 if (running && run == in) {
-                    whenAwake(action);
+                    afterStall(action);
                 }
             });
         } else {
@@ -95,35 +95,35 @@ final class SimNode {
     }
 
     MemberState sees(SimNode other) {
-        Member member = gossip.lookedUp(other.id);
+        Member member = gossip.findMember(other.id);
         return member == null ? null : member.state;
     }
 
     boolean seesRun(SimNode other) {
-        Member member = gossip.lookedUp(other.id);
+        Member member = gossip.findMember(other.id);
         return this == other
                 || (member != null && member.state == MemberState.ALIVE && member.process.equals(other.process));
     }
 
-    /** Carries out effects; replyTo gets the reply to a state request. */
-    void carryOut(Step step, SimNode replyTo) {
+    /** Applies the effects. {@code replyTo} receives the reply to a state request. */
+    void applyEffects(Step step, SimNode replyTo) {
         for (Effect effect : step.effects()) {
-            carryOut(effect, replyTo);
+            applyEffects(effect, replyTo);
         }
         long token = ++wakeToken;
         int in = run;
         network.schedule(step.wakeAtMillis(), () -> {
             if (running && run == in && wakeToken == token) {
-                whenAwake(() -> {
+                afterStall(() -> {
                     if (wakeToken == token) {
-                        carryOut(gossip.onTick(network.now()), null);
+                        applyEffects(gossip.onTick(network.now()), null);
                     }
                 });
             }
         });
     }
 
-    private void carryOut(Effect effect, SimNode replyTo) {
+    private void applyEffects(Effect effect, SimNode replyTo) {
         network.listener.accept(this, effect);
         switch (effect.kind()) {
             case SEND_DATAGRAM -> send((Effect.SendDatagram) effect);
@@ -143,7 +143,8 @@ final class SimNode {
                 this,
                 send.to(),
                 false,
-                receiver -> receiver.carryOut(receiver.gossip.onDatagram(network.now(), address, send.bytes()), null));
+                receiver ->
+                        receiver.applyEffects(receiver.gossip.onDatagram(network.now(), address, send.bytes()), null));
     }
 
     private void exchange(Effect.ExchangeState exchange) {
@@ -151,7 +152,7 @@ final class SimNode {
         int in = run;
         network.transmit(this, exchange.to(), true, receiver -> {
             if (running && run == in) {
-                receiver.carryOut(receiver.gossip.onStateRequested(network.now(), exchange.bytes()), this);
+                receiver.applyEffects(receiver.gossip.onStateRequested(network.now(), exchange.bytes()), this);
             }
         });
     }
@@ -161,22 +162,23 @@ final class SimNode {
         int in = to.run;
         network.transmit(this, to.address, true, receiver -> {
             if (to.running && to.run == in) {
-                receiver.carryOut(receiver.gossip.onStateReceived(network.now(), reply.bytes()), null);
+                receiver.applyEffects(receiver.gossip.onStateReceived(network.now(), reply.bytes()), null);
             }
         });
     }
 
     private void tcpPing(Effect.TcpPing ping) {
         network.transmit(this, ping.to(), true, receiver -> {
-            if (!receiver.tcpAnswers) {
+            if (!receiver.acksTcp) {
                 return;
             }
-            ProcessId answered = receiver.gossip.self().process();
+            ProcessId responder = receiver.gossip.self().process();
             receiver.network.transmit(
                     receiver,
                     address,
                     true,
-                    asker -> asker.carryOut(asker.gossip.onTcpAnswer(network.now(), ping.sequence(), answered), null));
+                    requester -> requester.applyEffects(
+                            requester.gossip.onTcpAck(network.now(), ping.sequence(), responder), null));
         });
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** One machine under test at node 0, and hand-made packets from the others. */
+/** One state machine under test at node 0, with synthetic packets from the other members. */
 final class Solo {
     /** A datagram that the machine sent. */
     record Sent(long at, Address to, Packet packet) {}
@@ -86,15 +86,15 @@ final class Solo {
         }
     }
 
-    /** Members 1 to count come up. */
+    /** Adds the members 1 to count as alive. */
     Solo withMembers(int count) {
         for (int number = 1; number <= count; number++) {
-            hear(number, alive(number, 0));
+            receiveDeltas(number, alive(number, 0));
         }
         return this;
     }
 
-    void hear(int from, Delta... deltas) {
+    void receiveDeltas(int from, Delta... deltas) {
         receive(from, new Message.News(), deltas);
     }
 
@@ -126,8 +126,8 @@ final class Solo {
         now = end;
     }
 
-    /** Runs and lets every member but the silent answer each direct ping at once. */
-    void runAnswered(long millis, Integer... silent) {
+    /** Advances time, while all but the silent members acknowledge each direct ping at once. */
+    void runWithAcks(long millis, Integer... silent) {
         long end = now + millis;
         List<Integer> mute = List.of(silent);
         while (wakeAt <= end) {

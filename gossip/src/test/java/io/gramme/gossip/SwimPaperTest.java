@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * A test per claim of "SWIM" (Das, Gupta, Motivala, DSN 2002) and "Lifeguard" (Dadgar, Phillips, Currey, 2017), with the
- * section it is from; the last ones are of what this project adds.
+ * One test per claim of "SWIM" (Das, Gupta, Motivala, DSN 2002) and "Lifeguard" (Dadgar, Phillips, Currey, 2017), named
+ * after its section. {@link AdditionsTest} covers this project's additions.
  */
 class SwimPaperTest {
     // SWIM §3.1: the failure detector
@@ -19,29 +19,29 @@ class SwimPaperTest {
     @Test
     void swim31_oneMemberIsPingedInEachProtocolPeriod() {
         Solo solo = new Solo().withMembers(5);
-        solo.runAnswered(20_000);
+        solo.runWithAcks(20_000);
         assertThat(solo.messages(Message.Ping.class)).hasSizeBetween(19, 20);
     }
 
     @Test
     void swim31_anAckWithinThePeriodLeavesTheMemberAlive() {
         Solo solo = new Solo().withMembers(5);
-        solo.runAnswered(60_000);
+        solo.runWithAcks(60_000);
         assertThat(IntStream.rangeClosed(1, 5).mapToObj(solo::state)).containsOnly(MemberState.ALIVE);
         assertThat(solo.messages(Message.IndirectPing.class)).isEmpty();
     }
 
     @Test
-    void swim31_withoutAnAckInTimeKOthersAreAskedToPing() {
+    void swim31_aMissingAckTriggersKIndirectPings() {
         Solo solo = new Solo().withMembers(6);
         Solo.Sent ping = firstPing(solo);
         solo.run(ping.at() + 499 - solo.now);
         assertThat(solo.messages(Message.IndirectPing.class)).isEmpty();
         solo.run(1);
-        List<Solo.Sent> asked = solo.sent.stream()
+        List<Solo.Sent> requests = solo.sent.stream()
                 .filter(one -> one.packet().message() instanceof Message.IndirectPing)
                 .toList();
-        assertThat(asked)
+        assertThat(requests)
                 .hasSize(3)
                 .extracting(Solo.Sent::to)
                 .doesNotHaveDuplicates()
@@ -78,7 +78,7 @@ class SwimPaperTest {
     // SWIM §4.1: dissemination by piggyback, each change a bounded number of times, the least sent first
 
     @Test
-    void swim41_aChangeRidesOnPingsAndAcks() {
+    void swim41_aChangeIsPiggybackedOnPingsAndAcks() {
         Solo solo = new Solo().withMembers(2);
         solo.forget();
         solo.receive(1, new Message.Ping(5, Solo.process(0).node(), 1), Solo.alive(3, 0));
@@ -90,10 +90,10 @@ class SwimPaperTest {
     @Test
     void swim41_aChangeIsSentLambdaLogNTimes() {
         Solo solo = new Solo().withMembers(20);
-        solo.runAnswered(60_000);
+        solo.runWithAcks(60_000);
         solo.forget();
-        solo.hear(1, Solo.alive(2, 1));
-        solo.runAnswered(30_000);
+        solo.receiveDeltas(1, Solo.alive(2, 1));
+        solo.runWithAcks(30_000);
         int limit = ClusterMath.retransmitLimit(GossipConfig.lan(), 21);
         assertThat(limit).isEqualTo(4 * 2);
         assertThat(solo.spreadAbout(2)).hasSize(limit);
@@ -111,11 +111,11 @@ class SwimPaperTest {
     // SWIM §4.2: suspicion, incarnations and which message overrides which
 
     @Test
-    void swim42_aMemberThatDoesNotAnswerIsSuspectedBeforeItIsDeclaredDead() {
+    void swim42_anUnresponsiveMemberIsSuspectedBeforeItIsDeclaredDead() {
         Solo solo = new Solo().withMembers(2);
-        solo.runAnswered(3_500, 1);
+        solo.runWithAcks(3_500, 1);
         assertThat(solo.state(1)).isEqualTo(MemberState.SUSPECT);
-        solo.runAnswered(5_000, 1);
+        solo.runWithAcks(5_000, 1);
         assertThat(solo.state(1)).isEqualTo(MemberState.DEAD);
         assertThat(solo.state(2)).isEqualTo(MemberState.ALIVE);
     }
@@ -124,7 +124,7 @@ class SwimPaperTest {
     void swim42_aSuspectedMemberRefutesWithAHigherIncarnation() {
         Solo solo = new Solo().withMembers(3);
         solo.forget();
-        solo.hear(1, Solo.suspect(0, 4, 2));
+        solo.receiveDeltas(1, Solo.suspect(0, 4, 2));
         assertThat(solo.gossip.self().incarnation()).isEqualTo(5);
         solo.run(400);
         assertThat(solo.spreadAbout(0)).anySatisfy(delta -> {
@@ -136,8 +136,8 @@ class SwimPaperTest {
     @Test
     void swim42_onlyTheMemberItselfRaisesItsIncarnation() {
         Solo solo = new Solo().withMembers(4);
-        solo.hear(1, Solo.alive(2, 6));
-        solo.runAnswered(60_000, 3);
+        solo.receiveDeltas(1, Solo.alive(2, 6));
+        solo.runWithAcks(60_000, 3);
         assertThat(solo.spreadAbout(2).mapToLong(Delta::incarnation).max()).hasValue(6);
         assertThat(solo.spreadAbout(3).mapToLong(Delta::incarnation).max()).hasValue(0);
     }
@@ -145,27 +145,27 @@ class SwimPaperTest {
     @Test
     void swim42_aliveOverridesSuspectOnlyWithAHigherIncarnation() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.suspect(2, 0, 3));
-        solo.hear(3, Solo.alive(2, 0));
+        solo.receiveDeltas(1, Solo.suspect(2, 0, 3));
+        solo.receiveDeltas(3, Solo.alive(2, 0));
         assertThat(solo.state(2)).isEqualTo(MemberState.SUSPECT);
-        solo.hear(3, Solo.alive(2, 1));
+        solo.receiveDeltas(3, Solo.alive(2, 1));
         assertThat(solo.state(2)).isEqualTo(MemberState.ALIVE);
     }
 
     @Test
     void swim42_suspectOverridesAliveOfTheSameIncarnationAndNotOfAHigherOne() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.alive(2, 3));
-        solo.hear(1, Solo.suspect(2, 2, 3));
+        solo.receiveDeltas(1, Solo.alive(2, 3));
+        solo.receiveDeltas(1, Solo.suspect(2, 2, 3));
         assertThat(solo.state(2)).isEqualTo(MemberState.ALIVE);
-        solo.hear(1, Solo.suspect(2, 3, 3));
+        solo.receiveDeltas(1, Solo.suspect(2, 3, 3));
         assertThat(solo.state(2)).isEqualTo(MemberState.SUSPECT);
     }
 
     @Test
     void swim42_deadOverridesAliveAndSuspectOfItsIncarnation() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.dead(2, 0, 3), Solo.suspect(2, 0, 3), Solo.alive(2, 0));
+        solo.receiveDeltas(1, Solo.dead(2, 0, 3), Solo.suspect(2, 0, 3), Solo.alive(2, 0));
         assertThat(solo.state(2)).isEqualTo(MemberState.DEAD);
     }
 
@@ -173,8 +173,8 @@ class SwimPaperTest {
     @Test
     void swim42_departure_aMemberDeclaredDeadByMistakeComesBack() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.dead(2, 0, 3));
-        solo.hear(3, Solo.alive(2, 1));
+        solo.receiveDeltas(1, Solo.dead(2, 0, 3));
+        solo.receiveDeltas(3, Solo.alive(2, 1));
         assertThat(solo.state(2)).isEqualTo(MemberState.ALIVE);
     }
 
@@ -183,9 +183,9 @@ class SwimPaperTest {
     @Test
     void swim43_everyMemberIsProbedOnceInEachPass() {
         Solo solo = new Solo().withMembers(10);
-        solo.runAnswered(11_000);
+        solo.runWithAcks(11_000);
         solo.forget();
-        solo.runAnswered(200_000);
+        solo.runWithAcks(200_000);
         List<NodeId> targets = solo.messages(Message.Ping.class).stream()
                 .map(Message.Ping::target)
                 .toList();
@@ -209,11 +209,11 @@ class SwimPaperTest {
     }
 
     @Test
-    void lifeguard4a_anAnsweredProbeHealsTheScore() {
+    void lifeguard4a_anAcknowledgedProbeLowersTheScore() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.suspect(0, 0, 2));
+        solo.receiveDeltas(1, Solo.suspect(0, 0, 2));
         assertThat(solo.gossip.localHealth()).isEqualTo(1);
-        solo.runAnswered(5_000);
+        solo.runWithAcks(5_000);
         assertThat(solo.gossip.localHealth()).isZero();
     }
 
@@ -234,20 +234,20 @@ class SwimPaperTest {
     }
 
     @Test
-    void lifeguard4a_aHelperSaysThatItIsWellAfterFourFifthsOfTheTimeout() {
+    void lifeguard4a_aHelperSendsANackAfterFourFifthsOfTheTimeout() {
         Solo solo = new Solo().withMembers(3);
         solo.forget();
         solo.receive(1, new Message.IndirectPing(77, Solo.process(2).node(), 1, Solo.address(2)));
-        solo.runAnswered(399, 2);
+        solo.runWithAcks(399, 2);
         assertThat(solo.messages(Message.Nack.class)).isEmpty();
-        solo.runAnswered(1, 2);
+        solo.runWithAcks(1, 2);
         assertThat(solo.messages(Message.Nack.class)).containsExactly(new Message.Nack(77));
     }
 
     @Test
-    void lifeguard4a_havingToRefuteCountsAgainstOneself() {
+    void lifeguard4a_aRefutationRaisesTheScore() {
         Solo solo = new Solo().withMembers(3);
-        solo.hear(1, Solo.dead(0, 0, 2));
+        solo.receiveDeltas(1, Solo.dead(0, 0, 2));
         assertThat(solo.gossip.localHealth()).isEqualTo(1);
     }
 
@@ -267,7 +267,7 @@ class SwimPaperTest {
     @Test
     void lifeguard4b_smallClustersWaitFourToTwentyFourSeconds() {
         GossipConfig lan = GossipConfig.lan();
-        assertThat(ClusterMath.confirmationsWanted(lan, 3)).isZero();
+        assertThat(ClusterMath.expectedConfirmations(lan, 3)).isZero();
         assertThat(new Suspicion(lan, 3, Solo.process(1).node(), 0).deadlineMillis())
                 .isEqualTo(4_000);
         assertThat(new Suspicion(lan, 10, Solo.process(1).node(), 0).deadlineMillis())
@@ -292,13 +292,13 @@ class SwimPaperTest {
     @Test
     void lifeguard4c_aPingToASuspectCarriesTheSuspicion() {
         Solo solo = new Solo().withMembers(8);
-        solo.runAnswered(60_000);
-        solo.hear(1, Solo.suspect(2, 0, 3));
-        // Whatever was to be spread has been by now: only the buddy rule can put the suspicion on a ping.
-        solo.runAnswered(2_000);
-        assertThat(solo.gossip.unspread()).isZero();
+        solo.runWithAcks(60_000);
+        solo.receiveDeltas(1, Solo.suspect(2, 0, 3));
+        // Dissemination has finished, so only the buddy system can add the suspicion to a ping.
+        solo.runWithAcks(2_000);
+        assertThat(solo.gossip.backlog()).isZero();
         solo.forget();
-        solo.runAnswered(15_000);
+        solo.runWithAcks(15_000);
         List<Solo.Sent> pings = solo.sent.stream()
                 .filter(one -> one.packet().message() instanceof Message.Ping
                         && one.to().equals(Solo.address(2)))
@@ -311,7 +311,7 @@ class SwimPaperTest {
     }
 
     @Test
-    void lifeguard4c_theAnswerToSuchAPingCarriesTheRefutation() {
+    void lifeguard4c_theAckOfASuspectCarriesTheRefutation() {
         Solo solo = new Solo().withMembers(3);
         solo.forget();
         solo.receive(1, new Message.Ping(9, Solo.process(0).node(), 1), Solo.suspect(0, 0, 2));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A peer whose packets a firewall keeps out: TCP keeps it alive, and somebody has to be told. */
+/** A peer whose UDP packets a firewall blocks stays alive through TCP, and the condition must be reported. */
 class TcpAloneTest {
     private final Solo solo = new Solo().withMembers(1);
 
@@ -13,27 +13,27 @@ class TcpAloneTest {
         return solo.gossip.member(Solo.process(1).node()).orElseThrow().link() == LinkState.TCP_ALONE;
     }
 
-    private void runWithTcpAnswers(long millis) {
+    private void runWithTcpAcks(long millis) {
         for (long end = solo.now + millis; solo.now < end; ) {
             solo.run(50);
-            List<Effect> asked = List.copyOf(solo.effects);
+            List<Effect> effects = List.copyOf(solo.effects);
             solo.effects.clear();
-            for (Effect effect : asked) {
+            for (Effect effect : effects) {
                 if (effect instanceof Effect.TcpPing ping) {
-                    solo.did(solo.gossip.onTcpAnswer(solo.now, ping.sequence(), Solo.process(1)));
+                    solo.did(solo.gossip.onTcpAck(solo.now, ping.sequence(), Solo.process(1)));
                 }
             }
         }
     }
 
     @Test
-    void isSeenAfterSomeProbesAndForgottenWithTheFirstPacket() {
-        runWithTcpAnswers(2_000);
+    void isDetectedAfterSeveralProbesAndClearedByTheFirstPacket() {
+        runWithTcpAcks(2_000);
         assertThat(tcpAlone()).isFalse();
-        runWithTcpAnswers(8_000);
+        runWithTcpAcks(8_000);
         assertThat(solo.state(1)).isEqualTo(MemberState.ALIVE);
         assertThat(tcpAlone()).isTrue();
-        solo.runAnswered(3_000);
+        solo.runWithAcks(3_000);
         assertThat(tcpAlone()).isFalse();
     }
 }

@@ -15,11 +15,11 @@ public sealed interface Finding {
      */
     record NotLinearizable(String key, List<? extends Operation<?>> explained, List<? extends Operation<?>> stuck)
             implements Finding {
-        private static final int SHOWN = 6;
+        private static final int MAX_REPORTED = 6;
 
         /** Returns the last few operations of the longest valid order. */
         public List<? extends Operation<?>> lastExplained() {
-            return explained.subList(Math.max(0, explained.size() - SHOWN), explained.size());
+            return explained.subList(Math.max(0, explained.size() - MAX_REPORTED), explained.size());
         }
 
         @Override

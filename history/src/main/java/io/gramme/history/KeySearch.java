@@ -91,7 +91,7 @@ final class KeySearch<S, A> {
     /** The work of extending a configuration, either by completed operations or by everything else. */
     private record Task<S, A>(Configuration<S, A> from, boolean byCompleted, long priority, long number) {}
 
-    KeySearch(Model<S, A> model, List<Operation<A>> operations, int mostConfigurations) {
+    KeySearch(Model<S, A> model, List<Operation<A>> operations, int maxConfigurations) {
         this.model = model;
         this.simplifier = model.simplifier(operations);
         this.key = operations.get(0).key();
@@ -99,7 +99,7 @@ final class KeySearch<S, A> {
         byStart.sort(Comparator.comparingLong(Operation::start));
         this.completed = byStart.stream().filter(each -> !each.isPending()).toList();
         this.pending = byStart.stream().filter(Operation::isPending).toList();
-        this.limit = (long) mostConfigurations + completed.size();
+        this.limit = (long) maxConfigurations + completed.size();
     }
 
     Finding run() {

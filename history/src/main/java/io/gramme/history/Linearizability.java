@@ -9,24 +9,24 @@ import java.util.TreeMap;
 /** Checks a history key by key, because linearizability is a local property (Herlihy and Wing 1990 §3.2). */
 public final class Linearizability {
     /** The search limit per key, which takes about 300 MB. */
-    public static final int MOST_CONFIGURATIONS = 1_000_000;
+    public static final int MAX_CONFIGURATIONS = 1_000_000;
 
     private Linearizability() {}
 
     /** Returns the first violation in the order of the keys, or else the first key whose search reached its limit. */
     public static <S, A> Finding check(Model<S, A> model, List<Operation<A>> history) {
-        return check(model, history, MOST_CONFIGURATIONS);
+        return check(model, history, MAX_CONFIGURATIONS);
     }
 
     /** Like {@link #check(Model, List)}, with a custom search limit. */
-    public static <S, A> Finding check(Model<S, A> model, List<Operation<A>> history, int mostConfigurations) {
+    public static <S, A> Finding check(Model<S, A> model, List<Operation<A>> history, int maxConfigurations) {
         Map<String, List<Operation<A>>> byKey = new TreeMap<>();
         for (Operation<A> operation : history) {
             byKey.computeIfAbsent(operation.key(), unused -> new ArrayList<>()).add(operation);
         }
         Finding result = new Linearizable();
         for (List<Operation<A>> part : byKey.values()) {
-            Finding finding = new KeySearch<>(model, part, mostConfigurations).run();
+            Finding finding = new KeySearch<>(model, part, maxConfigurations).run();
             if (finding instanceof Finding.NotLinearizable) {
                 return finding;
             }

@@ -26,43 +26,43 @@ class LinearizabilityTest {
         return this;
     }
 
-    private void isGood() {
+    private void assertLinearizable() {
         assertThat(Linearizability.check(new RegisterModel(), history)).isEqualTo(new Linearizable());
     }
 
-    private NotLinearizable isBad() {
+    private NotLinearizable assertNotLinearizable() {
         Finding finding = Linearizability.check(new RegisterModel(), history);
         assertThat(finding).isInstanceOf(NotLinearizable.class);
         return (NotLinearizable) finding;
     }
 
     @Test
-    void anEmptyHistoryIsGood() {
-        isGood();
+    void acceptsAnEmptyHistory() {
+        assertLinearizable();
     }
 
     @Test
-    void readsWhatWasWrittenBefore() {
+    void acceptsAReadOfAnEarlierWrite() {
         given(0, 1, new Read(null))
                 .given(2, 3, new Write("a"))
                 .given(4, 5, new Read("a"))
-                .isGood();
+                .assertLinearizable();
     }
 
     @Test
-    void aStaleReadIsBad() {
+    void rejectsAStaleRead() {
         NotLinearizable finding = given(0, 1, new Write("a"))
                 .given(2, 3, new Write("b"))
                 .given(4, 5, new Read("a"))
-                .isBad();
+                .assertNotLinearizable();
         assertThat(finding.explained()).isEqualTo(history.subList(0, 2));
         assertThat(finding.stuck()).isEqualTo(history.subList(2, 3));
         assertThat(finding.toString()).contains("key k").contains("Read[seen=a]");
     }
 
     @Test
-    void aReadOfWhatNobodyWroteIsBad() {
-        given(0, 9, new Write("a")).given(1, 2, new Read("b")).isBad();
+    void rejectsAReadOfAnUnwrittenValue() {
+        given(0, 9, new Write("a")).given(1, 2, new Read("b")).assertNotLinearizable();
     }
 
     @Test
@@ -71,41 +71,41 @@ class LinearizabilityTest {
                 .given(2, 9, new Write("b"))
                 .given(3, 4, new Read("a"))
                 .given(5, 6, new Read("b"))
-                .isGood();
+                .assertLinearizable();
     }
 
     @Test
-    void aReadMayNotGoBackBehindAnEarlierOne() {
+    void aReadMayNotBeOlderThanAnEarlierRead() {
         given(0, 1, new Write("a"))
                 .given(2, 9, new Write("b"))
                 .given(3, 4, new Read("b"))
                 .given(5, 6, new Read("a"))
-                .isBad();
+                .assertNotLinearizable();
     }
 
     @Test
-    void twoReadersMayNotSeeTwoWritesInUnlikeOrders() {
+    void twoReadersMayNotSeeTwoWritesInDifferentOrders() {
         given(0, 9, new Write("a"))
                 .given(0, 9, new Write("b"))
                 .given(10, 11, new Read("a"))
                 .given(12, 13, new Read("b"))
-                .isBad();
+                .assertNotLinearizable();
     }
 
     @Test
-    void aWriteWithoutAnswerMayTakeEffectLateOrNever() {
+    void aPendingWriteMayTakeEffectLateOrNever() {
         given(0, 1, new Write("a"))
                 .given(2, PENDING, new Write("b"))
                 .given(3, 4, new Read("a"))
                 .given(50, 60, new Read("b"))
-                .isGood();
-        given(70, 80, new Read("b")).isGood();
-        given(90, 91, new Read("a")).isBad();
+                .assertLinearizable();
+        given(70, 80, new Read("b")).assertLinearizable();
+        given(90, 91, new Read("a")).assertNotLinearizable();
     }
 
     @Test
-    void aWriteWithoutAnswerMayNotTakeEffectBeforeItWasAsked() {
-        given(0, 1, new Read("a")).given(2, PENDING, new Write("a")).isBad();
+    void aPendingWriteMayNotTakeEffectBeforeItsInvocation() {
+        given(0, 1, new Read("a")).given(2, PENDING, new Write("a")).assertNotLinearizable();
     }
 
     @Test
@@ -114,43 +114,44 @@ class LinearizabilityTest {
                 .given(2, 9, new CompareAndSet("a", "b", true))
                 .given(2, 9, new CompareAndSet("a", "c", false))
                 .given(10, 11, new Read("b"))
-                .isGood();
+                .assertLinearizable();
         history.clear();
         given(0, 1, new Write("a"))
                 .given(2, 9, new CompareAndSet("a", "b", true))
                 .given(2, 9, new CompareAndSet("a", "c", true))
-                .isBad();
+                .assertNotLinearizable();
     }
 
     @Test
-    void aSwapThatFailedMustHaveMetAnotherValue() {
+    void aFailedSwapMustHaveSeenAnotherValue() {
         given(0, 1, new Write("a"))
                 .given(2, 3, new CompareAndSet("a", "b", false))
-                .isBad();
+                .assertNotLinearizable();
     }
 
     @Test
-    void whatAClockCannotTellApartIsConcurrent() {
-        given(0, 5, new Write("a")).given(5, 6, new Read(null)).isGood();
-        given(7, 8, new Read(null)).isBad();
+    void operationsWithEqualTimestampsAreConcurrent() {
+        given(0, 5, new Write("a")).given(5, 6, new Read(null)).assertLinearizable();
+        given(7, 8, new Read(null)).assertNotLinearizable();
     }
 
     @Test
-    void keysHaveNothingToDoWithEachOther() {
+    void keysAreIndependent() {
         given("x", 0, 1, new Write("a"))
                 .given("y", 2, 3, new Write("b"))
                 .given("x", 4, 5, new Read("a"))
-                .isGood();
-        assertThat(given("y", 6, 7, new Read("a")).isBad().key()).isEqualTo("y");
+                .assertLinearizable();
+        assertThat(given("y", 6, 7, new Read("a")).assertNotLinearizable().key())
+                .isEqualTo("y");
     }
 
     @Test
-    void saysTheSameAsTryingEveryOrder() {
+    void agreesWithBruteForce() {
         int good = 0;
-        BruteForce<RegisterModel.Holds, RegisterAction> twin = new BruteForce<>(new RegisterModel());
+        BruteForce<RegisterModel.Holds, RegisterAction> bruteForce = new BruteForce<>(new RegisterModel());
         for (long seed = 0; seed < 20_000; seed++) {
             List<Operation<RegisterAction>> guessed = new RandomHistory(seed).guessed(1 + (int) (seed % 7));
-            boolean expected = twin.isLinearizable(guessed);
+            boolean expected = bruteForce.isLinearizable(guessed);
             assertThat(Linearizability.check(new RegisterModel(), guessed) instanceof Linearizable)
                     .as("seed %d: %s", seed, guessed)
                     .isEqualTo(expected);
@@ -160,7 +161,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void longHistoriesOfARealRegisterAreGoodAndOneWrongAnswerIsFound() {
+    void acceptsLongCorrectHistoriesAndFindsOneWrongResponse() {
         for (long seed = 0; seed < 30; seed++) {
             List<Operation<RegisterAction>> real = new RandomHistory(seed).real(300, 6);
             assertThat(Linearizability.check(new RegisterModel(), real))

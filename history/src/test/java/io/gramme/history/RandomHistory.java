@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Histories of one register: overlapping operations whose answers are guessed, or are those of a real register. */
+/** Generates histories of overlapping operations on one register, with random or correct responses. */
 final class RandomHistory {
     private final SplittableRandom random;
 
@@ -16,7 +16,7 @@ final class RandomHistory {
         this.random = new SplittableRandom(seed);
     }
 
-    /** Answers at random: some are right. */
+    /** Returns a history with random responses, some of which are correct. */
     List<Operation<RegisterAction>> guessed(int size) {
         List<Operation<RegisterAction>> history = new ArrayList<>();
         for (int i = 0; i < size; i++) {
@@ -43,7 +43,10 @@ final class RandomHistory {
         return draw == 3 ? null : "v" + draw;
     }
 
-    /** Answers of a register that does each operation at a moment between its start and its end, with clients in parallel. */
+    /**
+     * Returns the history of concurrent clients of a register that applies each operation between its start and its
+     * end.
+     */
     List<Operation<RegisterAction>> real(int size, int clients) {
         record Moment(int client, long at) {}
         List<Operation<RegisterAction>> history = new ArrayList<>();
@@ -56,8 +59,8 @@ final class RandomHistory {
             Moment moment = new Moment(random.nextInt(clients), now += 2);
             int client = moment.client();
             startOf[client] = Math.max(freeAt[client], moment.at() - random.nextInt(2 * clients));
-            RegisterAction asked = action(random.nextInt(100) == 0);
-            RegisterAction action = asked instanceof Read ? new Read(state.value()) : asked;
+            RegisterAction invoked = action(random.nextInt(100) == 0);
+            RegisterAction action = invoked instanceof Read ? new Read(state.value()) : invoked;
             if (action instanceof CompareAndSet swap && swap.swapped() != null) {
                 action = new CompareAndSet(
                         swap.expected(), swap.value(), java.util.Objects.equals(swap.expected(), state.value()));

@@ -17,8 +17,9 @@ import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
 /**
- * What constants are called where others read them: in answers, problems, settings, labels of metrics, messages. Enums and
- * constants may be renamed; these words may not, and a new constant gets one of its own. A number is its code on disk or wire.
+ * Freezes the external names of constants, which appear in responses, problems, settings, metric labels and messages.
+ * Enums and constants may be renamed, but these names may not change, and a new constant needs its own. A number is the
+ * constant's code on disk or on the wire.
  */
 class FrozenCodesTest {
     private static final JavaClasses NODE = new ClassFileImporter()
@@ -81,7 +82,7 @@ class FrozenCodesTest {
             """;
 
     @Test
-    void ofEveryEnumAreAsTheyWere() throws ReflectiveOperationException {
+    void enumCodesAreUnchanged() throws ReflectiveOperationException {
         List<String> codes = new ArrayList<>();
         for (JavaClass each : NODE) {
             if (each.isEnum() && each.tryGetMethod("text").isPresent()) {
@@ -91,9 +92,9 @@ class FrozenCodesTest {
         assertThat(codes).containsExactlyInAnyOrderElementsOf(CODES.lines().toList());
     }
 
-    /** It would be read by somebody, and a rename would change it. */
+    /** The Java name would become externally visible, and a rename would change it. */
     @Test
-    void noConstantIsCalledByItsNameInJava() {
+    void noCodeUsesTheJavaNameOfAnEnumConstant() {
         DescribedPredicate<JavaMethodCall> ofAnEnum = DescribedPredicate.describe(
                 "Enum.name() or valueOf()",
                 call -> Set.of("name", "valueOf").contains(call.getName())
@@ -105,13 +106,13 @@ class FrozenCodesTest {
     private static String codes(JavaClass type) throws ReflectiveOperationException {
         StringJoiner codes = new StringJoiner(", ");
         for (Object constant : type.reflect().getEnumConstants()) {
-            String text = called(type, "text", constant);
-            codes.add(type.tryGetMethod("code").isPresent() ? text + " " + called(type, "code", constant) : text);
+            String text = invoke(type, "text", constant);
+            codes.add(type.tryGetMethod("code").isPresent() ? text + " " + invoke(type, "code", constant) : text);
         }
         return codes.toString();
     }
 
-    private static String called(JavaClass type, String name, Object constant) throws ReflectiveOperationException {
+    private static String invoke(JavaClass type, String name, Object constant) throws ReflectiveOperationException {
         Method method = type.getMethod(name).reflect();
         method.setAccessible(true);
         return method.invoke(constant).toString();

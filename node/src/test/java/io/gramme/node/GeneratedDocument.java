@@ -19,7 +19,7 @@ public final class GeneratedDocument {
         }
         assertThat(Files.exists(file) ? Files.readString(file) : "")
                 .as(
-                        "%s is generated; write it anew: ./mvnw test -pl node -Dtest='*ReferenceTest' -Dgramme.docs.write=true",
+                        "%s is generated; regenerate it: ./mvnw test -pl node -Dtest='*ReferenceTest' -Dgramme.docs.write=true",
                         path)
                 .isEqualTo(text);
     }

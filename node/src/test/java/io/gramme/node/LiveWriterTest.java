@@ -64,21 +64,21 @@ class LiveWriterTest {
                 && method.getRawParameterTypes().stream().noneMatch(type -> type.isEquivalentTo(Space.class));
     }
 
-    record Samples(Storage storage, Reservation room, Key key, Space space) {
+    record Samples(Storage storage, Reservation reservation, Key key, Space space) {
         void hint() {
-            storage.remove(room, Space.HINT, key, durability -> {});
+            storage.remove(reservation, Space.HINT, key, durability -> {});
         }
 
         void live(Storage.Entry entry) {
-            storage.write(room, Space.LIVE, key, entry, durability -> {});
+            storage.write(reservation, Space.LIVE, key, entry, durability -> {});
         }
 
         void field() {
-            storage.remove(room, space, key, durability -> {});
+            storage.remove(reservation, space, key, durability -> {});
         }
 
         void parameter(Space other) {
-            storage.remove(room, other, key, durability -> {});
+            storage.remove(reservation, other, key, durability -> {});
         }
     }
 }

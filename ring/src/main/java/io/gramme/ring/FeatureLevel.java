@@ -17,7 +17,7 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The highest level that this build supports. */
     public static final int NEWEST = 5;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SPOKEN = new FeatureLevel(NEWEST, "0.5.0");
+    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.5.0");
 
     // The level that each feature needs.
 
@@ -93,9 +93,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
         return other >= number ? this : other <= 1 ? FIRST : new FeatureLevel(other, release);
     }
 
-    /** The error for a release that supports only level {@code spoken}; it names a release that can join. */
-    public String refusal(int spoken) {
-        return "the cluster is at feature level " + number + ", but this release supports at most level " + spoken
+    /** The error for a release that supports only level {@code supported}; it names a release that can join. */
+    public String refusal(int supported) {
+        return "the cluster is at feature level " + number + ", but this release supports at most level " + supported
                 + "; start release " + release + " or a newer one";
     }
 

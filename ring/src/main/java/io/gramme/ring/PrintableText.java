@@ -5,13 +5,13 @@ final class PrintableText {
     private PrintableText() {}
 
     /** Throws {@link IllegalArgumentException} unless the text has 1..max printable ASCII characters. */
-    static void check(String what, String text, int max) {
+    static void check(String subject, String text, int max) {
         if (text.isEmpty() || text.length() > max) {
-            throw new IllegalArgumentException(what + " of " + text.length() + " characters, allowed 1.." + max);
+            throw new IllegalArgumentException(subject + " of " + text.length() + " characters, allowed 1.." + max);
         }
         if (!text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             throw new IllegalArgumentException(
-                    what + " '" + text + "' contains a space or a character that is not printable ASCII");
+                    subject + " '" + text + "' contains a space or a character that is not printable ASCII");
         }
     }
 }

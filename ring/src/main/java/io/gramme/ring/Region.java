@@ -38,8 +38,8 @@ public record Region(int id, String name, RegionState state, long since, int rep
      *
      * @throws IllegalArgumentException if no region can have the name
      */
-    public static String parseName(String given) {
-        String name = given.strip().toLowerCase(Locale.ROOT);
+    public static String parseName(String text) {
+        String name = text.strip().toLowerCase(Locale.ROOT);
         checkName(name);
         return name;
     }

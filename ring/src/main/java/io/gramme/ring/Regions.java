@@ -118,7 +118,7 @@ public final class Regions {
     }
 
     /** The largest N of any region. */
-    public int mostReplicas() {
+    public int maxReplicas() {
         return all.stream().mapToInt(Region::replicas).max().orElseThrow();
     }
 

@@ -60,7 +60,7 @@ public record VoterGroup(List<Integer> nodes) {
     public static VoterGroup choose(Members members, Regions regions, List<Integer> previous, Set<Integer> dead) {
         List<Integer> voters = new ArrayList<>();
         VoterSeats.of(members, regions)
-                .forEach((region, seats) -> voters.addAll(choose(members.activeIn(region), seats, previous, dead)));
+                .forEach((region, count) -> voters.addAll(choose(members.activeIn(region), count, previous, dead)));
         return new VoterGroup(voters);
     }
 

@@ -27,28 +27,28 @@ final class VoterSeats {
             return Map.of(ids.get(0), VoterGroup.sizeFor(atHome));
         }
         if (ids.size() > 2) {
-            return inTurn(active);
+            return roundRobin(active);
         }
         int home = Math.min(atHome, 3);
         int away = members.activeIn(ids.get(1)).size() >= home - 1 ? home - 1 : 0;
         return Map.of(ids.get(0), home, ids.get(1), away);
     }
 
-    private static Map<Integer, Integer> inTurn(Map<Integer, Integer> active) {
+    private static Map<Integer, Integer> roundRobin(Map<Integer, Integer> active) {
         // With a third seat, a region would hold the majority by itself.
         int candidates = active.values().stream()
                 .mapToInt(members -> Math.min(members, 2))
                 .sum();
         int left = Math.min(VoterGroup.MAX_SIZE, candidates % 2 == 0 ? candidates - 1 : candidates);
-        Map<Integer, Integer> seats = new TreeMap<>();
-        for (int turn = 1; left > 0; turn++) {
+        Map<Integer, Integer> voters = new TreeMap<>();
+        for (int round = 1; left > 0; round++) {
             for (Map.Entry<Integer, Integer> region : active.entrySet()) {
-                if (left > 0 && region.getValue() >= turn) {
-                    seats.put(region.getKey(), turn);
+                if (left > 0 && region.getValue() >= round) {
+                    voters.put(region.getKey(), round);
                     left--;
                 }
             }
         }
-        return seats;
+        return voters;
     }
 }

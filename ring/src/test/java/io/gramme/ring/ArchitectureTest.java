@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import org.junit.jupiter.api.Test;
 
-/** What the ring may know of the world: nothing. */
+/** The ring module must not depend on its environment. */
 class ArchitectureTest {
     private static final JavaClasses RING = new ClassFileImporter()
             .importUrl(Ring.class.getProtectionDomain().getCodeSource().getLocation());
@@ -32,7 +32,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void knowsNoThreadsClocksOrChance() {
+    void usesNoThreadsClocksOrRandomness() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -48,7 +48,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void valuesKnowNeitherPlansNorChangesNorBytes() {
+    void valuesDoNotDependOnPlansChangesOrCodecs() {
         ArchRuleDefinition.noClasses()
                 .that()
                 .resideInAPackage("io.gramme.ring")

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class FallbacksTest {
     @Test
-    void areAllSeatedNonOwnersAndNobodyElse() {
+    void areExactlyTheActiveNonOwners() {
         Ring ring = RingFixture.commit(ring(64, 3, 7, 3), new Edit.Leave(6));
         for (int p = 0; p < 64; p++) {
             List<Integer> all = new ArrayList<>();
@@ -44,7 +44,7 @@ class FallbacksTest {
     }
 
     @Test
-    void nodesOfTheTargetRowComeLast() {
+    void nodesOfTheTargetReplicaSetComeLast() {
         Ring ring = RingFixture.commit(ring(64, 3, 5, 1), RingFixture.join(5, "z0"));
         assertThat(ring.ownership().pending()).isPositive();
         for (int p : RingFixture.pending(ring)) {
@@ -54,7 +54,7 @@ class FallbacksTest {
     }
 
     @Test
-    void aNewNodeChangesNobodyElsesRank() {
+    void aNewNodeKeepsTheOrderOfTheOthers() {
         Ring before = ring(256, 3, 8, 1);
         Ring after = RingFixture.commit(before, RingFixture.join(8, "z0"));
         for (int p = 0; p < 256; p++) {
@@ -71,7 +71,7 @@ class FallbacksTest {
         for (int i = 0; i < 11; i++) {
             initialMembers.add(node(i, "z", i == 4 ? 300 : 100));
         }
-        Ring ring = changed(InitialRing.found(RingShape.of(RingFixture.CLUSTER, 4096, 1), initialMembers));
+        Ring ring = changed(InitialRing.create(RingShape.of(RingFixture.CLUSTER, 4096, 1), initialMembers));
         int heavy = ring.members().byName("n4").orElseThrow().index();
         double expected = 0;
         double variance = 0;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class FeatureLevelTest {
     @Test
-    void membersThatSayNothingSpeakTheFirstLevel() {
+    void membersThatAdvertiseNothingSupportTheFirstLevel() {
         assertThat(FeatureLevel.ofFeatures(0)).isEqualTo(1);
         assertThat(FeatureLevel.FIRST.features()).isZero();
     }
@@ -23,7 +23,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void aLevelIsLoweredToWhatOthersSpeak() {
+    void aLevelIsCappedAtTheLevelThatOthersSupport() {
         FeatureLevel third = new FeatureLevel(3, "0.3");
         assertThat(third.atMost(7)).isEqualTo(third);
         assertThat(third.atMost(2)).isEqualTo(new FeatureLevel(2, "0.3"));
@@ -31,9 +31,9 @@ class FeatureLevelTest {
     }
 
     @Test
-    void whoIsTooOldIsToldTheFirstReleaseThatWillDo() {
-        assertThat(FeatureLevel.SPOKEN.number()).isEqualTo(FeatureLevel.NEWEST);
-        assertThat(FeatureLevel.SPOKEN.refusal(1)).endsWith("start release 0.5.0 or a newer one");
+    void theRefusalNamesTheFirstCompatibleRelease() {
+        assertThat(FeatureLevel.SUPPORTED.number()).isEqualTo(FeatureLevel.NEWEST);
+        assertThat(FeatureLevel.SUPPORTED.refusal(1)).endsWith("start release 0.5.0 or a newer one");
     }
 
     @Test

@@ -31,7 +31,7 @@ class KeyHashTest {
      * hashed again; the first four bytes of that, little-endian.
      */
     @Test
-    void theTwinPassesTheVerificationOfSmhasher() {
+    void theReferencePassesTheVerificationOfSmhasher() {
         byte[] key = new byte[256];
         byte[] hashes = new byte[256 * 16];
         for (int i = 0; i < 256; i++) {
@@ -43,7 +43,7 @@ class KeyHashTest {
     }
 
     @Test
-    void equalsTheTwinOnRandomBytes() {
+    void matchesTheReferenceOnRandomBytes() {
         Random random = new Random(7);
         for (int i = 0; i < 10_000; i++) {
             byte[] bytes = new byte[random.nextInt(200)];
@@ -60,12 +60,12 @@ class KeyHashTest {
         "b, k, 7a774150651bd9eb",
         "carts, 7d0f8a3e-0001, 78f9949711df6c59"
     })
-    void placesKeysWhereItAlwaysDid(String bucket, String name, String hash) {
+    void keyPlacementNeverChanges(String bucket, String name, String hash) {
         assertThat(String.format("%016x", Key.of(bucket, name).hash())).isEqualTo(hash);
     }
 
     @Test
-    void tellsBucketAndKeyApart() {
+    void distinguishesBucketFromKey() {
         assertThat(Key.of("ab", "c").hash()).isNotEqualTo(Key.of("a", "bc").hash());
         assertThat(Key.of("ab", "c")).isNotEqualTo(Key.of("a", "bc")).isEqualTo(Key.of("ab", "c"));
     }

@@ -2,7 +2,7 @@ package io.gramme.ring;
 
 import java.math.BigInteger;
 
-/** MurmurHash3 x64-128 with a seed, slowly and byte by byte: the twin of {@link KeyHash}. */
+/** A slow, byte-by-byte MurmurHash3 x64-128 with a seed: the reference for {@link KeyHash}. */
 final class NaiveMurmur3 {
     private static final BigInteger WORD = BigInteger.ONE.shiftLeft(64);
     private static final BigInteger C1 = new BigInteger("87c37b91114253d5", 16);

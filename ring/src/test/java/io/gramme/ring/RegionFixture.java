@@ -27,7 +27,7 @@ public final class RegionFixture {
             }
         }
         return RingFixture.changed(
-                InitialRing.found(RingShape.of(RingFixture.CLUSTER, 16, 3), nodes, FeatureLevel.SPOKEN));
+                InitialRing.create(RingShape.of(RingFixture.CLUSTER, 16, 3), nodes, FeatureLevel.SUPPORTED));
     }
 
     public static int index(Ring ring, String name) {
@@ -39,7 +39,7 @@ public final class RegionFixture {
     }
 
     /** The number of voters in each region, by region id. */
-    public static List<Long> seats(Ring ring) {
+    public static List<Long> voterCounts(Ring ring) {
         return ring.regions().all().stream()
                 .map(region -> ring.group().nodes().stream()
                         .filter(nodesOf(ring, region.id())::contains)

@@ -34,7 +34,7 @@ public final class RingFixture {
         for (int i = 0; i < nodes; i++) {
             initialMembers.add(node(i, "z" + i % zones, 100));
         }
-        return changed(InitialRing.found(RingShape.of(CLUSTER, partitions, replicas), initialMembers));
+        return changed(InitialRing.create(RingShape.of(CLUSTER, partitions, replicas), initialMembers));
     }
 
     public static Edit join(int number, String zone) {

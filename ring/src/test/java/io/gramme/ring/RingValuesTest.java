@@ -49,7 +49,7 @@ class RingValuesTest {
     }
 
     @Test
-    void aRowNeverHoldsANodeTwice() {
+    void aReplicaSetNeverHoldsANodeTwice() {
         assertThatThrownBy(() -> ReplicaSet.of(1, 2, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> ReplicaSet.of(4096)).isInstanceOf(IllegalArgumentException.class);
         assertThat(ReplicaSet.of(1, 2).sameOwners(ReplicaSet.of(2, 1))).isTrue();
@@ -59,15 +59,15 @@ class RingValuesTest {
     }
 
     @Test
-    void membersRefuseAnIndexGivenTwiceAlsoToTheDeparted() {
+    void membersRejectADuplicateIndexIncludingThatOfADepartedNode() {
         Members members = ring(8, 3, 4, 2).members();
         Members fewer = members.depart(Set.of(1));
-        Member revenant = members.all().get(1);
+        Member departed = members.all().get(1);
         assertThat(fewer.at(1)).isNull();
-        assertThat(fewer.hasDeparted(revenant.id())).isTrue();
+        assertThat(fewer.hasDeparted(departed.id())).isTrue();
         assertThat(fewer.nextIndex()).isEqualTo(4);
-        assertThatThrownBy(() -> fewer.with(List.of(revenant))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> members.with(List.of(revenant.withName("n3"))))
+        assertThatThrownBy(() -> fewer.with(List.of(departed))).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> members.with(List.of(departed.withName("n3"))))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -28,7 +28,7 @@ class VoterGroupTest {
     }
 
     @Test
-    void keepsLiveDecidersAndReplacesDeadOnesByLiveMembers() {
+    void keepsLiveVotersAndReplacesDeadOnesByLiveMembers() {
         Members members = ring(8, 3, 6, 3).members();
         assertThat(VoterGroup.choose(members, ONE_REGION, List.of(1, 4, 5), Set.of())
                         .nodes())
@@ -38,7 +38,7 @@ class VoterGroupTest {
     }
 
     @Test
-    void neverNamesAMemberWithoutASeat() {
+    void neverChoosesAnInactiveMember() {
         Members members = ring(8, 3, 5, 3).members();
         Member leaving = members.all().get(2).withState(MemberState.LEAVING);
         assertThat(VoterGroup.choose(members.with(List.of(leaving)), ONE_REGION, List.of(0, 1, 2), Set.of())
@@ -57,7 +57,7 @@ class VoterGroupTest {
     }
 
     @Test
-    void outlivesTheLossOfAMinority() {
+    void survivesTheLossOfAMinority() {
         VoterGroup three = new VoterGroup(List.of(0, 1, 2));
         assertThat(three.outlives(Set.of(2, 9))).isTrue();
         assertThat(three.outlives(Set.of(1, 2))).isFalse();

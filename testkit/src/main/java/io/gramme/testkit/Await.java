@@ -12,14 +12,14 @@ public final class Await {
     /**
      * Blocks until a condition holds.
      *
-     * @param what the start of the failure message
-     * @param patience the timeout
+     * @param description the start of the failure message
+     * @param timeout the timeout
      * @param missing describes why the condition does not hold yet, or returns an empty string once it does
      * @return the time spent waiting
      * @throws AssertionError on timeout, with the last description
      */
-    public static Duration until(String what, Duration patience, Supplier<String> missing) {
-        return until(what, patience, PAUSE_MILLIS, missing);
+    public static Duration until(String description, Duration timeout, Supplier<String> missing) {
+        return until(description, timeout, PAUSE_MILLIS, missing);
     }
 
     /**
@@ -27,17 +27,17 @@ public final class Await {
      *
      * @param pauseMillis the delay between two checks
      */
-    public static Duration until(String what, Duration patience, long pauseMillis, Supplier<String> missing) {
-        long begun = System.nanoTime();
+    public static Duration until(String description, Duration timeout, long pauseMillis, Supplier<String> missing) {
+        long startNanos = System.nanoTime();
         String last = missing.get();
         while (!last.isEmpty()) {
-            if (System.nanoTime() - begun > patience.toNanos()) {
-                throw new AssertionError(what + " after " + patience.toMillis() + " ms: " + last);
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
+                throw new AssertionError(description + " after " + timeout.toMillis() + " ms: " + last);
             }
             pause(pauseMillis);
             last = missing.get();
         }
-        return Duration.ofNanos(System.nanoTime() - begun);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     private static void pause(long millis) {

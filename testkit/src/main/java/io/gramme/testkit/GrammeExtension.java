@@ -30,16 +30,16 @@ public final class GrammeExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final ExtensionContext.Namespace SHARED = ExtensionContext.Namespace.create(GrammeExtension.class);
 
-    private final RealCluster.@Nullable Builder wanted;
+    private final RealCluster.@Nullable Builder builder;
     private @Nullable RealCluster cluster;
 
     /** Used by {@link WithGramme}. */
     GrammeExtension() {
-        this.wanted = null;
+        this.builder = null;
     }
 
-    private GrammeExtension(RealCluster.Builder wanted) {
-        this.wanted = wanted;
+    private GrammeExtension(RealCluster.Builder builder) {
+        this.builder = builder;
     }
 
     /** Returns an extension that starts a cluster from the given builder. */
@@ -59,12 +59,12 @@ public final class GrammeExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        cluster = wanted == null ? shared(context) : wanted.start();
+        cluster = builder == null ? shared(context) : builder.start();
     }
 
     private static RealCluster shared(ExtensionContext context) {
-        WithGramme asked = context.getRequiredTestClass().getAnnotation(WithGramme.class);
-        int nodes = asked == null ? 3 : asked.nodes();
+        WithGramme annotation = context.getRequiredTestClass().getAnnotation(WithGramme.class);
+        int nodes = annotation == null ? 3 : annotation.nodes();
         return context.getRoot()
                 .getStore(SHARED)
                 .getOrComputeIfAbsent(nodes, many -> new Shared(RealCluster.start(nodes)), Shared.class)
@@ -94,7 +94,7 @@ public final class GrammeExtension
     @Override
     public void afterAll(ExtensionContext context) {
         RealCluster running = cluster;
-        if (running != null && wanted != null) {
+        if (running != null && builder != null) {
             running.close();
         }
         cluster = null;

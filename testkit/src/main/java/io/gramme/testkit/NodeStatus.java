@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     static NodeStatus of(RealCluster cluster, RealNode node) {
         try {
@@ -36,7 +36,7 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
 
     private static RawAnswer get(RealCluster cluster, RealNode node, String path) {
         return cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", path, Map.of()), PATIENCE)
+                .exchange(node.admin(), RawRequest.of("GET", path, Map.of()), TIMEOUT)
                 .join();
     }
 
@@ -82,11 +82,11 @@ record NodeStatus(String node, @Nullable RawAnswer ready, JsonNode members) {
         }
     }
 
-    static JsonNode json(RawAnswer answer) {
+    static JsonNode json(RawAnswer response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (IOException broken) {
-            throw new AssertionError("status " + answer.status() + " with a body that is not JSON", broken);
+            throw new AssertionError("status " + response.status() + " with a body that is not JSON", broken);
         }
     }
 }

@@ -41,8 +41,8 @@ public final class RealCluster implements AutoCloseable {
     private final FreePorts ports;
     private final List<RealNode> more = new CopyOnWriteArrayList<>();
     private final GrammeClient client;
-    private final Thread lastResort = new Thread(this::shootAll, "testkit-last-resort");
-    private boolean kept;
+    private final Thread shutdownHook = new Thread(this::sendKillToAll, "testkit-last-resort");
+    private boolean keepDirectory;
     private boolean closed;
 
     private RealCluster(Path directory, List<RealNode> nodes, FreePorts ports) {
@@ -50,7 +50,7 @@ public final class RealCluster implements AutoCloseable {
         this.nodes = List.copyOf(nodes);
         this.ports = ports;
         this.client = clientBuilder().build();
-        Runtime.getRuntime().addShutdownHook(lastResort);
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
     }
 
     /** Starts a cluster of {@code nodes} identical nodes with default settings and waits until it is ready. */
@@ -115,11 +115,11 @@ public final class RealCluster implements AutoCloseable {
                 for (int i = 0; i < count; i++) {
                     peers.add("127.0.0.1:" + ports.take());
                 }
-                List<RealNode> made = new ArrayList<>();
+                List<RealNode> created = new ArrayList<>();
                 for (int i = 1; i <= count; i++) {
-                    made.add(node(i, directory, peers, ports));
+                    created.add(node(i, directory, peers, ports));
                 }
-                return new RealCluster(directory, made, ports);
+                return new RealCluster(directory, created, ports);
             } catch (IOException fault) {
                 throw new UncheckedIOException("cannot create the cluster's directory", fault);
             }
@@ -208,13 +208,13 @@ public final class RealCluster implements AutoCloseable {
 
     /** Kills all nodes simultaneously ({@code kill -9}). */
     public void killAll() {
-        shootAll();
+        sendKillToAll();
         nodes.forEach(RealNode::kill);
     }
 
-    private void shootAll() {
-        nodes.forEach(RealNode::shoot);
-        more.forEach(RealNode::shoot);
+    private void sendKillToAll() {
+        nodes.forEach(RealNode::sendKill);
+        more.forEach(RealNode::sendKill);
     }
 
     /**
@@ -262,9 +262,9 @@ public final class RealCluster implements AutoCloseable {
      *
      * @throws AssertionError on timeout, or with the end of a node's log if its process exits
      */
-    public Duration awaitReady(Duration patience) {
+    public Duration awaitReady(Duration timeout) {
         List<RealNode> expected = running();
-        return Await.until("the nodes are not ready", patience, () -> {
+        return Await.until("the nodes are not ready", timeout, () -> {
             for (RealNode node : expected) {
                 String missing = missing(node, expected);
                 if (!missing.isEmpty()) {
@@ -298,14 +298,14 @@ public final class RealCluster implements AutoCloseable {
         RawRequest enable = RawRequest.of("POST", "/v1/admin/cluster/strong", Map.of());
         Await.until("strong keys are not enabled", STARTING, () -> {
             try {
-                RawAnswer answer = client.exchange(running().get(0).admin(), enable, EXCHANGE)
+                RawAnswer response = client.exchange(running().get(0).admin(), enable, EXCHANGE)
                         .join();
-                String body = new String(answer.body(), StandardCharsets.UTF_8);
-                if (answer.status() == 404
-                        || NodeStatus.json(answer).path("type").asText().endsWith("/older-members")) {
+                String body = new String(response.body(), StandardCharsets.UTF_8);
+                if (response.status() == 404
+                        || NodeStatus.json(response).path("type").asText().endsWith("/older-members")) {
                     throw new AssertionError("this cluster does not support strong keys: " + body);
                 }
-                return answer.status() == 200 ? missingStrongKeys() : body;
+                return response.status() == 200 ? missingStrongKeys() : body;
             } catch (CompletionException silent) {
                 return String.valueOf(silent.getMessage());
             }
@@ -332,10 +332,10 @@ public final class RealCluster implements AutoCloseable {
         String path = "/v1/buckets/" + name.replace("+", "%20").replace(".", "%2E");
         byte[] setting = "{\"siblings\":\"merge\"}".getBytes(StandardCharsets.UTF_8);
         RawRequest change = new RawRequest("PATCH", path, Map.of("Content-Type", "application/json"), setting);
-        RawAnswer answer = exchange(running().get(0), change);
-        if (answer.status() >= 300) {
+        RawAnswer response = exchange(running().get(0), change);
+        if (response.status() >= 300) {
             throw new AssertionError("the bucket " + bucket + " cannot hold documents: "
-                    + new String(answer.body(), StandardCharsets.UTF_8));
+                    + new String(response.body(), StandardCharsets.UTF_8));
         }
         for (RealNode node : running()) {
             Await.until(node.name() + " lacks the setting of " + bucket, STARTING, () -> {
@@ -355,9 +355,9 @@ public final class RealCluster implements AutoCloseable {
 
     /** Fetches a JSON document from a node's admin port. */
     public JsonNode adminJson(RealNode node, String path) {
-        RawAnswer answer = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), EXCHANGE)
+        RawAnswer response = client.exchange(node.admin(), RawRequest.of("GET", path, Map.of()), EXCHANGE)
                 .join();
-        return NodeStatus.json(answer);
+        return NodeStatus.json(response);
     }
 
     /**
@@ -388,7 +388,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Keeps the directory after {@link #close}, so that the logs of a failure can be inspected. */
     public synchronized void keep() {
-        kept = true;
+        keepDirectory = true;
     }
 
     /** Kills all nodes and deletes the directory unless it is kept. Idempotent. */
@@ -410,14 +410,14 @@ public final class RealCluster implements AutoCloseable {
 
     private boolean isJvmEnding() {
         try {
-            return !Runtime.getRuntime().removeShutdownHook(lastResort);
+            return !Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException ending) {
             return true;
         }
     }
 
     private synchronized void delete() {
-        if (kept) {
+        if (keepDirectory) {
             System.err.println("kept the cluster's files for inspection: " + directory);
             return;
         }

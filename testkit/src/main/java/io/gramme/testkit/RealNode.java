@@ -212,7 +212,7 @@ public final class RealNode {
     }
 
     /** Sends {@code kill -9} without waiting for the process to exit. */
-    synchronized void shoot() {
+    synchronized void sendKill() {
         if (process != null) {
             process.destroyForcibly();
         }
@@ -231,11 +231,11 @@ public final class RealNode {
     /** Pauses the process (SIGSTOP) and waits until it has stopped. The kernel still accepts connections for it. */
     public void pause() {
         Path tasks = Path.of("/proc", Long.toString(signal("-STOP")), "task");
-        Await.until(name() + " did not pause", ENDING, () -> standsStill(tasks) ? "" : "a thread is still running");
+        Await.until(name() + " did not pause", ENDING, () -> isPaused(tasks) ? "" : "a thread is still running");
     }
 
     /** Whether all threads have stopped, which happens one by one. Assumed true if there is no /proc. */
-    private static boolean standsStill(Path tasks) {
+    private static boolean isPaused(Path tasks) {
         try (Stream<Path> threads = Files.list(tasks)) {
             for (Path thread : threads.toList()) {
                 String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
@@ -259,7 +259,7 @@ public final class RealNode {
     }
 
     /** Waits for the process to exit on its own, for example if it refuses to start, and returns its exit code. */
-    public int awaitExit(Duration patience) {
+    public int awaitExit(Duration timeout) {
         Process running;
         synchronized (this) {
             running = process;
@@ -267,7 +267,7 @@ public final class RealNode {
         if (running == null) {
             throw new IllegalStateException(name() + " was never started");
         }
-        Await.until(name() + " did not exit", patience, () -> running.isAlive() ? "it is still running" : "");
+        Await.until(name() + " did not exit", timeout, () -> running.isAlive() ? "it is still running" : "");
         return running.exitValue();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @WithGramme
 @Timeout(120)
 class ChangeFeedIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final HexFormat HEX = HexFormat.of();
 
     @AutoClose
@@ -26,8 +26,8 @@ class ChangeFeedIT {
 
     ChangeFeedIT(RealCluster cluster) {
         client = cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the SDK's documents, counters and sets on real nodes. */
 @WithGramme
 class DocumentsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String BUCKET = "sdk documents/..";
     private static final WriteOptions DEFAULTS = WriteOptions.defaults();
 
@@ -34,8 +34,8 @@ class DocumentsIT {
     DocumentsIT(RealCluster cluster) {
         cluster.enableDocuments(BUCKET);
         client = cluster.clientBuilder()
-                .requestTimeout(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .requestTimeout(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build(wire);
     }
 
@@ -76,13 +76,13 @@ class DocumentsIT {
     @Test
     void setsKeepAnyTextAndDisappearWithTheirLastElement() {
         Sets<String, String> sets = client.sets(BUCKET).items("sets", Codec.utf8());
-        List<String> odd = List.of("", "a/b~", "\"\\\n\u0000", "🍏", "<b>%41");
+        List<String> unusual = List.of("", "a/b~", "\"\\\n\u0000", "🍏", "<b>%41");
         sets.addAll("s", List.of());
         sets.remove("s", "absent");
         assertThat(sets.get("s")).isEmpty();
-        sets.addAll("s", odd);
-        assertThat(sets.get("s")).containsExactlyInAnyOrderElementsOf(odd);
-        sets.removeAll("s", odd);
+        sets.addAll("s", unusual);
+        assertThat(sets.get("s")).containsExactlyInAnyOrderElementsOf(unusual);
+        sets.removeAll("s", unusual);
         assertThat(sets.get("s")).isEmpty();
     }
 

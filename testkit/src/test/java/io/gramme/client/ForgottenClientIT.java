@@ -20,27 +20,27 @@ import org.slf4j.LoggerFactory;
 /** A client that is garbage-collected while open is closed with a warning. A closed client logs nothing. */
 @WithGramme
 class ForgottenClientIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(SocketWire.class);
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    private final AppenderBase<ILoggingEvent> ear = new AppenderBase<>() {
+    private final List<String> logged = new CopyOnWriteArrayList<>();
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            told.add(event.getFormattedMessage());
+            logged.add(event.getFormattedMessage());
         }
     };
 
     @BeforeEach
     void listen() {
-        ear.setContext(logger.getLoggerContext());
-        ear.start();
-        logger.addAppender(ear);
+        appender.setContext(logger.getLoggerContext());
+        appender.start();
+        logger.addAppender(appender);
     }
 
     @AfterEach
     void stopListening() {
-        logger.detachAppender(ear);
+        logger.detachAppender(appender);
     }
 
     private static GrammeClient used(RealCluster cluster) {
@@ -63,14 +63,14 @@ class ForgottenClientIT {
         long before = threads();
         used(cluster);
         assertThat(threads()).isGreaterThan(before);
-        Await.until("the leaked client was not detected", PATIENCE, () -> {
+        Await.until("the leaked client was not detected", TIMEOUT, () -> {
             System.gc();
-            return told.isEmpty() ? "no warning was logged" : "";
+            return logged.isEmpty() ? "no warning was logged" : "";
         });
-        assertThat(told).singleElement().asString().contains("without close()");
+        assertThat(logged).singleElement().asString().contains("without close()");
         Await.until(
                 "the client's threads are still running",
-                PATIENCE,
+                TIMEOUT,
                 () -> threads() > before ? threads() + " threads" : "");
     }
 
@@ -82,9 +82,9 @@ class ForgottenClientIT {
         client.close();
         Await.until(
                 "the client's threads are still running",
-                PATIENCE,
+                TIMEOUT,
                 () -> threads() > before ? threads() + " threads" : "");
         System.gc();
-        assertThat(told).isEmpty();
+        assertThat(logged).isEmpty();
     }
 }

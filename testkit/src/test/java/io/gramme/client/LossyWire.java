@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 final class LossyWire implements Wire {
     private final Wire wire = new SocketWire(256);
     private final Predicate<RawRequest> isLost;
-    private final Map<URI, Integer> underWay = new HashMap<>();
+    private final Map<URI, Integer> inFlight = new HashMap<>();
     private int lost;
-    private int mostAtOneNode;
-    private long mostBytes;
+    private int peakPerNode;
+    private long peakBytes;
     private long bytes;
 
     LossyWire(Predicate<RawRequest> isLost) {
@@ -33,13 +33,13 @@ final class LossyWire implements Wire {
         return lost;
     }
 
-    synchronized int mostAtOneNode() {
-        return mostAtOneNode;
+    synchronized int peakPerNode() {
+        return peakPerNode;
     }
 
     /** Returns the peak size of the request bodies in flight, in bytes. */
-    synchronized long mostBytes() {
-        return mostBytes;
+    synchronized long peakBytes() {
+        return peakBytes;
     }
 
     @Override
@@ -53,13 +53,13 @@ final class LossyWire implements Wire {
     }
 
     private synchronized void begin(URI node, RawRequest request) {
-        mostAtOneNode = Math.max(mostAtOneNode, underWay.merge(node, 1, Integer::sum));
+        peakPerNode = Math.max(peakPerNode, inFlight.merge(node, 1, Integer::sum));
         bytes += request.body().length;
-        mostBytes = Math.max(mostBytes, bytes);
+        peakBytes = Math.max(peakBytes, bytes);
     }
 
     private synchronized void end(URI node, RawRequest request) {
-        underWay.merge(node, -1, Integer::sum);
+        inFlight.merge(node, -1, Integer::sum);
         bytes -= request.body().length;
     }
 

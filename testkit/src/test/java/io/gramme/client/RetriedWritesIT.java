@@ -20,7 +20,7 @@ class RetriedWritesIT {
     private static final int MAX_PENDING = 512;
     private static final int MAX_PER_NODE = 64;
     /** The heap limit: each pending request's value, copies and futures, plus a fixed overhead. */
-    private static final long MOST_HELD = MAX_PENDING * 8L * 1024 + (4L << 20);
+    private static final long MAX_HEAP_BYTES = MAX_PENDING * 8L * 1024 + (4L << 20);
 
     private static Bucket<String, String> texts(GrammeClient client, String bucket) {
         return client.bucket(bucket, Codec.utf8(), Codec.utf8());
@@ -33,13 +33,13 @@ class RetriedWritesIT {
             LossyWire wire = new LossyWire(request -> request.method().equals("PUT") && losing.getAndSet(false));
             try (GrammeClient client = cluster.clientBuilder().build(wire)) {
                 // The most consecutive retries that a new client's retry budget allows.
-                loseAnswers(texts(client, "lost-answers"), "round" + round, losing);
+                loseResponses(texts(client, "lost-answers"), "round" + round, losing);
                 assertThat(wire.lost()).isEqualTo(8);
             }
         }
     }
 
-    private static void loseAnswers(Bucket<String, String> texts, String prefix, AtomicBoolean losing) {
+    private static void loseResponses(Bucket<String, String> texts, String prefix, AtomicBoolean losing) {
         ReadOptions all = ReadOptions.defaults().withR(3);
         for (int i = 0; i < 4; i++) {
             String key = prefix + "-" + i;
@@ -116,27 +116,27 @@ class RetriedWritesIT {
             System.out.printf(
                     "%d puts: %d written, %d failed, at most %d at one node, at most %d bytes of values in flight; "
                             + "heap retained during the run %d KiB, afterwards %d KiB%n",
-                    PUTS, written.get(), failed.size(), wire.mostAtOneNode(), wire.mostBytes(), held >> 10, left >> 10);
+                    PUTS, written.get(), failed.size(), wire.peakPerNode(), wire.peakBytes(), held >> 10, left >> 10);
             // On a busy machine some puts may miss their quorum, but every put must complete.
             assertThat(written.get() + failed.size()).isEqualTo(PUTS);
             assertThat(failed).as("%s", failed).hasSizeLessThan(PUTS / 20);
-            assertThat(wire.mostAtOneNode()).isLessThanOrEqualTo(MAX_PER_NODE);
-            assertThat(wire.mostBytes()).isLessThanOrEqualTo(3L * MAX_PER_NODE * value.length);
-            assertThat(held).as("heap bytes retained during the run").isLessThan(MOST_HELD);
-            assertThat(left).as("heap bytes retained after the run").isLessThan(MOST_HELD);
+            assertThat(wire.peakPerNode()).isLessThanOrEqualTo(MAX_PER_NODE);
+            assertThat(wire.peakBytes()).isLessThanOrEqualTo(3L * MAX_PER_NODE * value.length);
+            assertThat(held).as("heap bytes retained during the run").isLessThan(MAX_HEAP_BYTES);
+            assertThat(left).as("heap bytes retained after the run").isLessThan(MAX_HEAP_BYTES);
         }
     }
 
     /** Returns the heap bytes in use after garbage collection. */
     private static long heap() throws InterruptedException {
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
             System.gc();
             Thread.sleep(10);
-            least = Math.min(
-                    least,
+            min = Math.min(
+                    min,
                     Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
         }
-        return least;
+        return min;
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the SDK's strong keys and locks on real nodes. */
 @WithGramme
 class StrongKeysIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** A TTL that cannot pass during a test. */
     private static final Duration LONG = Duration.ofHours(1);
 
@@ -33,8 +33,8 @@ class StrongKeysIT {
 
     private GrammeClient client;
 
-    private static GrammeClient.Builder patient(RealCluster cluster) {
-        return cluster.clientBuilder().requestTimeout(PATIENCE).attemptTimeout(PATIENCE);
+    private static GrammeClient.Builder withLongTimeouts(RealCluster cluster) {
+        return cluster.clientBuilder().requestTimeout(TIMEOUT).attemptTimeout(TIMEOUT);
     }
 
     private static StrongBucket<String, Long> numbers(GrammeClient client, String bucket) {
@@ -49,7 +49,7 @@ class StrongKeysIT {
 
     @BeforeEach
     void connect(RealCluster cluster) {
-        client = patient(cluster).build();
+        client = withLongTimeouts(cluster).build();
     }
 
     @AfterEach
@@ -68,7 +68,7 @@ class StrongKeysIT {
             StrongValue<Long> second = bucket.compareAndSet(key, first, 2L);
             assertThat(second.version()).isGreaterThan(first.version());
             assertThat(bucket.settle(key)).contains(second);
-            Await.until(watch + " saw " + seen, PATIENCE, () -> seen.contains(Optional.of(second)) ? "" : "not yet");
+            Await.until(watch + " saw " + seen, TIMEOUT, () -> seen.contains(Optional.of(second)) ? "" : "not yet");
 
             assertThatThrownBy(() -> bucket.create(key, 3L)).isInstanceOf(PreconditionFailedException.class);
             assertThatThrownBy(() -> bucket.compareAndSet(key, first, 3L))
@@ -102,10 +102,10 @@ class StrongKeysIT {
 
     @Test
     void aChangeWhoseResponseIsLostIsAppliedOnce(RealCluster cluster) {
-        Set<String> answered = ConcurrentHashMap.newKeySet();
+        Set<String> responded = ConcurrentHashMap.newKeySet();
         LossyWire wire = new LossyWire(request -> request.headers().containsKey("Idempotency-Key")
-                && answered.add(request.headers().get("Idempotency-Key")));
-        try (GrammeClient lossy = patient(cluster).build(wire)) {
+                && responded.add(request.headers().get("Idempotency-Key")));
+        try (GrammeClient lossy = withLongTimeouts(cluster).build(wire)) {
             StrongBucket<String, Long> bucket = numbers(lossy, "strong-lost");
             assertThat(List.of(bucket.add("sum", 2), bucket.add("sum", 3))).containsExactly(2L, 5L);
             bucket.create("name", 1L);
@@ -125,7 +125,7 @@ class StrongKeysIT {
         StrongBucket<String, Long> bucket = numbers(client, "strong-ids");
         StrongOptions once = DEFAULTS.withRequestId("payment-1");
         assertThat(bucket.add("k", 1000, once)).isEqualTo(1000);
-        try (GrammeClient other = patient(cluster).build()) {
+        try (GrammeClient other = withLongTimeouts(cluster).build()) {
             assertThat(numbers(other, "strong-ids").add("k", 1000, once)).isEqualTo(1000);
         }
         concurrently(300, i -> bucket.async().add("k", 1));
@@ -134,7 +134,7 @@ class StrongKeysIT {
                 .isInstanceOfSatisfying(
                         UnavailableException.class,
                         late -> assertThat(late.outcome()).isEqualTo(Outcome.UNKNOWN));
-        try (GrammeClient fresh = patient(cluster).build()) {
+        try (GrammeClient fresh = withLongTimeouts(cluster).build()) {
             assertThat(numbers(fresh, "strong-ids").add("k", 1, DEFAULTS.withRequestId("payment-2")))
                     .isEqualTo(1301);
         }
@@ -176,7 +176,7 @@ class StrongKeysIT {
         CompletableFuture<Lease> waiter = locks.async().acquire("jobs/1", LONG, LONG);
         first.close();
         try (Lease second =
-                waiter.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join()) {
+                waiter.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
             StrongBucket<String, Long> data = numbers(client, "locks-turns");
             data.put("k", 2L, DEFAULTS.withFence(second.token()));
             assertThatThrownBy(() -> data.put("k", 1L, DEFAULTS.withFence(first.token())))
@@ -194,14 +194,14 @@ class StrongKeysIT {
     @Test
     void aWaiterGetsTheLockOfAHolderThatStopsRenewing(RealCluster cluster) {
         long token;
-        try (GrammeClient dying = patient(cluster).build()) {
+        try (GrammeClient dying = withLongTimeouts(cluster).build()) {
             token = dying.locks("locks-expiry")
-                    .acquire("a", Duration.ofSeconds(1), PATIENCE)
+                    .acquire("a", Duration.ofSeconds(1), TIMEOUT)
                     .token();
         }
         CompletableFuture<Lease> waiter = client.locks("locks-expiry").async().acquire("a", LONG, LONG);
         try (Lease lease =
-                waiter.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join()) {
+                waiter.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
             assertThat(lease.token()).isGreaterThan(token);
         }
     }
@@ -218,10 +218,10 @@ class StrongKeysIT {
             thread.start();
             Await.until(
                     "the thread does not wait",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> thread.getState() == Thread.State.WAITING ? "" : "it runs");
             thread.interrupt();
-            assertThat(waiter.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(waiter.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(held.isValid()).isTrue();
         }
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node with a low open file limit against clients that open idle connections. */
 @DisabledOnOs(OS.WINDOWS)
 class FewFilesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir
     Path directory;
@@ -80,7 +80,7 @@ class FewFilesIT {
         List<Socket> idle = new ArrayList<>();
         try {
             Await.until(
-                    "the node is not ready", PATIENCE, () -> status("GET", admin, "/health/ready") == 200 ? "" : "no");
+                    "the node is not ready", TIMEOUT, () -> status("GET", admin, "/health/ready") == 200 ? "" : "no");
             for (int i = 0; i < 300; i++) {
                 idle.add(new Socket(InetAddress.getLoopbackAddress(), i % 3 == 0 ? admin : data));
             }
@@ -89,7 +89,7 @@ class FewFilesIT {
             }
             Await.until(
                     "the node does not accept writes",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> status("PUT", data, "/v1/kv/b/k") == 204 ? "" : "no");
             assertThat(node.isAlive()).isTrue();
             assertThat(log()).contains("limits.connections is 10000, but the open file limit is 256:");

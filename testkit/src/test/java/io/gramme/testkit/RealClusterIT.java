@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the harness cleans up after itself and reports the cause of a failure. */
 class RealClusterIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     /** Starts one node, prints its process ID and directory, and waits to be killed. */
     static final class Victim {
@@ -43,14 +43,14 @@ class RealClusterIT {
                         Victim.class.getName())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        try (BufferedReader said =
+        try (BufferedReader output =
                 new BufferedReader(new InputStreamReader(test.getInputStream(), StandardCharsets.UTF_8))) {
-            String[] words = said.readLine().split(" ", 2);
-            Optional<ProcessHandle> node = ProcessHandle.of(Long.parseLong(words[0]));
+            String[] fields = output.readLine().split(" ", 2);
+            Optional<ProcessHandle> node = ProcessHandle.of(Long.parseLong(fields[0]));
             assertThat(node).isPresent();
             test.destroyForcibly();
-            Await.until("the node outlives its test", PATIENCE, () -> node.get().isAlive() ? "still running" : "");
-            deleteAll(Path.of(words[1]));
+            Await.until("the node outlives its test", TIMEOUT, () -> node.get().isAlive() ? "still running" : "");
+            deleteAll(Path.of(fields[1]));
         } finally {
             test.destroyForcibly();
         }
@@ -84,7 +84,7 @@ class RealClusterIT {
                     .isInstanceOf(AssertionError.class)
                     .hasMessageContaining("n1 exited")
                     .hasMessageContaining("node.colour");
-            assertThat(cluster.node(1).awaitExit(PATIENCE)).isOne();
+            assertThat(cluster.node(1).awaitExit(TIMEOUT)).isOne();
             cluster.keep();
         } finally {
             cluster.close();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node's response to SIGHUP. */
 @EnabledOnOs(OS.LINUX)
 class ReloadIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String OLD = "the-old-token-of-this-test-0123456789";
     private static final String NEW = "the-new-token-of-this-test-0123456789";
 
@@ -41,9 +41,9 @@ class ReloadIT {
         Files.writeString(directory.resolve("tokens.yaml"), tokens(OLD));
         Process node = start();
         try {
-            Await.until("the first token is not accepted", PATIENCE, () -> status(OLD) == 200 ? "" : "no");
+            Await.until("the first token is not accepted", TIMEOUT, () -> status(OLD) == 200 ? "" : "no");
             reload(node, tokens(NEW), "reloaded the configured access tokens (1)");
-            Await.until("the new token is not accepted", PATIENCE, () -> status(NEW) == 200 ? "" : "no");
+            Await.until("the new token is not accepted", TIMEOUT, () -> status(NEW) == 200 ? "" : "no");
             assertThat(status(OLD)).isEqualTo(401);
 
             reload(node, "- {name: [", "the access tokens were not reloaded");
@@ -69,7 +69,7 @@ class ReloadIT {
                         .start()
                         .waitFor())
                 .isZero();
-        Await.until("the log lacks: " + expected, PATIENCE, () -> {
+        Await.until("the log lacks: " + expected, TIMEOUT, () -> {
             assertThat(node.isAlive()).isTrue();
             try {
                 return Files.readString(log).contains(expected) ? "" : Files.readString(log) + "(end)";
@@ -116,7 +116,7 @@ class ReloadIT {
                             .toURL()
                             .openConnection();
             connection.setRequestProperty("Authorization", "Bearer " + token);
-            connection.setReadTimeout((int) PATIENCE.toMillis());
+            connection.setReadTimeout((int) TIMEOUT.toMillis());
             return connection.getResponseCode();
         } catch (IOException noResponse) {
             return 0;

@@ -105,17 +105,17 @@ final class EngineUnderTest implements AutoCloseable {
         List<ThreadExecutor> all = new ArrayList<>(loops);
         all.add(writer);
         all.add(background);
-        CountDownLatch turned = new CountDownLatch(all.size());
-        all.forEach(one -> one.execute(turned::countDown));
-        turned.await();
+        CountDownLatch drained = new CountDownLatch(all.size());
+        all.forEach(one -> one.execute(drained::countDown));
+        drained.await();
     }
 
     /** Waits until background work has ended, that is, until all executors drain promptly 20 times in succession. */
     void quiet() throws InterruptedException {
-        for (int calm = 0; calm < 20; ) {
+        for (int fastRounds = 0; fastRounds < 20; ) {
             long start = System.nanoTime();
             drain();
-            calm = System.nanoTime() - start < 5_000_000 ? calm + 1 : 0;
+            fastRounds = System.nanoTime() - start < 5_000_000 ? fastRounds + 1 : 0;
             Thread.sleep(20);
         }
     }

@@ -174,8 +174,8 @@ public final class KillLoop {
 
         private void verify(Storage storage, long number) {
             Storage.ReadOutcome outcome = EngineUnderTest.read(storage, key(number));
-            long found = outcome instanceof Storage.Found there
-                    ? there.entry().header().hlc()
+            long found = outcome instanceof Storage.Found stored
+                    ? stored.entry().header().hlc()
                     : -1;
             if (found < number || (found - number) % keys != 0) {
                 throw new IllegalStateException("put " + number + " was acknowledged, found " + found + " " + outcome);
@@ -189,9 +189,9 @@ public final class KillLoop {
         private void put(Storage storage) {
             long number = next++;
             // Relief writes are not limited when compaction is behind.
-            var room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
+            var reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, payload.length);
             Storage.Entry entry = new Storage.Entry(new Header(number, 0, number, 0), payload);
-            storage.write(room.reservation(), Space.LIVE, key(number), entry, durability -> {
+            storage.write(reserved.reservation(), Space.LIVE, key(number), entry, durability -> {
                 System.out.println(number + ".");
                 put(storage);
             });

@@ -46,7 +46,7 @@ final class PutLoad {
         private final byte[] payload = new byte[valueBytes];
         private final long end;
         private long next;
-        private int underWay;
+        private int inFlight;
 
         Sender(int shard, long next, long end) {
             this.shard = shard;
@@ -71,19 +71,19 @@ final class PutLoad {
                 key = nextKey();
             }
             if (next > end) {
-                if (underWay == 0) {
+                if (inFlight == 0) {
                     synchronized (done) {
                         done.countDown();
                     }
                 }
                 return;
             }
-            underWay++;
+            inFlight++;
             long sent = System.nanoTime();
             Storage.Entry entry = new Storage.Entry(new Header(next, 0, next, 0), payload);
-            var room = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, payload.length);
-            storage.write(room.reservation(), Space.LIVE, key, entry, durability -> {
-                underWay--;
+            var reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.ORDINARY, payload.length);
+            storage.write(reserved.reservation(), Space.LIVE, key, entry, durability -> {
+                inFlight--;
                 if (shard == 0) {
                     latency.recordValue(System.nanoTime() - sent);
                 }

@@ -121,7 +121,7 @@ final class Contender {
             Phase phase = started.enter("measured");
             long before = tally.successes.sum();
             TimeUnit.MILLISECONDS.sleep(millis);
-            return new Rate((tally.successes.sum() - before) / Run.secondsSince(phase.begunNanos()), phase);
+            return new Rate((tally.successes.sum() - before) / Run.secondsSince(phase.startNanos()), phase);
         }
     }
 
@@ -137,9 +137,9 @@ final class Contender {
         long clientBefore = CpuNanos.totalOf(CLIENT);
         long idleBefore = CpuNanos.totalOf(idle);
         CpuNanos nodesBefore = CpuNanos.of(pids());
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Rate rate = turn.play();
-        double idlePercent = 100.0 * (CpuNanos.totalOf(idle) - idleBefore) / (System.nanoTime() - begun);
+        double idlePercent = 100.0 * (CpuNanos.totalOf(idle) - idleBefore) / (System.nanoTime() - startNanos);
         long client = CpuNanos.totalOf(CLIENT) - clientBefore;
         awaitQuiet();
         CpuNanos nodes = CpuNanos.of(pids()).since(nodesBefore);

@@ -18,7 +18,7 @@ final class CounterSize {
     private static final int FOLDING_SECONDS = 25;
 
     private static final long POLL_MILLIS = 200;
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     final Report report = new Report();
 
@@ -31,7 +31,7 @@ final class CounterSize {
     CounterSize(Run run, MeasuredCluster cluster) {
         this.run = run;
         this.cluster = cluster;
-        this.increments = new Increments(new GrammeCounterStore(cluster.patientClient()), tally, "size-", 1);
+        this.increments = new Increments(new GrammeCounterStore(cluster.longTimeoutClient()), tally, "size-", 1);
     }
 
     /** Sends at least {@code --increments}, and continues until the last restarted coordinator has applied some. */
@@ -61,7 +61,7 @@ final class CounterSize {
 
     /** Also waits until the node's current process has coordinated some, so that each restart adds a share. */
     private void awaitIncrements(long count, RealNode coordinator) {
-        Await.until("the counter makes no progress", PATIENCE, POLL_MILLIS, () -> {
+        Await.until("the counter makes no progress", TIMEOUT, POLL_MILLIS, () -> {
             if (tally.successes.sum() < count) {
                 return tally.successes + " of " + count + " increments succeeded, and " + tally.failures + " failed";
             }

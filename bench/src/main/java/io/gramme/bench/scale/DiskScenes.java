@@ -34,10 +34,10 @@ final class DiskScenes {
         run.report.add(build, "disk use after the fill, MB", NodeUsage.diskBytes(cluster.first()) / Run.MB);
         List<Long> samples = new ArrayList<>();
         KeyRange.Throughput total = new KeyRange.Throughput(0, 0, 0);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long bytes = 0;
         try (Load load = Load.closedLoop(KeyRange.CONCURRENCY, keys.uniform(0)).start()) {
-            while (Run.secondsSince(begun) < run.number("seconds") && bytes < run.number("max-mb") * Run.MB) {
+            while (Run.secondsSince(startNanos) < run.number("seconds") && bytes < run.number("max-mb") * Run.MB) {
                 KeyRange.Throughput second = keys.observe(1_000);
                 total = new KeyRange.Throughput(
                         total.succeeded() + second.succeeded(),
@@ -51,13 +51,13 @@ final class DiskScenes {
                 if (samples.size() % SAMPLES_PER_LOG_LINE == 0) {
                     System.err.printf(
                             "%.0f s: %.0f MB, %.0f writes/s%n",
-                            Run.secondsSince(begun), bytes / Run.MB, second.perSecond());
+                            Run.secondsSince(startNanos), bytes / Run.MB, second.perSecond());
                 }
             }
         }
         boolean capped = bytes >= run.number("max-mb") * Run.MB;
         Trend trend = Trend.of(samples);
-        run.report.add(build, "duration, s", Run.secondsSince(begun));
+        run.report.add(build, "duration, s", Run.secondsSince(startNanos));
         run.report.add(build, "overwrites, MB/s", total.perSecond() * run.number("value-bytes") / Run.MB);
         run.report.add(build, "failed writes", total.failed());
         run.report.add(build, "peak disk use, MB", Collections.max(samples) / Run.MB);
@@ -80,11 +80,11 @@ final class DiskScenes {
             cluster = run.cluster(build, 1).start();
             keys = cluster.keys("key", run.number("keys"));
             Duration ttl = Duration.ofSeconds(run.number("ttl"));
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             keys.fill(WriteOptions.defaults().withTtl(ttl));
-            if (System.nanoTime() - begun > ttl.toNanos()) {
+            if (System.nanoTime() - startNanos > ttl.toNanos()) {
                 throw new IllegalArgumentException("values expired during the fill, which took "
-                        + Math.round(Run.secondsSince(begun)) + " s; raise --ttl");
+                        + Math.round(Run.secondsSince(startNanos)) + " s; raise --ttl");
             }
             expiryNanos = System.nanoTime() + ttl.toNanos();
             peakBytes = NodeUsage.diskBytes(cluster.first());

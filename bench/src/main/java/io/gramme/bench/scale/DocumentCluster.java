@@ -25,7 +25,7 @@ final class DocumentCluster {
 
     DocumentCluster(Run run, MeasuredCluster cluster, List<String> workloads) {
         this.run = run;
-        this.client = cluster.patientClient();
+        this.client = cluster.longTimeoutClient();
         this.plain = bytes(MeasuredCluster.BUCKET);
         this.contender = new Contender(run, "Gramme", tally, cluster::pids);
         contender.offer(PUTS, contender.puts((key, value) -> plain.put(key, value, Context.none())));

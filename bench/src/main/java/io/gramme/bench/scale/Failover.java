@@ -20,7 +20,7 @@ final class Failover {
 
     private static final int LEAD_IN_SECONDS = 2;
     private static final int MIN_SECONDS_AFTER_KILL = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Registers<?> store;
     private final Tally tally;
@@ -77,7 +77,7 @@ final class Failover {
         TimeUnit.SECONDS.sleep(seconds);
         long since = System.nanoTime();
         Await.until(
-                "a key accepts no writes", PATIENCE, () -> allSucceededSince(since) ? "" : "errors: " + phase.errors());
+                "a key accepts no writes", TIMEOUT, () -> allSucceededSince(since) ? "" : "errors: " + phase.errors());
     }
 
     private synchronized boolean allSucceededSince(long nanos) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 final class FeedCluster {
     private static final String PUTS = "puts alone";
     private static final String GETS = "gets";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** The time for which a consumer waits for repeated events after it has received every change. */
     private static final int REPEATS_MILLIS = 200;
 
@@ -62,7 +62,7 @@ final class FeedCluster {
         Side puts = contender.side(PUTS);
         return switch (workload) {
             case "consumer" -> against(puts, workload, () -> withConsumer(workload, puts.turn()));
-            case "idle" -> against(puts, workload, () -> besideIdleFeeds(puts.turn()));
+            case "idle" -> against(puts, workload, () -> withIdleFeeds(puts.turn()));
             case "delay" -> {
                 Turn paced = contender.turnAtRate(PUTS, run.number("delay-rate"), run.number("delay-millis"));
                 yield against(new Side(contender, PUTS, paced), workload, () -> withConsumer(workload, paced));
@@ -103,10 +103,10 @@ final class FeedCluster {
         Rate rate;
         double seconds;
         try (Follower follower = new Follower(followed.changes(From.now()), deliveries::apply)) {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             rate = puts.play();
-            seconds = Run.secondsSince(begun);
-            Await.until("the consumer did not receive every change", PATIENCE, POLL_MILLIS, () -> {
+            seconds = Run.secondsSince(startNanos);
+            Await.until("the consumer did not receive every change", TIMEOUT, POLL_MILLIS, () -> {
                 follower.requireRunning();
                 long missing = deliveries.missing();
                 return missing == 0 ? "" : missing + " are missing";
@@ -114,7 +114,7 @@ final class FeedCluster {
             TimeUnit.MILLISECONDS.sleep(REPEATS_MILLIS);
             follower.requireRunning();
         }
-        Phase delays = deliveries.delays(rate.phase().begunNanos());
+        Phase delays = deliveries.delays(rate.phase().startNanos());
         double lagSeconds = deliveries.lagAtEndNanos() / 1e9;
         report.add("events per change", row, (double) deliveries.events() / (tally.successes.sum() - successesBefore));
         report.add("delay p50, ms", row, delays.millis(50));
@@ -131,7 +131,7 @@ final class FeedCluster {
         return ChangeOptions.defaults().withHeartbeat(Duration.ofSeconds(run.number("heartbeat")));
     }
 
-    private Rate besideIdleFeeds(Turn puts) throws InterruptedException {
+    private Rate withIdleFeeds(Turn puts) throws InterruptedException {
         List<Follower> followers = new ArrayList<>();
         try {
             for (int i = 0; i < run.number("feeds"); i++) {
@@ -156,21 +156,21 @@ final class FeedCluster {
     private Rate readAll(String row, From from, long firstWrite) {
         Deliveries deliveries = keys.deliveriesFrom(firstWrite);
         Phase pages = new Phase(row);
-        long previous = pages.begunNanos();
+        long previous = pages.startNanos();
         try (Changes<String, byte[]> feed =
                 followed.changes(from, ChangeOptions.defaults().withFollow(false))) {
             while (!feed.isFinished()) {
-                if (Run.secondsSince(pages.begunNanos()) > PATIENCE.toSeconds()) {
-                    throw new AssertionError(row + " did not end within " + PATIENCE.toSeconds() + " s");
+                if (Run.secondsSince(pages.startNanos()) > TIMEOUT.toSeconds()) {
+                    throw new AssertionError(row + " did not end within " + TIMEOUT.toSeconds() + " s");
                 }
-                feed.poll(PATIENCE).ifPresent(deliveries::apply);
+                feed.poll(TIMEOUT).ifPresent(deliveries::apply);
                 long now = System.nanoTime();
                 pages.done(previous, now);
                 previous = now;
             }
         }
         int count = run.number("keys");
-        double perSecond = count / Run.secondsSince(pages.begunNanos());
+        double perSecond = count / Run.secondsSince(pages.startNanos());
         if (deliveries.missing() > 0) {
             throw new AssertionError(row + " ended without " + deliveries.missing() + " of " + count + " changes");
         }

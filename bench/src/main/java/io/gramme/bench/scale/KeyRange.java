@@ -95,11 +95,12 @@ final class KeyRange {
 
     /** Counts this range's requests for a period, while a load is running. */
     Throughput observe(long millis) throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long succeededBefore = succeeded.sum();
         long failedBefore = failed.sum();
         Thread.sleep(millis);
-        return new Throughput(succeeded.sum() - succeededBefore, failed.sum() - failedBefore, Run.secondsSince(begun));
+        return new Throughput(
+                succeeded.sum() - succeededBefore, failed.sum() - failedBefore, Run.secondsSince(startNanos));
     }
 
     /** Runs one of this range's workloads at full speed. */

@@ -81,7 +81,7 @@ final class LatestScene {
             throw new IllegalStateException("reads from " + store.name + " failed: " + phase.errors());
         }
         long reads = phase.requests();
-        double perSecond = reads / Run.secondsSince(phase.begunNanos());
+        double perSecond = reads / Run.secondsSince(phase.startNanos());
         CpuNanos nodes = CpuNanos.of(store.pids).since(nodesBefore);
         report(store, "reads per second", perSecond);
         report(store, "p50, ms", phase.millis(50));

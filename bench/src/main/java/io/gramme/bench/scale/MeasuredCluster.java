@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /** A cluster that runs one distribution with its default JVM flags, and an {@code lww} bucket on it. */
 final class MeasuredCluster implements AutoCloseable {
     static final String BUCKET = "scale";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_QUIET_WAIT_SECONDS = 20;
     private static final long QUIET_CPU_NANOS_PER_NODE_AND_SECOND = 35_000_000;
 
@@ -54,19 +54,19 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     /** Creates a bucket with settings whose values are strings, and waits until every node knows it. */
-    void createBucket(String name, Map<String, String> wanted) {
+    void createBucket(String name, Map<String, String> desired) {
         String path = "/v1/buckets/" + name;
-        List<String> members = wanted.entrySet().stream()
+        List<String> members = desired.entrySet().stream()
                 .map(one -> '"' + one.getKey() + "\":\"" + one.getValue() + '"')
                 .toList();
         byte[] settings = ("{" + String.join(",", members) + "}").getBytes(StandardCharsets.UTF_8);
         RawRequest create = new RawRequest("PUT", path, Map.of("Content-Type", "application/json"), settings);
-        Await.until("the bucket was not created", PATIENCE, () -> {
+        Await.until("the bucket was not created", TIMEOUT, () -> {
             RawAnswer response = nodes.exchange(first(), create);
             return response.status() / 100 == 2 ? "" : new String(response.body(), StandardCharsets.UTF_8);
         });
         for (RealNode node : nodes.nodes()) {
-            Await.until(node.name() + " does not know the bucket", PATIENCE, () -> {
+            Await.until(node.name() + " does not know the bucket", TIMEOUT, () -> {
                 RawAnswer response = nodes.exchange(node, RawRequest.of("GET", path, Map.of()));
                 String known = new String(response.body(), StandardCharsets.UTF_8);
                 return members.stream().allMatch(known::contains) ? "" : known;
@@ -85,12 +85,11 @@ final class MeasuredCluster implements AutoCloseable {
 
     /** Returns a bucket whose client has long timeouts, for scenes that stop at the first failed request. */
     Bucket<String, byte[]> bucket(String name) {
-        return patientClient().bucket(name, Codec.utf8(), Codec.bytes());
+        return longTimeoutClient().bucket(name, Codec.utf8(), Codec.bytes());
     }
 
-    GrammeClient patientClient() {
-        return client(
-                nodes.clientBuilder().attemptTimeout(PATIENCE.dividedBy(3)).requestTimeout(PATIENCE));
+    GrammeClient longTimeoutClient() {
+        return client(nodes.clientBuilder().attemptTimeout(TIMEOUT.dividedBy(3)).requestTimeout(TIMEOUT));
     }
 
     /** Builds a client that is closed with this cluster. */
@@ -126,7 +125,7 @@ final class MeasuredCluster implements AutoCloseable {
     /** Returns the sum of a metric's series. */
     long metric(RealNode node, String name) {
         byte[] metrics = nodes.client()
-                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), PATIENCE)
+                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), TIMEOUT)
                 .join()
                 .body();
         return new String(metrics, StandardCharsets.UTF_8)

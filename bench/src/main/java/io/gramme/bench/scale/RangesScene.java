@@ -55,9 +55,9 @@ final class RangesScene {
         fill(LARGE, size);
         fill(EMPTIED, LIMIT + deleted + LIMIT);
         long afterDeleted = (long) LIMIT + deleted;
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         bucket.items(EMPTIED, SortKeys.longs()).clear(from(LIMIT).to(afterDeleted, SortKeys.longs()));
-        run.report.add(cluster.build, "clear, items per second", deleted / Run.secondsSince(begun));
+        run.report.add(cluster.build, "clear, items per second", deleted / Run.secondsSince(startNanos));
         Timings.Operation behindDeleted = () -> read(EMPTIED, from(LIMIT), afterDeleted, 1);
         Timings.Operation behindDeletedInReverse = () -> read(EMPTIED, reverseBelow(afterDeleted), LIMIT - 1, -1);
         Timings timings = new Timings(run, cluster.build)

@@ -33,11 +33,11 @@ final class RebuildScene {
     }
 
     private static boolean awaitRebuild(Run run, MeasuredCluster cluster, RealNode node) throws InterruptedException {
-        long begun = System.nanoTime();
-        long lastLive = begun;
+        long startNanos = System.nanoTime();
+        long lastLive = startNanos;
         double longestSilence = 0;
         boolean ready = false;
-        while (!ready && node.isRunning() && Run.secondsSince(begun) < run.number("max-seconds")) {
+        while (!ready && node.isRunning() && Run.secondsSince(startNanos) < run.number("max-seconds")) {
             Thread.sleep(250);
             boolean live = succeeds(cluster, node, "/health/live");
             longestSilence = Math.max(longestSilence, Run.secondsSince(lastLive));
@@ -47,7 +47,7 @@ final class RebuildScene {
         String outcome =
                 ready ? "ready" : node.isRunning() ? "not ready after --max-seconds" : "exited: " + cause(node);
         run.report.add(cluster.build, "outcome", outcome);
-        run.report.add(cluster.build, "time until then, s", Run.secondsSince(begun));
+        run.report.add(cluster.build, "time until then, s", Run.secondsSince(startNanos));
         run.report.add(
                 cluster.build,
                 "longest time without a liveness response, including the JVM's start, s",

@@ -140,11 +140,11 @@ final class RegionsScene {
 
     private double bytesPerRequest(Load.Workload workload, double idlePerSecond)
             throws IOException, InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long before = regions.wan.total();
         Phase phase = KeyRange.pace(workload, run.number("rate"), run.number("seconds"));
         TimeUnit.SECONDS.sleep(1);
-        return (regions.wan.total() - before - idlePerSecond * Run.secondsSince(begun)) / phase.requests();
+        return (regions.wan.total() - before - idlePerSecond * Run.secondsSince(startNanos)) / phase.requests();
     }
 
     private long recordBytes() {
@@ -167,11 +167,11 @@ final class RegionsScene {
         regions.keys("eu", MeasuredCluster.BUCKET, "k", changed).fill(WriteOptions.defaults());
         TimeUnit.SECONDS.sleep(run.number("seconds"));
         long before = regions.wan.total();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         regions.link(roundTrip, false);
         regions.awaitCaughtUp();
         double ratio = (regions.wan.total() - before) / ((double) changed * run.number("value-bytes"));
-        run.report.add(build, "catching up with " + changed + " changed keys, s", Run.secondsSince(begun));
+        run.report.add(build, "catching up with " + changed + " changed keys, s", Run.secondsSince(startNanos));
         if (ratio < 1) {
             throw new IllegalStateException(
                     "the lag ended although only " + ratio + " of the changed bytes had crossed");

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * {@code --max-seconds}, the load is applied to the rest of that move.
  */
 final class ReplaceScene {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Run run;
     private final MeasuredCluster cluster;
@@ -73,7 +73,7 @@ final class ReplaceScene {
 
     /** Fails unless the new node has every key. It waits, because the node updates the metric only periodically. */
     private void verify(RealNode target) {
-        Await.until(target.name() + " lacks keys", PATIENCE, 1_000, () -> {
+        Await.until(target.name() + " lacks keys", TIMEOUT, 1_000, () -> {
             long stored = cluster.storedKeys(target);
             return stored >= run.number("keys") ? "" : "it has " + stored;
         });
@@ -83,10 +83,10 @@ final class ReplaceScene {
     private RealNode prepare(RealNode victim, String name) throws IOException, InterruptedException {
         RealNode target = NodeUsage.prepare(cluster.nodes.more(name), cluster.build.home())
                 .start();
-        operator.awaitNewcomer(cluster.first(), target);
+        operator.awaitJoinable(cluster.first(), target);
         victim.kill();
         NodeUsage.run("rm", "-r", victim.dataDirectory().toString());
-        Await.until(victim.name() + " was not declared dead", PATIENCE, 250, () -> {
+        Await.until(victim.name() + " was not declared dead", TIMEOUT, 250, () -> {
             for (JsonNode member : operator.ring(cluster.first()).path("members")) {
                 if (member.path("peer").asText().equals(victim.peer())
                         && member.path("state").asText().equals("dead")) {
@@ -106,14 +106,14 @@ final class ReplaceScene {
 
     /** Reports on the move until it has finished or the time limit is reached. Returns whether it finished. */
     private boolean observe(RealNode target, String when) throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         long bytesBefore = NodeUsage.diskBytes(target);
         int moving;
         do {
             TimeUnit.SECONDS.sleep(1);
             moving = Operator.moving(operator.ring(cluster.first()));
-        } while (moving > 0 && Run.secondsSince(begun) < run.number("max-seconds"));
-        double seconds = Run.secondsSince(begun);
+        } while (moving > 0 && Run.secondsSince(startNanos) < run.number("max-seconds"));
+        double seconds = Run.secondsSince(startNanos);
         run.report.add(
                 cluster.build,
                 when + ": outcome",

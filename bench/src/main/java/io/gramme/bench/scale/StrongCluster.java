@@ -36,7 +36,7 @@ final class StrongCluster {
         this.cluster = cluster;
         this.values = new Values(run.number("value-bytes"));
         this.withDefaultTimeouts = new GrammeRegisters(cluster.client(cluster.nodes.clientBuilder()));
-        GrammeRegisters store = new GrammeRegisters(cluster.patientClient());
+        GrammeRegisters store = new GrammeRegisters(cluster.longTimeoutClient());
         this.registers = new RegisterWorkloads<>(run, "Gramme", store, cluster::pids);
         this.contender = registers.contender;
         this.coldKeys = registers.pool("cold-");
@@ -95,14 +95,14 @@ final class StrongCluster {
         Phase phase = new Phase("cold");
         long before = contender.tally.successes.sum();
         Burst.run(run.number("keys"), run.number("clients"), i -> {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             return contender.tally.count(coldKeys.compareAndSet()).handle((result, failure) -> {
-                phase.done(begun, System.nanoTime());
+                phase.done(startNanos, System.nanoTime());
                 return null;
             });
         });
         return new Contender.Rate(
-                (contender.tally.successes.sum() - before) / Run.secondsSince(phase.begunNanos()), phase);
+                (contender.tally.successes.sum() - before) / Run.secondsSince(phase.startNanos()), phase);
     }
 
     /** Returns the node that is the proposer for most of the keys that {@link Failover} writes. */

@@ -40,7 +40,7 @@ final class Timings {
     }
 
     void warmUp() {
-        for (long begun = System.nanoTime(); Run.secondsSince(begun) < run.number("warm"); ) {
+        for (long startNanos = System.nanoTime(); Run.secondsSince(startNanos) < run.number("warm"); ) {
             operations.forEach(one -> repeat(one, WARM_UP_TURN_NANOS));
         }
     }
@@ -65,11 +65,11 @@ final class Timings {
     private static Phase repeat(Named one, long nanos) {
         Phase phase = new Phase(one.name);
         do {
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             Runnable verification = one.operation.perform();
-            phase.done(begun, System.nanoTime());
+            phase.done(startNanos, System.nanoTime());
             verification.run();
-        } while (System.nanoTime() - phase.begunNanos() < nanos);
+        } while (System.nanoTime() - phase.startNanos() < nanos);
         return phase;
     }
 }

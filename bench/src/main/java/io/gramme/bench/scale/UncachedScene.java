@@ -98,23 +98,23 @@ final class UncachedScene {
                 (delayedReads() - delayedBefore) / (double) alone.succeeded());
         double p99 = cachedP99("alone");
         int rate = run.number("rate");
-        beside(Load.atRate(rate, uncached.uniform(READS_ONLY)), "beside " + rate + " uncached reads/s", p99);
-        beside(
+        measureUnderLoad(Load.atRate(rate, uncached.uniform(READS_ONLY)), "beside " + rate + " uncached reads/s", p99);
+        measureUnderLoad(
                 Load.closedLoop(KeyRange.CONCURRENCY, uncached.uniform(READS_ONLY)),
                 "beside uncached reads at full speed",
                 p99);
     }
 
-    private void beside(Load load, String when, double p99Alone) throws InterruptedException {
+    private void measureUnderLoad(Load load, String label, double p99Alone) throws InterruptedException {
         try (load) {
             load.start();
-            run.report.add(build, "p99 of cached reads " + when + " / p99 alone", cachedP99(when) / p99Alone);
+            run.report.add(build, "p99 of cached reads " + label + " / p99 alone", cachedP99(label) / p99Alone);
         }
     }
 
-    private double cachedP99(String when) throws InterruptedException {
+    private double cachedP99(String label) throws InterruptedException {
         Phase phase = KeyRange.pace(cached.uniform(READS_ONLY), run.number("rate"), run.number("seconds"));
-        run.report.add(build, "p99 of cached reads " + when + ", ms", phase.millis(99));
+        run.report.add(build, "p99 of cached reads " + label + ", ms", phase.millis(99));
         run.report.add(build, "errors of cached reads", phase.errors());
         return phase.millis(99);
     }

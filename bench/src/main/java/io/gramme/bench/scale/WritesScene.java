@@ -67,7 +67,7 @@ final class WritesScene {
             Burst.fill(one.keys, KeyRange.FILL_CONCURRENCY, key -> one.put(key, key));
             all.add(one);
         }
-        for (long begun = System.nanoTime(); Run.secondsSince(begun) < run.number("warm"); ) {
+        for (long startNanos = System.nanoTime(); Run.secondsSince(startNanos) < run.number("warm"); ) {
             for (Kind kind : Kind.values()) {
                 all.forEach(one -> one.send(kind));
             }
@@ -103,8 +103,8 @@ final class WritesScene {
     private static void compare(Run run, List<WritesScene> all, Kind kind, int round) throws InterruptedException {
         double[] perSecond = new double[all.size()];
         for (int turn = 0; turn < all.size(); turn++) {
-            int which = (round + turn) % all.size();
-            perSecond[which] = all.get(which).measure(kind);
+            int index = (round + turn) % all.size();
+            perSecond[index] = all.get(index).measure(kind);
         }
         if (all.size() == 2) {
             run.report.add(run.builds.get(1), kind + ", ratio to beside", perSecond[1] / perSecond[0]);
@@ -113,9 +113,9 @@ final class WritesScene {
 
     private double measure(Kind kind) throws InterruptedException {
         long cpuBefore = cluster.cpuNanos();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         send(kind);
-        double perSecond = puts / Run.secondsSince(begun);
+        double perSecond = puts / Run.secondsSince(startNanos);
         cluster.awaitQuiet();
         cpuNanos.merge(kind, cluster.cpuNanos() - cpuBefore, Long::sum);
         run.report.add(cluster.build, kind + ", op/s", perSecond);

@@ -79,7 +79,7 @@ public final class HttpDb extends PutGetDb {
     }
 
     /** Runs one exchange. If the connection fails, the operation counts as an error and the next one reconnects. */
-    private Status ask(String key, Exchange exchange) {
+    private Status send(String key, Exchange exchange) {
         int index = Math.floorMod(key.hashCode(), addresses.length);
         try {
             KeepAliveConnection node = nodes[index];
@@ -100,7 +100,7 @@ public final class HttpDb extends PutGetDb {
 
     @Override
     public Status read(String table, String key, Set<String> fields, Map<String, ByteIterator> result) {
-        return ask(key, node -> {
+        return send(key, node -> {
             int status = node.exchange("GET", path + key, NOTHING);
             result.put(FIELD, new ByteArrayByteIterator(node.body()));
             if (status == 404) {
@@ -112,6 +112,6 @@ public final class HttpDb extends PutGetDb {
 
     @Override
     protected Status put(String key, byte[] value) {
-        return ask(key, node -> node.exchange("PUT", path + key, value) == 204 ? Status.OK : Status.ERROR);
+        return send(key, node -> node.exchange("PUT", path + key, value) == 204 ? Status.OK : Status.ERROR);
     }
 }

@@ -76,15 +76,15 @@ final class KeepAliveConnection implements AutoCloseable {
         System.arraycopy(start, 0, all, 0, start.length);
         System.arraycopy(content, 0, all, start.length, content.length);
         out.write(all);
-        int status = answer();
+        int status = readResponse();
         usedAt = System.nanoTime();
         return status;
     }
 
-    private int answer() throws IOException {
-        String status = line();
+    private int readResponse() throws IOException {
+        String status = readLine();
         int length = 0;
-        for (String header = line(); !header.isEmpty(); header = line()) {
+        for (String header = readLine(); !header.isEmpty(); header = readLine()) {
             if (header.toLowerCase(Locale.ROOT).startsWith("content-length:")) {
                 length = Integer.parseInt(
                         header.substring("content-length:".length()).strip());
@@ -97,7 +97,7 @@ final class KeepAliveConnection implements AutoCloseable {
         return Integer.parseInt(status.substring("HTTP/1.1 ".length(), "HTTP/1.1 ".length() + 3));
     }
 
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         StringBuilder line = new StringBuilder(64);
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {

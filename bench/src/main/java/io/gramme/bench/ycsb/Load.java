@@ -19,7 +19,7 @@ final class Load {
 
     private final List<LoadThread> threads = new ArrayList<>();
     private final List<Long> pids;
-    private final long beganNanos;
+    private final long startNanos;
     private final long clientNanos;
     private final long serverNanos;
     private long tookNanos;
@@ -42,7 +42,7 @@ final class Load {
      * @param pids the server processes
      */
     Load(Workload workload, List<DB> bindings, int ready, Plan plan, List<Long> pids) {
-        this.beganNanos = System.nanoTime() + (plan.rate() == 0 ? 0 : START_NANOS);
+        this.startNanos = System.nanoTime() + (plan.rate() == 0 ? 0 : START_NANOS);
         this.pids = pids;
         this.clientNanos = cpuNanos(ProcessHandle.current().pid());
         this.serverNanos = serversNanos();
@@ -50,7 +50,7 @@ final class Load {
         long apart = plan.rate() == 0 ? 0 : 1_000_000_000L * bindings.size() / plan.rate();
         for (int i = 0; i < bindings.size(); i++) {
             LoadThread thread = new LoadThread(workload, bindings.get(i), i < ready, plan.inserts(), left);
-            thread.pace(beganNanos + apart * i / bindings.size(), apart);
+            thread.pace(startNanos + apart * i / bindings.size(), apart);
             threads.add(thread);
         }
         threads.forEach(Thread::start);
@@ -95,7 +95,7 @@ final class Load {
     }
 
     private void account() {
-        tookNanos = System.nanoTime() - beganNanos;
+        tookNanos = System.nanoTime() - startNanos;
         clientCost = cpuNanos(ProcessHandle.current().pid()) - clientNanos;
         serverCost = serversNanos() - serverNanos;
     }

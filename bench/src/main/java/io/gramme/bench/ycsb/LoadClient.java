@@ -57,7 +57,7 @@ public final class LoadClient {
         Measurements.setProperties(client.properties);
         try (BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-                System.out.println(client.answer(order.split(" ", -1)));
+                System.out.println(client.execute(order.split(" ", -1)));
             }
         }
         for (DB binding : client.bindings) {
@@ -67,7 +67,7 @@ public final class LoadClient {
         System.exit(0);
     }
 
-    private String answer(String[] order) throws Exception {
+    private String execute(String[] order) throws Exception {
         return switch (order[0]) {
             case "first" -> first();
             case "load" -> load();
@@ -79,10 +79,10 @@ public final class LoadClient {
 
     private String first() throws ReflectiveOperationException, DBException {
         DB binding = newBinding();
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         binding.init();
         binding.read("usertable", "no-such-key", null, new HashMap<>());
-        long nanos = System.nanoTime() - began;
+        long nanos = System.nanoTime() - startNanos;
         bindings.add(binding);
         return String.format(Locale.ROOT, "%.0f", nanos / MICROS / MICROS);
     }
@@ -93,18 +93,18 @@ public final class LoadClient {
         return load.line();
     }
 
-    private String warm(String readShare, int mostSeconds) throws Exception {
+    private String warm(String readShare, int maxSeconds) throws Exception {
         Load load = start(workload(readShare), false, 0);
-        WarmUpDetector standstill = new WarmUpDetector();
-        standstill.add(load.totals());
+        WarmUpDetector detector = new WarmUpDetector();
+        detector.add(load.totals());
         int seconds = 0;
-        while (seconds < mostSeconds && !standstill.isReached()) {
+        while (seconds < maxSeconds && !detector.isReached()) {
             Thread.sleep(1_000);
-            standstill.add(load.totals());
+            detector.add(load.totals());
             seconds++;
         }
         load.end();
-        return seconds + "\t" + Math.round(100 * standstill.compilerShare());
+        return seconds + "\t" + Math.round(100 * detector.compilerShare());
     }
 
     private String run(String readShare, int seconds, int rate) throws Exception {

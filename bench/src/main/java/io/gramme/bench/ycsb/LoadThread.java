@@ -23,34 +23,34 @@ final class LoadThread extends Thread {
     private final DB binding;
     private final boolean connected;
     private final boolean inserts;
-    private final AtomicLong left;
+    private final AtomicLong remaining;
     private final DB timed = new TimedDb();
     private final Histogram reads = new Histogram(3);
     private final Histogram writes = new Histogram(3);
     private long dueNanos;
-    private long apartNanos;
-    private long beganNanos;
+    private long intervalNanos;
+    private long startNanos;
     private long errors;
     private volatile long done;
-    private volatile boolean over;
+    private volatile boolean stopped;
 
-    /** @param left the number of operations not yet started, shared by all threads */
-    LoadThread(Workload workload, DB binding, boolean connected, boolean inserts, AtomicLong left) {
+    /** @param remaining the number of operations not yet started, shared by all threads */
+    LoadThread(Workload workload, DB binding, boolean connected, boolean inserts, AtomicLong remaining) {
         this.workload = workload;
         this.binding = binding;
         this.connected = connected;
         this.inserts = inserts;
-        this.left = left;
+        this.remaining = remaining;
     }
 
     /** Sets the time of the first operation and the interval, 0 for no pacing. Call before starting the thread. */
     void pace(long firstNanos, long apart) {
         dueNanos = firstNanos;
-        apartNanos = apart;
+        intervalNanos = apart;
     }
 
     void end() {
-        over = true;
+        stopped = true;
     }
 
     long done() {
@@ -78,8 +78,8 @@ final class LoadThread extends Thread {
                 throw new IllegalStateException(failed);
             }
         }
-        while (!over && left.getAndDecrement() > 0) {
-            beganNanos = apartNanos == 0 ? System.nanoTime() : awaitTurn();
+        while (!stopped && remaining.getAndDecrement() > 0) {
+            startNanos = intervalNanos == 0 ? System.nanoTime() : awaitDueTime();
             if (inserts) {
                 workload.doInsert(timed, null);
             } else {
@@ -88,17 +88,17 @@ final class LoadThread extends Thread {
         }
     }
 
-    private long awaitTurn() {
+    private long awaitDueTime() {
         long due = dueNanos;
-        dueNanos += apartNanos;
-        for (long wait = due - System.nanoTime(); wait > 0 && !over; wait = due - System.nanoTime()) {
+        dueNanos += intervalNanos;
+        for (long wait = due - System.nanoTime(); wait > 0 && !stopped; wait = due - System.nanoTime()) {
             LockSupport.parkNanos(wait);
         }
         return due;
     }
 
     private Status ended(Histogram times, Status status) {
-        times.recordValue(Math.max(0, (System.nanoTime() - beganNanos) / 1_000));
+        times.recordValue(Math.max(0, (System.nanoTime() - startNanos) / 1_000));
         if (!status.isOk()) {
             errors++;
         }

@@ -82,9 +82,9 @@ public final class SdkDb extends PutGetDb {
 
     /** Reads from a bucket that keeps siblings, in which several values are a successful result. */
     private Status readAll(String key, Map<String, ByteIterator> result) {
-        List<Sibling<byte[]>> shown = bucket().getAll(key).all();
-        shown.forEach(one -> result.put(FIELD, new ByteArrayByteIterator(one.value())));
-        return shown.isEmpty() ? Status.NOT_FOUND : Status.OK;
+        List<Sibling<byte[]>> siblings = bucket().getAll(key).all();
+        siblings.forEach(one -> result.put(FIELD, new ByteArrayByteIterator(one.value())));
+        return siblings.isEmpty() ? Status.NOT_FOUND : Status.OK;
     }
 
     @Override
@@ -98,8 +98,8 @@ public final class SdkDb extends PutGetDb {
             return super.update(table, key, values);
         }
         try {
-            Context shown = bucket().getAll(key).context();
-            return put(key, values.values().iterator().next().toArray(), shown);
+            Context context = bucket().getAll(key).context();
+            return put(key, values.values().iterator().next().toArray(), context);
         } catch (GrammeException failed) {
             return Status.ERROR;
         }

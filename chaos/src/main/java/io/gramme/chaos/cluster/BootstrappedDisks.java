@@ -20,7 +20,7 @@ import java.util.Map;
  * each seed, so that a seed does not repeat the bootstrap. Thread-safe.
  */
 public final class BootstrappedDisks {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Map<ClusterShape, BootstrappedCluster> founded = new HashMap<>();
 
@@ -33,22 +33,22 @@ public final class BootstrappedDisks {
     }
 
     synchronized BootstrappedCluster of(ClusterShape shape) {
-        return founded.computeIfAbsent(shape.founding(), BootstrappedDisks::found);
+        return founded.computeIfAbsent(shape.founding(), BootstrappedDisks::bootstrap);
     }
 
-    private static BootstrappedCluster found(ClusterShape shape) {
+    private static BootstrappedCluster bootstrap(ClusterShape shape) {
         Cluster cluster = Cluster.empty(new Simulation(1, Trace.hashOnly()), shape);
         try {
             cluster.startAll();
         } catch (IOException fault) {
             throw new IllegalStateException("nodes failed to start on empty disks", fault);
         }
-        Invariants.check(cluster.runUntil(PATIENCE, cluster::allServe), "%s did not bootstrap", shape);
+        Invariants.check(cluster.runUntil(TIMEOUT, cluster::allServe), "%s did not bootstrap", shape);
         setLastWriterWins(cluster);
         cluster.run(Duration.ofSeconds(3));
         List<SimFiles> disks = new ArrayList<>();
         for (int machine = 0; machine < shape.nodes(); machine++) {
-            Invariants.check(cluster.stop(machine, PATIENCE), "%s did not stop", shape);
+            Invariants.check(cluster.stop(machine, TIMEOUT), "%s did not stop", shape);
             disks.add(cluster.machine(machine).disk());
         }
         return new BootstrappedCluster(disks, cluster.simulation().loop().nowNanos());
@@ -61,7 +61,7 @@ public final class BootstrappedDisks {
         Node first = cluster.node(0).node();
         first.control().execute(() -> first.bucketEditor(0).replace(bucket, lww, edited -> {}));
         boolean everywhere = cluster.runUntil(
-                PATIENCE,
+                TIMEOUT,
                 () -> cluster.running().stream()
                         .allMatch(node -> lww.equals(node.node().bucketViews(0).settings(bucket))));
         Invariants.check(everywhere, "the bucket settings did not propagate");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class Call<R> {
     private final String machine;
     private final SimLoop time;
-    private final long beganNanos;
+    private final long startNanos;
     private final long runnableBefore;
     private final int budgetMillis;
     private @Nullable R result;
@@ -22,7 +22,7 @@ public final class Call<R> {
     Call(String machine, SimLoop time, int budgetMillis) {
         this.machine = machine;
         this.time = time;
-        this.beganNanos = time.nowNanos();
+        this.startNanos = time.nowNanos();
         this.runnableBefore = time.runnableNanos();
         this.budgetMillis = budgetMillis;
     }
@@ -47,7 +47,7 @@ public final class Call<R> {
         return machine;
     }
 
-    public boolean isOver() {
+    public boolean isDone() {
         return results > 0;
     }
 
@@ -62,13 +62,13 @@ public final class Call<R> {
     }
 
     /** The virtual time at which the request was sent. */
-    public long beganNanos() {
-        return beganNanos;
+    public long startNanos() {
+        return startNanos;
     }
 
     /** The time for which the node could run until the result arrived, or until now. */
     public long elapsedNanos() {
-        return (isOver() ? runnableAfter : time.runnableNanos()) - runnableBefore;
+        return (isDone() ? runnableAfter : time.runnableNanos()) - runnableBefore;
     }
 
     public int budgetMillis() {

@@ -40,7 +40,7 @@ public final class Cluster {
     public static final int BUDGET_MILLIS = 2_000;
 
     private static final Duration STEP = Duration.ofMillis(10);
-    private static final Duration START_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     private final Simulation simulation;
     private ClusterShape shape;
@@ -82,8 +82,8 @@ public final class Cluster {
             throws IOException {
         Cluster cluster = founded(simulation, shape, founded, NodeMetrics.NONE);
         cluster.startAll();
-        if (!cluster.runUntil(START_PATIENCE, cluster::allServe)) {
-            throw new IllegalStateException("not all nodes were serving within " + START_PATIENCE);
+        if (!cluster.runUntil(START_TIMEOUT, cluster::allServe)) {
+            throw new IllegalStateException("not all nodes were serving within " + START_TIMEOUT);
         }
         return cluster;
     }
@@ -248,12 +248,12 @@ public final class Cluster {
     }
 
     /** Stops a node cleanly. Returns {@code false} if it times out or crashes first. */
-    public boolean stop(int number, Duration patience) {
+    public boolean stop(int number, Duration timeout) {
         boolean[] stopped = new boolean[1];
         RunningNode node = node(number);
         node.node().stop(() -> stopped[0] = true);
         boolean done =
-                runUntil(patience, () -> stopped[0] || !machines.get(number).isRunning());
+                runUntil(timeout, () -> stopped[0] || !machines.get(number).isRunning());
         machines.get(number).endProcess();
         return done && stopped[0];
     }
@@ -263,13 +263,13 @@ public final class Cluster {
     }
 
     /** Runs until a condition holds, checking every 10 ms. Returns {@code false} on timeout. */
-    public boolean runUntil(Duration patience, BooleanSupplier condition) {
-        return simulation.loop().runUntil(patience, STEP, condition);
+    public boolean runUntil(Duration timeout, BooleanSupplier condition) {
+        return simulation.loop().runUntil(timeout, STEP, condition);
     }
 
     /** Runs until a call completes; throws if it is still pending one second after its timeout. */
     public <R> R await(Call<R> call) {
-        runUntil(Duration.ofMillis(call.budgetMillis() + 1_000L), call::isOver);
+        runUntil(Duration.ofMillis(call.budgetMillis() + 1_000L), call::isDone);
         R result = call.result();
         if (result == null) {
             throw new IllegalStateException("no response from " + call.machine() + " within the request's timeout");

@@ -61,7 +61,7 @@ public record ClusterShape(
     }
 
     /** Returns a copy whose machines run a release with the given feature level. */
-    public ClusterShape speaking(int level) {
+    public ClusterShape withLevel(int level) {
         return new ClusterShape(nodes, shards, segmentBytes, deltaBytes, flags, ages, level, geography);
     }
 

@@ -19,7 +19,7 @@ public record Geography(List<String> machines, List<Integer> roundTripsMillis) {
     /** The number of pairs among five regions. */
     public static final int MAX_PAIRS = 10;
 
-    private static final List<Integer> USUAL_ROUND_TRIPS = Collections.nCopies(MAX_PAIRS, 100);
+    private static final List<Integer> DEFAULT_ROUND_TRIPS = Collections.nCopies(MAX_PAIRS, 100);
 
     public Geography {
         machines = List.copyOf(machines);
@@ -28,7 +28,7 @@ public record Geography(List<String> machines, List<Integer> roundTripsMillis) {
 
     /** Places machines in at most five regions that are 100 ms of round trip apart. */
     public static Geography of(List<String> machines) {
-        return new Geography(machines, USUAL_ROUND_TRIPS);
+        return new Geography(machines, DEFAULT_ROUND_TRIPS);
     }
 
     /** The regions, in the order of their first machines. */

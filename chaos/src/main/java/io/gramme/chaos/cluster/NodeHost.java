@@ -37,7 +37,7 @@ final class NodeHost implements NodeProgram<RunningNode> {
     private final MessageTap tap;
     private final RequestTap requests;
     private GrammeConfig config;
-    private FeatureLevel speaks;
+    private FeatureLevel releaseLevel;
 
     <T extends MessageTap & RequestTap> NodeHost(
             ClusterShape shape, int machine, Simulation simulation, NodeMetrics metrics, T tap) {
@@ -51,16 +51,16 @@ final class NodeHost implements NodeProgram<RunningNode> {
         this.metrics = metrics;
         this.tap = tap;
         this.requests = tap;
-        this.speaks = RELEASE.atMost(shape.speaks());
+        this.releaseLevel = RELEASE.atMost(shape.speaks());
     }
 
     /** Switches the machine to the newest release from its next start. */
     void upgrade() {
-        speaks = RELEASE;
+        releaseLevel = RELEASE;
     }
 
     boolean isUpgraded() {
-        return speaks.equals(RELEASE);
+        return releaseLevel.equals(RELEASE);
     }
 
     /** Sets the machines that are the node's seeds from its next start. */
@@ -93,8 +93,8 @@ final class NodeHost implements NodeProgram<RunningNode> {
                 () -> new TappedCodec(new KryoCodec(), host, tap),
                 process.randomness().fork("transport"),
                 new TransportTap(tap));
-        NodeLauncher launcher =
-                new NodeLauncher(config, shape.shards(), peering, tap::disk, this::sized, speaks, metrics, Spans.NONE);
+        NodeLauncher launcher = new NodeLauncher(
+                config, shape.shards(), peering, tap::disk, this::sized, releaseLevel, metrics, Spans.NONE);
         NodeLauncher.Launched launched = launcher.start(process, null, this::tapped);
         return new RunningNode(host, shape.geography().regionOf(machine), launched, simulation.loop(), requests);
     }

@@ -89,12 +89,12 @@ public final class SdkWire implements Wire {
         connection.send(
                 new StreamConnection.Pending(
                         id -> new Frame.Request(id, request.method(), request.target(), fields, request.body()),
-                        (frame, observed) -> response.complete(answer(frame)),
+                        (frame, observed) -> response.complete(toResponse(frame)),
                         () -> fail(response, "connection closed", true, false)),
                 false);
     }
 
-    private static RawAnswer answer(Frame.Response frame) {
+    private static RawAnswer toResponse(Frame.Response frame) {
         Map<String, String> headers = new HashMap<>();
         frame.fields().forEach((name, value) -> headers.put(name.toLowerCase(Locale.ROOT), value));
         return new RawAnswer(frame.status(), headers, frame.body());

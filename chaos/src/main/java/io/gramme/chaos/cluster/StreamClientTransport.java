@@ -44,16 +44,16 @@ public final class StreamClientTransport implements ClientTransport {
     private final Map<RequestId, String> names = new HashMap<>();
     private final Map<Key, String> strongEtags = new HashMap<>();
     private final ClientTransport direct;
-    private final Runnable onAnswer;
+    private final Runnable responseListener;
     private final Runnable onLost;
     private @Nullable EncodedContexts tokens;
 
     /**
-     * @param onAnswer called for each response
+     * @param responseListener called for each response
      * @param onLost called for each request that will get no response
      */
-    public StreamClientTransport(Cluster cluster, Runnable onAnswer, Runnable onLost) {
-        this.onAnswer = onAnswer;
+    public StreamClientTransport(Cluster cluster, Runnable responseListener, Runnable onLost) {
+        this.responseListener = responseListener;
         this.onLost = onLost;
         this.cluster = cluster;
         this.time = cluster.simulation().loop();
@@ -101,9 +101,9 @@ public final class StreamClientTransport implements ClientTransport {
         if (ring == null) {
             return direct.read(machine, request, then);
         }
-        StreamRequestCheck ask = StreamRequestCheck.of(request, tokens(node, ring));
+        StreamRequestCheck check = StreamRequestCheck.of(request, tokens(node, ring));
         Call<ReadResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
-        ask(machine, ask, call, (result, wallMillis) -> {
+        check(machine, check, call, (result, wallMillis) -> {
             call.end((ReadResult) result);
             then.accept((ReadResult) result, wallMillis);
         });
@@ -118,9 +118,10 @@ public final class StreamClientTransport implements ClientTransport {
             return direct.write(machine, request, then);
         }
         RequestId id = request.id();
-        StreamRequestCheck ask = StreamRequestCheck.of(request, id == null ? null : names.get(id), tokens(node, ring));
+        StreamRequestCheck check =
+                StreamRequestCheck.of(request, id == null ? null : names.get(id), tokens(node, ring));
         Call<WriteResult> call = new Call<>(cluster.machine(machine).name(), time, request.budgetMillis());
-        ask(machine, ask, call, (result, wallMillis) -> {
+        check(machine, check, call, (result, wallMillis) -> {
             call.end((WriteResult) result);
             then.accept((WriteResult) result);
         });
@@ -149,15 +150,15 @@ public final class StreamClientTransport implements ClientTransport {
         return call;
     }
 
-    private void ask(int machine, StreamRequestCheck ask, Call<?> call, ObjLongConsumer<Object> then) {
+    private void check(int machine, StreamRequestCheck check, Call<?> call, ObjLongConsumer<Object> then) {
         RunningNode node = cluster.node(machine);
         EncodedContexts contexts = Invariants.present(tokens, "the request was encoded with them");
         send(
                 machine,
-                ask::frame,
+                check::frame,
                 call,
                 (response, observed) -> then.accept(
-                        ask.judged(response, observed, contexts),
+                        check.verifiedResult(response, observed, contexts),
                         observed == null ? node.wallMillis() : observed.wallMillis()));
     }
 
@@ -178,7 +179,7 @@ public final class StreamClientTransport implements ClientTransport {
         StreamConnection.Pending request = new StreamConnection.Pending(
                 frame,
                 (response, observed) -> {
-                    onAnswer.run();
+                    responseListener.run();
                     onResponse.accept(response, observed);
                 },
                 () -> {

@@ -53,7 +53,7 @@ final class StreamConnection implements StreamLink.Client {
             out.write(new Frame.Cancel(id));
             lose(id);
         }
-        link.ask(out.take());
+        link.sendFromClient(out.take());
     }
 
     /** Breaks the connection. */
@@ -77,7 +77,7 @@ final class StreamConnection implements StreamLink.Client {
             } else if (frame instanceof Frame.Ping ping) {
                 FrameWriter out = new FrameWriter();
                 out.write(new Frame.Pong(ping.id()));
-                link.ask(out.take());
+                link.sendFromClient(out.take());
             } else {
                 Invariants.check(!(frame instanceof Frame.Malformed), "a node sent a malformed frame: %s", frame);
             }
@@ -87,7 +87,7 @@ final class StreamConnection implements StreamLink.Client {
     private void onResponse(Frame.Response response) {
         Pending request = pending.remove(response.id());
         StreamService.ObservedRequest observed =
-                node.streams().heard(String.valueOf(response.fields().get("gramme-request-id")));
+                node.streams().observed(String.valueOf(response.fields().get("gramme-request-id")));
         if (request != null) {
             request.onResponse.accept(response, observed);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * and is lost once the connection breaks.
  */
 final class StreamLink implements StreamPort {
-    private static final int USUAL_NANOS = 1_000_000;
+    private static final int NORMAL_NANOS = 1_000_000;
     private static final int SLOW_NANOS = 40_000_000;
 
     private final SimLoop time;
@@ -32,7 +32,7 @@ final class StreamLink implements StreamPort {
     private long unsent;
     private boolean reads = true;
     /** Whether the node has seen the end of the connection. */
-    private boolean over;
+    private boolean closed;
     /** Whether the client has seen the end of the connection. */
     private boolean broken;
 
@@ -50,7 +50,7 @@ final class StreamLink implements StreamPort {
         this.node = node;
         this.random = random;
         this.client = client;
-        this.delayNanos = random.nextInt(random.nextInt(4) == 0 ? SLOW_NANOS : USUAL_NANOS);
+        this.delayNanos = random.nextInt(random.nextInt(4) == 0 ? SLOW_NANOS : NORMAL_NANOS);
     }
 
     void open(Function<StreamPort, StreamSession> opener) {
@@ -82,17 +82,17 @@ final class StreamLink implements StreamPort {
     }
 
     /** Sends bytes from the client. */
-    void ask(byte[] bytes) {
+    void sendFromClient(byte[] bytes) {
         inPieces(bytes, piece -> toNode(() -> deliver(piece)));
     }
 
     private void deliver(byte[] piece) {
-        StreamSession told = session;
-        if (over || told == null) {
+        StreamSession current = session;
+        if (closed || current == null) {
             return;
         }
         if (reads) {
-            told.onBytes(piece, piece.length);
+            current.onBytes(piece, piece.length);
         } else {
             unread.add(piece);
         }
@@ -103,15 +103,15 @@ final class StreamLink implements StreamPort {
         if (!broken) {
             broken = true;
             client.onEnd();
-            toNode(this::end0);
+            toNode(this::closeSession);
         }
     }
 
-    private void end0() {
-        StreamSession told = session;
-        if (!over && told != null) {
-            over = true;
-            told.onClosed();
+    private void closeSession() {
+        StreamSession current = session;
+        if (!closed && current != null) {
+            closed = true;
+            current.onClosed();
         }
     }
 
@@ -125,14 +125,14 @@ final class StreamLink implements StreamPort {
                     if (!broken) {
                         client.onBytes(piece);
                     }
-                    node.execute(this::room);
+                    node.execute(this::notifyWritable);
                 }));
     }
 
-    private void room() {
-        StreamSession told = session;
-        if (!over && told != null && unsent < StreamSession.ROOM_BYTES) {
-            told.onRoom();
+    private void notifyWritable() {
+        StreamSession current = session;
+        if (!closed && current != null && unsent < StreamSession.RESUME_BYTES) {
+            current.onWritable();
         }
     }
 
@@ -160,7 +160,7 @@ final class StreamLink implements StreamPort {
                 client.onEnd();
             }
         });
-        node.execute(this::end0);
+        node.execute(this::closeSession);
     }
 
     @Override

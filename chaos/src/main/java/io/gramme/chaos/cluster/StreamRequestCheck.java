@@ -127,61 +127,66 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
     }
 
     /** Returns the result that the response represents; throws if the two do not match. */
-    Object judged(Frame.Response answer, StreamService.@Nullable ObservedRequest heard, EncodedContexts tokens) {
-        if (heard == null) {
-            return refusal(answer);
+    Object verifiedResult(
+            Frame.Response response, StreamService.@Nullable ObservedRequest observed, EncodedContexts tokens) {
+        if (observed == null) {
+            return refusal(response);
         }
-        check(isAsked(heard.request()), answer, "the coordinator received " + heard.request());
-        Object result = heard.result();
+        check(matchesRequest(observed.request()), response, "the coordinator received " + observed.request());
+        Object result = observed.result();
         if (result instanceof RequestFailure failure) {
-            String type = String.valueOf(document(answer).path("type").asText());
-            check(answer.status() >= 400 && type.endsWith("/" + failure.reason().text()), answer, failure);
+            String type = String.valueOf(document(response).path("type").asText());
+            check(
+                    response.status() >= 400
+                            && type.endsWith("/" + failure.reason().text()),
+                    response,
+                    failure);
         } else if (result instanceof ReadResult.NotFound none) {
-            check(answer.status() == 404 && tells(answer, none.achieved()), answer, none);
-            check(none.context() == null || tells(answer, none.context(), tokens), answer, none);
+            check(response.status() == 404 && reports(response, none.achieved()), response, none);
+            check(none.context() == null || reports(response, none.context(), tokens), response, none);
         } else if (result instanceof ReadResult.Found found) {
-            check(shows(answer, found.view()) && tells(answer, found.achieved()), answer, found);
-            check(tells(answer, found.view().context(), tokens), answer, found);
+            check(hasBody(response, found.view()) && reports(response, found.achieved()), response, found);
+            check(reports(response, found.view().context(), tokens), response, found);
         } else {
             WriteResult.Written written = (WriteResult.Written) result;
             LiveView view = written.view();
             boolean none = view == null || view.isNotFound();
-            boolean shown = none
-                    ? answer.status() == 204
-                    : shows(answer, Invariants.present(view, "the write's result has no view"));
-            check(shown && tells(answer, written.achieved()), answer, written);
-            check(tells(answer, written.context(), tokens), answer, written);
+            boolean bodyMatches = none
+                    ? response.status() == 204
+                    : hasBody(response, Invariants.present(view, "the write's result has no view"));
+            check(bodyMatches && reports(response, written.achieved()), response, written);
+            check(reports(response, written.context(), tokens), response, written);
         }
         return result;
     }
 
-    private void check(boolean holds, Frame.Response answer, Object said) {
+    private void check(boolean holds, Frame.Response response, Object detail) {
         Invariants.check(
                 holds,
                 "%s %s %s got the response %s %s, which does not match: %s",
                 method,
                 target,
                 fields,
-                answer.status(),
-                answer.fields(),
-                said);
+                response.status(),
+                response.fields(),
+                detail);
     }
 
     /** A request that reached no coordinator must have been too large for its bucket, or rejected as retryable. */
-    private RequestFailure refusal(Frame.Response answer) {
-        JsonNode problem = document(answer);
-        if (answer.status() == 413 && problem.path("detail").asText().contains("its maxValueBytes")) {
+    private RequestFailure refusal(Frame.Response response) {
+        JsonNode problem = document(response);
+        if (response.status() == 413 && problem.path("detail").asText().contains("its maxValueBytes")) {
             return RequestFailure.of(
                     RequestFailure.Reason.VALUE_TOO_LARGE,
                     Outcome.NONE,
                     problem.path("detail").asText());
         }
         check(
-                answer.status() == 503
+                response.status() == 503
                         && problem.path("outcome")
                                 .asText()
                                 .equals(fields.get("gramme-repeat") == null ? "none" : "unknown"),
-                answer,
+                response,
                 "no coordinator received the request");
         return RequestFailure.of(
                 RequestFailure.Reason.STARTING,
@@ -189,41 +194,41 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                 problem.path("detail").asText());
     }
 
-    private static JsonNode document(Frame.Response answer) {
-        return Objects.requireNonNullElseGet(Json.parse(answer.body()), Json::object);
+    private static JsonNode document(Frame.Response response) {
+        return Objects.requireNonNullElseGet(Json.parse(response.body()), Json::object);
     }
 
-    private boolean isAsked(Object asked) {
+    private boolean matchesRequest(Object received) {
         if (request instanceof ReadRequest sent) {
-            return asked instanceof ReadRequest came
-                    && sent.key().equals(came.key())
-                    && Objects.equals(sent.r(), came.r())
-                    && Objects.equals(sent.pr(), came.pr())
-                    && sent.regions() == came.regions()
-                    && sent.consistent() == came.consistent()
-                    && sent.budgetMillis() == came.budgetMillis()
-                    && isSame(sent.readAfter(), came.readAfter());
+            return received instanceof ReadRequest actual
+                    && sent.key().equals(actual.key())
+                    && Objects.equals(sent.r(), actual.r())
+                    && Objects.equals(sent.pr(), actual.pr())
+                    && sent.regions() == actual.regions()
+                    && sent.consistent() == actual.consistent()
+                    && sent.budgetMillis() == actual.budgetMillis()
+                    && isSame(sent.readAfter(), actual.readAfter());
         }
         WriteRequest sent = (WriteRequest) request;
-        return asked instanceof WriteRequest came
-                && sent.key().equals(came.key())
+        return received instanceof WriteRequest actual
+                && sent.key().equals(actual.key())
                 && sent.mutation().content().tombstone()
-                        == came.mutation().content().tombstone()
+                        == actual.mutation().content().tombstone()
                 && sent.mutation()
                         .content()
                         .value()
-                        .equals(came.mutation().content().value())
+                        .equals(actual.mutation().content().value())
                 && sent.mutation()
                         .content()
                         .contentType()
-                        .equals(came.mutation().content().contentType())
+                        .equals(actual.mutation().content().contentType())
                 && (sent.mutation().content().expiryMillis() == 0)
-                        == (came.mutation().content().expiryMillis() == 0)
-                && isForced(sent) == isForced(came)
-                && Objects.equals(sent.id(), came.id())
-                && sent.options().equals(came.options())
-                && sent.budgetMillis() == came.budgetMillis()
-                && isSame(sent.context(), came.context());
+                        == (actual.mutation().content().expiryMillis() == 0)
+                && isForced(sent) == isForced(actual)
+                && Objects.equals(sent.id(), actual.id())
+                && sent.options().equals(actual.options())
+                && sent.budgetMillis() == actual.budgetMillis()
+                && isSame(sent.context(), actual.context());
     }
 
     private static boolean isForced(WriteRequest request) {
@@ -235,26 +240,28 @@ record StreamRequestCheck(Object request, Key key, String method, String target,
                 && (one == null || other == null || (one.covers(other) && other.covers(one)));
     }
 
-    private static boolean tells(Frame.Response answer, AchievedQuorum achieved) {
+    private static boolean reports(Frame.Response response, AchievedQuorum achieved) {
         return (achieved.replies() + "/" + achieved.asked())
-                .equals(answer.fields().get("gramme-replies"));
+                .equals(response.fields().get("gramme-replies"));
     }
 
-    private boolean tells(Frame.Response answer, CausalContext context, EncodedContexts tokens) {
-        String token = answer.fields().get("gramme-context");
+    private boolean reports(Frame.Response response, CausalContext context, EncodedContexts tokens) {
+        String token = response.fields().get("gramme-context");
         return token != null
                 && tokens.decode(key, token) instanceof DecodedContext.Valid valid
                 && context.covers(valid.context())
                 && (valid.context().covers(context) || token.length() > EncodedContexts.MAX_CHARACTERS - 64);
     }
 
-    private static boolean shows(Frame.Response answer, LiveView view) {
+    private static boolean hasBody(Frame.Response response, LiveView view) {
         int siblings = view.siblings().size();
         if (siblings != 1) {
-            return answer.status() == 300 && document(answer).path("siblings").size() == siblings;
+            return response.status() == 300
+                    && document(response).path("siblings").size() == siblings;
         }
-        return answer.status() == 200
+        return response.status() == 200
                 && Arrays.equals(
-                        answer.body(), view.siblings().get(0).content().value().toByteArray());
+                        response.body(),
+                        view.siblings().get(0).content().value().toByteArray());
     }
 }

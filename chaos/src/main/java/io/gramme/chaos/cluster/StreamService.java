@@ -40,7 +40,7 @@ final class StreamService {
     private final RunningNode running;
     private final NodePorts ports;
     private final Streams streams;
-    private final Map<String, ObservedRequest> heard = new HashMap<>();
+    private final Map<String, ObservedRequest> observed = new HashMap<>();
 
     /**
      * One request and its result, as seen at the coordinator.
@@ -82,8 +82,8 @@ final class StreamService {
 
     /** Removes and returns the record of a request, or {@code null} if it never reached the coordinator. */
     @Nullable
-    ObservedRequest heard(String requestId) {
-        return heard.remove(requestId);
+    ObservedRequest observed(String requestId) {
+        return observed.remove(requestId);
     }
 
     private final class Listening implements Coordinator {
@@ -98,7 +98,7 @@ final class StreamService {
             Consumer<Object> observer = running.observe(request);
             real.execute(request, result -> {
                 observer.accept(result);
-                heard.put(
+                observed.put(
                         request.requestId(),
                         new ObservedRequest(request, result, ports.clock().wallMillis()));
                 onResult.accept(result);

@@ -143,7 +143,7 @@ record StrongStreamRequest(
         } else if (result instanceof StrongResult.Read read) {
             return showsValue(response, read.value());
         } else if (result instanceof StrongResult.Refused refused) {
-            return isProblem(response, refused.why().text(), Outcome.NONE);
+            return isProblem(response, refused.reason().text(), Outcome.NONE);
         } else if (result instanceof StrongResult.TooLate late) {
             return isProblem(response, "too-late", late.outcome()) && hasVersion(response, late.since());
         }

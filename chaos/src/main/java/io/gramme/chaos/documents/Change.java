@@ -24,7 +24,7 @@ final class Change {
     /** The wall clock when it began. */
     final long wallMillis;
 
-    final long beganNanos;
+    final long startNanos;
 
     /** The read whose ETag is its condition, or that found no document. */
     @Nullable
@@ -34,7 +34,7 @@ final class Change {
     long latestExpiryMillis = Long.MAX_VALUE;
 
     /** Whether it contains an operation that must be refused. */
-    boolean unfit;
+    boolean invalid;
 
     /** Whether one of its copies was on no owner when the receipts of the others became old. */
     boolean strayed;
@@ -75,12 +75,12 @@ final class Change {
         }
     }
 
-    Change(int number, Key key, @Nullable View base, long wallMillis, long beganNanos) {
+    Change(int number, Key key, @Nullable View base, long wallMillis, long startNanos) {
         this.number = number;
         this.key = key;
         this.base = base;
         this.wallMillis = wallMillis;
-        this.beganNanos = beganNanos;
+        this.startNanos = startNanos;
     }
 
     /** Identifies its requests in forwarded messages. */
@@ -112,7 +112,7 @@ final class Change {
 
     /** Whether one of its attempts may have been applied after another change began. */
     boolean mayFollow(Change other) {
-        return number != other.number && (isOpen() || other.beganNanos <= lastResponseNanos());
+        return number != other.number && (isOpen() || other.startNanos <= lastResponseNanos());
     }
 
     /** A paused node may apply and acknowledge a change after its client has given up. */
@@ -137,10 +137,10 @@ final class Change {
     /** Whether some coordinator may have had the fact when it applied this change. */
     boolean mayHaveSeen(Fact fact) {
         if (base == null) {
-            return isOpen() || attempts > 1 || fact.change.beganNanos <= lastResponseNanos();
+            return isOpen() || attempts > 1 || fact.change.startNanos <= lastResponseNanos();
         }
         // A context also covers values that a concurrent write hides.
-        boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.beganNanos <= base.endedNanos();
+        boolean mayBeHidden = fact.kind == Fact.Kind.FIELD && fact.change.startNanos <= base.endedNanos();
         return mayBeHidden || base.shows(fact);
     }
 
@@ -149,7 +149,7 @@ final class Change {
         return String.format(
                 "change %d (at %.3f s; %d attempts, %d refused, %d forwards, acknowledged as %s)",
                 number,
-                beganNanos / 1e9,
+                startNanos / 1e9,
                 attempts,
                 refusals,
                 forwards,

@@ -113,7 +113,7 @@ final class ChangeCall {
         if (isOver()) {
             return;
         }
-        boolean late = clients.nowNanos() - change.beganNanos > RETRY_WINDOW_NANOS;
+        boolean late = clients.nowNanos() - change.startNanos > RETRY_WINDOW_NANOS;
         if (change.attempts > 0 && (clients.isStopped() || (late && !(style.marks && clients.isAtLevel5())))) {
             end();
             return;

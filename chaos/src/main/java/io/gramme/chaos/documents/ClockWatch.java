@@ -28,12 +28,12 @@ final class ClockWatch {
     }
 
     void watch(Change change) {
-        look();
+        sample();
         unmarked.add(change);
     }
 
     /** Compares the clocks at a moment at which a receipt may be created or dropped. */
-    void look() {
+    void sample() {
         long nowMillis = cluster.simulation().loop().nowNanos() / 1_000_000;
         LongSummaryStatistics both = offsets;
         offsets = cluster.running().stream()
@@ -44,7 +44,7 @@ final class ClockWatch {
         cluster.machines().forEach(machine -> allOffsets.accept(machine.clock().wallMillis() - nowMillis));
         if (both.getCount() > 0 && both.getMax() - both.getMin() > MARGIN_MILLIS) {
             unmarked.forEach(
-                    change -> change.clocksWereOff = nowMillis - change.beganNanos / 1_000_000 <= WINDOW_MILLIS);
+                    change -> change.clocksWereOff = nowMillis - change.startNanos / 1_000_000 <= WINDOW_MILLIS);
             unmarked.clear();
         }
     }

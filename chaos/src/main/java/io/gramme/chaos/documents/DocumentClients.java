@@ -259,7 +259,7 @@ public final class DocumentClients {
             return;
         }
         RunningNode node = cluster.node(machine);
-        long began = nowNanos();
+        long startNanos = nowNanos();
         long wall = node.wallMillis();
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
         ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
@@ -267,7 +267,7 @@ public final class DocumentClients {
         ClientTransport transport = random.nextInt(2) == 0 ? streams : direct;
         Call<ReadResult> call = transport.read(machine, request, (result, wallAtEnd) -> {
             Occasion occasion =
-                    occasion(node, began, reaches.of(node.region(), request, result), Math.min(wall, wallAtEnd));
+                    occasion(node, startNanos, reaches.of(node.region(), request, result), Math.min(wall, wallAtEnd));
             if (result instanceof ReadResult.Found found) {
                 then.accept(check(key, found.view(), occasion));
             } else if (result instanceof ReadResult.NotFound none) {
@@ -280,14 +280,14 @@ public final class DocumentClients {
     }
 
     /** Whether a read must include a change. */
-    boolean mustSee(Reach read, long beganNanos, Change change) {
-        return change.reaches.stream().anyMatch(ack -> reaches.mustSee(read, beganNanos, ack));
+    boolean mustSee(Reach read, long startNanos, Change change) {
+        return change.reaches.stream().anyMatch(ack -> reaches.mustSee(read, startNanos, ack));
     }
 
-    Occasion occasion(RunningNode node, long beganNanos, Reach read, long expiredMillis) {
+    Occasion occasion(RunningNode node, long startNanos, Reach read, long expiredMillis) {
         return new Occasion(
-                "a read on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
-                change -> mustSee(read, beganNanos, change),
+                "a read on " + node.machine() + " at " + startNanos / 1_000_000 + " ms",
+                change -> mustSee(read, startNanos, change),
                 expiredMillis);
     }
 
@@ -326,7 +326,7 @@ public final class DocumentClients {
         if (live.siblings().size() > 1) {
             problem(occasion.name() + ": " + key + " shows " + live.siblings().size() + " siblings");
         }
-        clocks.look();
+        clocks.sample();
         View view = View.of(live, nowNanos());
         history(key).check(view, occasion);
         return view;

@@ -78,7 +78,7 @@ final class DocumentHistory {
         if (!change.isOpen()) {
             change.latestExpiryMillis = latestExpiryMillis;
         }
-        if (change.unfit && !change.acks.isEmpty()) {
+        if (change.invalid && !change.acks.isEmpty()) {
             problems.accept(key + ": " + change + " increments a string, but was acknowledged");
         }
         for (Fact fact : change.facts) {
@@ -101,7 +101,7 @@ final class DocumentHistory {
     }
 
     void check(View view, Occasion occasion) {
-        Set<Change> shown = new HashSet<>();
+        Set<Change> visible = new HashSet<>();
         view.counts().forEach((name, count) -> {
             Fact fact = facts.get(name);
             if (fact == null) {
@@ -109,13 +109,13 @@ final class DocumentHistory {
             } else if (count > 1 && !(fact.kind == Fact.Kind.INCREMENT && fact.change.mayApplyTwice())) {
                 report(occasion, fact + " " + count + " times");
             } else if (fact.kind != Fact.Kind.COMMON_ELEMENT) {
-                shown.add(fact.change);
-                checkShown(fact, view, occasion);
+                visible.add(fact.change);
+                checkVisible(fact, view, occasion);
             }
         });
         for (Change change : changes) {
             boolean covered = view.covers(change);
-            if (covered || shown.contains(change) || occasion.included.test(change)) {
+            if (covered || visible.contains(change) || occasion.included.test(change)) {
                 for (Fact fact : change.facts) {
                     if (!view.shows(fact)
                             && !(fact.kind == Fact.Kind.FIELD && view.paths().contains(fact.path))) {
@@ -126,10 +126,10 @@ final class DocumentHistory {
         }
     }
 
-    private void checkShown(Fact fact, View view, Occasion occasion) {
+    private void checkVisible(Fact fact, View view, Occasion occasion) {
         fact.seen = true;
         Change change = fact.change;
-        if (change.unfit || change.isRefused()) {
+        if (change.invalid || change.isRefused()) {
             report(occasion, fact + ", which was refused");
         }
         if (latestExpiryMillis != 0
@@ -204,7 +204,7 @@ final class DocumentHistory {
     private boolean mayHaveExpired(Fact fact) {
         return latestExpiryMillis != 0
                 && clocks.latestMillis() + CLOCK_DRIFT_MILLIS
-                        >= nextExpiry(clocks.earliestMillis(fact.change.beganNanos) - CLOCK_DRIFT_MILLIS);
+                        >= nextExpiry(clocks.earliestMillis(fact.change.startNanos) - CLOCK_DRIFT_MILLIS);
     }
 
     static long nextExpiry(long wallMillis) {

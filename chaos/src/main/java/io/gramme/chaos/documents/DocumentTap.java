@@ -87,8 +87,8 @@ public final class DocumentTap implements MessageTap {
         if (!DocumentClients.isDocument(key)) {
             return;
         }
-        clients.clocks().look();
-        strays.look(key);
+        clients.clocks().sample();
+        strays.inspect(key);
         if (item.trim()) {
             clients.history(key).onFold(clients.nowNanos());
         }
@@ -107,9 +107,9 @@ public final class DocumentTap implements MessageTap {
         }
         last = write.record();
         KeyRecord record = RecordCodec.decode(last);
-        clients.clocks().look();
+        clients.clocks().sample();
         strays.see(write.key(), record);
-        strays.look(write.key());
+        strays.inspect(write.key());
         Map<Long, Sibling> bySender = new HashMap<>();
         for (Sibling sibling : record.siblings()) {
             PatchTag tag = tagOf(sibling);

@@ -74,23 +74,23 @@ final class DocumentWalk implements Coordinator {
 
     @Override
     public void list(ListRequest request, Consumer<ListResult> onResult) {
-        checkLeftNothing();
+        checkAllDeleted();
         lastPage = request.from();
         node.node().coordinator(0).list(request, pageCheck(request).andThen(onResult));
     }
 
     private Consumer<ListResult> pageCheck(ListRequest request) {
-        long beganNanos = clients.nowNanos();
+        long startNanos = clients.nowNanos();
         return result -> {
             if (!(result instanceof ListResult.Page page)) {
                 return;
             }
-            page.keys().forEach(entry -> onListed(entry, occasion(entry.key(), page, beganNanos)));
+            page.keys().forEach(entry -> onListed(entry, occasion(entry.key(), page, startNanos)));
             if (request.from().equals(ListPosition.START) && page.next() == null && page.unread() == 0) {
                 LiveView absent = new LiveView(List.of(), CausalContext.EMPTY);
                 clients.keys().stream()
                         .filter(key -> query.selects(key) && !listed.containsKey(key))
-                        .forEach(key -> clients.check(key, absent, occasion(key, page, beganNanos)));
+                        .forEach(key -> clients.check(key, absent, occasion(key, page, startNanos)));
             }
         };
     }
@@ -109,7 +109,7 @@ final class DocumentWalk implements Coordinator {
         }
     }
 
-    private Occasion occasion(Key key, ListResult.Page page, long beganNanos) {
+    private Occasion occasion(Key key, ListResult.Page page, long startNanos) {
         Reaches reaches = clients.reaches();
         int owners = Math.min(
                 R, reaches.smallestReplicaSet(node.region(), key, new AchievedQuorum(R, R, R, 0, 0, page.epoch())));
@@ -118,8 +118,8 @@ final class DocumentWalk implements Coordinator {
                 new Reaches.Named(key, R, null),
                 new AchievedQuorum(owners, owners, owners, 0, 0, page.epoch()));
         return new Occasion(
-                query + " on " + node.machine() + " at " + beganNanos / 1_000_000 + " ms",
-                change -> clients.mustSee(reach, beganNanos, change),
+                query + " on " + node.machine() + " at " + startNanos / 1_000_000 + " ms",
+                change -> clients.mustSee(reach, startNanos, change),
                 0);
     }
 
@@ -164,7 +164,7 @@ final class DocumentWalk implements Coordinator {
     private void onStep(SweepResult result) {
         if (result instanceof SweepResult.Step step) {
             if (!lastPage.equals(step.next())) {
-                checkLeftNothing();
+                checkAllDeleted();
             }
             if (step.keys() + step.items() != deleted) {
                 clients.problem("a clear of " + query + " deleted " + deleted + " documents, but reported " + step);
@@ -172,7 +172,7 @@ final class DocumentWalk implements Coordinator {
         }
     }
 
-    private void checkLeftNothing() {
+    private void checkAllDeleted() {
         if (!undeleted.isEmpty()) {
             clients.problem("a clear of " + query + " on " + node.machine() + " moved past " + undeleted
                     + " without an acknowledged delete");

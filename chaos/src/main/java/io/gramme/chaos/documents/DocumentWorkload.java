@@ -86,7 +86,7 @@ public final class DocumentWorkload {
                 change.requestId());
         Call<WriteResult> call =
                 clients.cluster().node(machine).write(request, clients.observe(change, request, machine));
-        clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isOver);
+        clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isDone);
         clients.count(CoverageEvent.DOCUMENT_BEGAN_PLAIN);
     }
 

@@ -61,7 +61,7 @@ final class PatchBuilder {
     void spoil() {
         body.withObjectProperty("merge").put("text", "x");
         body.withObjectProperty("inc").put("/text", 1);
-        change.unfit = true;
+        change.invalid = true;
     }
 
     /** Makes the change a put of the fields that it sets, or a delete if there are none. */

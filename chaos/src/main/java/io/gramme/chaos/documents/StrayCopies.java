@@ -81,9 +81,9 @@ final class StrayCopies {
     }
 
     /** Examines a key at a moment at which its receipts may have been dropped. */
-    void look(Key key) {
+    void inspect(Key key) {
         List<Change> old = repeated.getOrDefault(key, Set.of()).stream()
-                .filter(change -> !change.strayed && clients.nowNanos() - change.beganNanos >= DROPPABLE_NANOS)
+                .filter(change -> !change.strayed && clients.nowNanos() - change.startNanos >= DROPPABLE_NANOS)
                 .toList();
         Collection<Replicas.Copy> owners =
                 old.isEmpty() ? List.of() : replicas.of(key).values();

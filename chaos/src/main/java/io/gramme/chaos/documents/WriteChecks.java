@@ -39,7 +39,7 @@ final class WriteChecks {
                     && change.acks.size() == 2
                     && written.context().covers(change.acks.get(0).dot()));
             if (!change.plain && (change.required != null || !change.removals.isEmpty())) {
-                checkRead(change, reaches.ofPrecedingRead(region, change.key, written.achieved(), change.beganNanos));
+                checkRead(change, reaches.ofPrecedingRead(region, change.key, written.achieved(), change.startNanos));
             }
             LiveView body = written.view();
             if (body != null) {
@@ -55,8 +55,8 @@ final class WriteChecks {
     /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
     private void checkRead(Change change, Reach read) {
         boolean isOfAppliedAttempt = !change.wasRepeated() || fixedOwners;
-        Predicate<Change> seen = other -> (change.follows(other) && other.endedNanos < change.beganNanos)
-                || (isOfAppliedAttempt && clients.mustSee(read, change.beganNanos, other));
+        Predicate<Change> seen = other -> (change.follows(other) && other.endedNanos < change.startNanos)
+                || (isOfAppliedAttempt && clients.mustSee(read, change.startNanos, other));
         DocumentHistory history = clients.history(change.key);
         View required = change.required;
         if (required != null) {
@@ -70,7 +70,7 @@ final class WriteChecks {
 
     private void checkRefusal(Change change, WriteRequest request, RequestFailure failure) {
         boolean justified = switch (failure.reason()) {
-            case WRONG_TYPE -> change.unfit;
+            case WRONG_TYPE -> change.invalid;
             case CONFLICT -> change.base != null;
             case PRECONDITION_FAILED -> change.required != null;
             case TOO_LATE ->

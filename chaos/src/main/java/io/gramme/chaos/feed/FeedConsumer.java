@@ -29,7 +29,7 @@ final class FeedConsumer {
     private static final int CHECKPOINTS = 8;
 
     /** The silence beyond three heartbeats after which a connection counts as broken. */
-    private static final long PATIENCE_MILLIS = 5_000;
+    private static final long GRACE_MILLIS = 5_000;
 
     final ConsumerStyle style;
 
@@ -47,7 +47,7 @@ final class FeedConsumer {
     private ConsumerState state = new ConsumerState();
     private @Nullable Connection connection;
     private long awayUntilNanos;
-    private boolean calm;
+    private boolean faultsStopped;
     private int refusedCursors;
     private String lastFailure = "none";
 
@@ -73,15 +73,15 @@ final class FeedConsumer {
     }
 
     /** Whether it must have received an event for a key that has these versions. */
-    boolean isOwed(Key key, CausalContext context) {
+    boolean expectsEvent(Key key, CausalContext context) {
         boolean mayPredate = earlier.getOrDefault(key, CausalContext.EMPTY).covers(context)
                 || HybridClock.millis(context.hlc()) <= hiddenUntilMillis;
         return style.copies() || !mayPredate;
     }
 
     /** Stops crashing and being slow. */
-    void calm() {
-        calm = true;
+    void faultsStopped() {
+        faultsStopped = true;
         awayUntilNanos = 0;
     }
 
@@ -93,23 +93,23 @@ final class FeedConsumer {
             if (now >= awayUntilNanos) {
                 connect();
             }
-        } else if (!open.isAlive() || open.silenceNanos() > patienceNanos() || open.isCutOff(patienceNanos())) {
+        } else if (!open.isAlive() || open.silenceNanos() > timeoutNanos() || open.isCutOff(timeoutNanos())) {
             lastFailure = "the connection broke";
             disconnect();
-        } else if (!calm && style.uptimeMillis() > 0 && random.nextInt(style.uptimeMillis()) < tickMillis) {
+        } else if (!faultsStopped && style.uptimeMillis() > 0 && random.nextInt(style.uptimeMillis()) < tickMillis) {
             crash();
             awayUntilNanos = now + random.nextInt(random.nextInt(4) == 0 ? 25_000 : 1_000) * MILLI;
         }
     }
 
-    private long patienceNanos() {
-        return (3L * style.heartbeatMillis() + PATIENCE_MILLIS) * MILLI;
+    private long timeoutNanos() {
+        return (3L * style.heartbeatMillis() + GRACE_MILLIS) * MILLI;
     }
 
     /** Falls back to an older cursor. The copy falls back with it, or stays as it is if they are saved separately. */
     void crash() {
         disconnect();
-        if (!checkpoints.isEmpty() && (calm || random.nextInt(4) > 0)) {
+        if (!checkpoints.isEmpty() && (faultsStopped || random.nextInt(4) > 0)) {
             int chosen = random.nextInt(checkpoints.size());
             checkpoints.subList(chosen + 1, checkpoints.size()).clear();
             if (style.atomic()) {
@@ -166,7 +166,7 @@ final class FeedConsumer {
             }
             checkpoints.add(state.snapshot());
         }
-        if (!calm && style.slow() && random.nextInt(3) == 0) {
+        if (!faultsStopped && style.slow() && random.nextInt(3) == 0) {
             from.fillFor(random.nextInt(random.nextInt(8) == 0 ? 6_000 : 300));
         }
     }

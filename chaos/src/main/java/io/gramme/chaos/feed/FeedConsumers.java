@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The consumers of a run. They do nothing, and cause no event in the simulation, until the first one is added. */
 public final class FeedConsumers {
     private static final int TICK_MILLIS = 50;
-    private static final int CALM_TICK_MILLIS = 250;
+    private static final int FAULTLESS_TICK_MILLIS = 250;
     private static final Duration CATCH_UP = Duration.ofMinutes(2);
 
     /** The longest time that a write waits for its fsync with {@code sync: interval}. */
@@ -33,13 +33,13 @@ public final class FeedConsumers {
     /** Allows for the first polls after a start, and for the latencies of a healthy cluster. */
     private static final long IDLE_SLACK_MILLIS = 250;
 
-    private static final double MOST_EVENTS_PER_CHANGE = 1.1;
+    private static final double MAX_EVENTS_PER_CHANGE = 1.1;
 
     private final Cluster cluster;
     private final Observers observers;
     private final FeedOracle oracle;
     private final List<FeedConsumer> consumers = new ArrayList<>();
-    private boolean calm;
+    private boolean faultsStopped;
     private boolean interrupted;
     private boolean stopped;
 
@@ -47,14 +47,14 @@ public final class FeedConsumers {
      * The conditions of a run that determine which guarantees apply.
      *
      * @param purges whether tombstones and expired values are purged
-     * @param oneTime whether no clock is stepped
+     * @param clocksAgree whether no clock is stepped
      * @param keepsData whether a record stays with its owners once it is in a log
      * @param faultless whether there are no faults and no ring changes at all
      * @param region the region to which all consumers connect
      */
     public record Conditions(
             boolean purges,
-            boolean oneTime,
+            boolean clocksAgree,
             boolean keepsData,
             boolean faultless,
             long ledgerKeepMillis,
@@ -91,18 +91,18 @@ public final class FeedConsumers {
 
     private void tick() {
         if (!stopped) {
-            int millis = calm ? CALM_TICK_MILLIS : TICK_MILLIS;
+            int millis = faultsStopped ? FAULTLESS_TICK_MILLIS : TICK_MILLIS;
             oracle.after(millis, this::tick);
             consumers.forEach(consumer -> consumer.onTick(millis));
             cluster.running().forEach(oracle.clocks::see);
-            oracle.store.look();
+            oracle.store.sample();
         }
     }
 
     /** From now on, no consumer crashes or is slow. */
-    public void calm() {
-        calm = true;
-        consumers.forEach(FeedConsumer::calm);
+    public void faultsStopped() {
+        faultsStopped = true;
+        consumers.forEach(FeedConsumer::faultsStopped);
     }
 
     /** Disconnects all consumers. They keep their cursors. */
@@ -139,12 +139,13 @@ public final class FeedConsumers {
         Map<Key, @Nullable KeyRecord> before = new HashMap<>();
         oracle.store.keys().forEach(key -> before.put(key, agreed.apply(key)));
         cluster.run(SYNC);
-        long began = oracle.nowNanos();
+        long startNanos = oracle.nowNanos();
         cluster.runUntil(
                 CATCH_UP,
-                () -> !observers.oracle().isContent() || consumers.stream().allMatch(one -> isComplete(one, began)));
+                () -> !observers.oracle().isContent()
+                        || consumers.stream().allMatch(one -> isComplete(one, startNanos)));
         for (FeedConsumer consumer : observers.oracle().isContent() ? consumers : List.<FeedConsumer>of()) {
-            if (!isComplete(consumer, began)) {
+            if (!isComplete(consumer, startNanos)) {
                 oracle.problem(consumer + " has not caught up in " + CATCH_UP + ": " + consumer.status());
                 continue;
             }
@@ -193,7 +194,7 @@ public final class FeedConsumers {
                         ? observers.documents().changes(key)
                         : observers.oracle().changes(key) + reportedExpiries(key))
                 .sum();
-        if (connection.events() > MOST_EVENTS_PER_CHANGE * changes) {
+        if (connection.events() > MAX_EVENTS_PER_CHANGE * changes) {
             oracle.problem(consumer + " received " + connection.events() + " events for " + changes + " changes");
         }
         if (page.behindMillis() > consumer.style.heartbeatMillis() / 2 + IDLE_SLACK_MILLIS) {
@@ -212,8 +213,8 @@ public final class FeedConsumers {
             int refused = consumer.refusedCursors();
             long end = oracle.nowNanos() + CATCH_UP.toNanos();
             while (oracle.isFromBeforeARecovery(consumer) && oracle.nowNanos() < end) {
-                consumer.onTick(CALM_TICK_MILLIS);
-                cluster.run(Duration.ofMillis(CALM_TICK_MILLIS));
+                consumer.onTick(FAULTLESS_TICK_MILLIS);
+                cluster.run(Duration.ofMillis(FAULTLESS_TICK_MILLIS));
                 if (consumer.refusedCursors() > refused) {
                     oracle.count(CoverageEvent.CURSOR_RECOVERED);
                 } else if (!oracle.isFromBeforeARecovery(consumer) || oracle.nowNanos() >= end) {

@@ -74,7 +74,7 @@ final class FeedOracle {
     void checkEvent(ConsumerStyle style, Change change, long earliestMillis, Object where) {
         Key key = change.key();
         LiveView view = change.view();
-        long expiredMillis = conditions.oneTime() ? earliestMillis : 0;
+        long expiredMillis = conditions.clocksAgree() ? earliestMillis : 0;
         if (!selector(style).test(key)) {
             problem(where + " received " + key + ", which it has not selected");
         } else if ((change.kind() == Change.Kind.VALUE) != (view != null && !view.isNotFound())) {
@@ -98,7 +98,7 @@ final class FeedOracle {
         if (purged && !conditions.purges() && conditions.keepsData()) {
             problem(where + " received a purge of " + change.key() + " in a run without purges");
         } else if (!purged && !DocumentClients.isDocument(change.key())) {
-            observers.reads().checkGone(asked(change.key(), 0), change.kind() == Change.Kind.EXPIRED, where);
+            observers.reads().checkAbsent(asked(change.key(), 0), change.kind() == Change.Kind.EXPIRED, where);
         }
     }
 
@@ -131,7 +131,7 @@ final class FeedOracle {
         if (record == null) {
             return view == null;
         } else if (!consumer.style.copies() && !consumer.state().events.containsKey(key)) {
-            return !consumer.isOwed(key, record.context());
+            return !consumer.expectsEvent(key, record.context());
         }
         return DocumentClients.isDocument(key) ? isDocumentOf(view, record) : isViewOf(key, view, record);
     }
@@ -141,13 +141,13 @@ final class FeedOracle {
         List<Sibling> versions = Arrays.equals(key.bucket(), LWW_BUCKET)
                 ? record.siblings().stream().max(Sibling::byStamp).stream().toList()
                 : record.siblings();
-        List<Dot> shown = view == null
+        List<Dot> viewDots = view == null
                 ? List.of()
                 : view.siblings().stream().map(Sibling::dot).toList();
-        return versions.stream().map(Sibling::dot).toList().containsAll(shown)
+        return versions.stream().map(Sibling::dot).toList().containsAll(viewDots)
                 && versions.stream()
                         .filter(version -> version.content().isLiveAt(clocks.latestMillis()))
-                        .allMatch(version -> shown.contains(version.dot()));
+                        .allMatch(version -> viewDots.contains(version.dot()));
     }
 
     private boolean isDocumentOf(@Nullable LiveView view, KeyRecord record) {
@@ -188,7 +188,7 @@ final class FeedOracle {
         ConsumerState.SavedCursor saved = consumer.state().cursor;
         long ageMillis = saved == null ? 0 : (nowNanos() - saved.completeNanos()) / MILLI;
         boolean old = ageMillis + ageMillis / 500 + clocks.spreadMillis() + 2 >= conditions.ledgerKeepMillis();
-        if (conditions.oneTime() && !old && !meetsAnotherTerm(saved) && !predatesMostDisks(saved)) {
+        if (conditions.clocksAgree() && !old && !meetsAnotherTerm(saved) && !predatesMostDisks(saved)) {
             problem(consumer + " was refused at " + nowNanos() / MILLI + " ms with a cursor that is " + ageMillis
                     + " ms old: " + failure.detail());
         }

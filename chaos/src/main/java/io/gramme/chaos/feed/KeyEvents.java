@@ -11,7 +11,7 @@ import java.util.List;
 final class KeyEvents {
     private final FeedOracle oracle;
     private CausalContext covered = CausalContext.EMPTY;
-    private List<Sibling> shown = List.of();
+    private List<Sibling> lastSiblings = List.of();
 
     KeyEvents(FeedOracle oracle) {
         this.oracle = oracle;
@@ -26,18 +26,19 @@ final class KeyEvents {
         }
         if (!DocumentClients.isDocument(change.key())) {
             siblings.forEach(sibling -> checkNotRevived(change, sibling, where));
-            shown.stream()
+            lastSiblings.stream()
                     .filter(before -> !has(siblings, before))
                     .forEach(before -> oracle.checkRemoved(change.key(), before, where));
         }
         covered = view == null ? covered : covered.union(view.context());
-        shown = siblings;
+        lastSiblings = siblings;
     }
 
     /** A value that has expired on a wrong clock reappears when that clock is set back. */
     private void checkNotRevived(Change change, Sibling sibling, Object where) {
-        boolean mayReappear = !oracle.conditions.oneTime() && sibling.content().expiryMillis() != 0;
-        if (covered.covers(sibling.dot()) && !has(shown, sibling) && !mayReappear) {
+        boolean mayReappear =
+                !oracle.conditions.clocksAgree() && sibling.content().expiryMillis() != 0;
+        if (covered.covers(sibling.dot()) && !has(lastSiblings, sibling) && !mayReappear) {
             oracle.problem(where + ": " + change.key() + " went back to the version " + sibling.dot());
         }
     }

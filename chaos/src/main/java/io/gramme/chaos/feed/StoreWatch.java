@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * key counts as its ledger entry, a record without versions.
  */
 final class StoreWatch {
-    private static final int KEYS_PER_LOOK = 12;
+    private static final int KEYS_PER_SAMPLE = 12;
 
     private final Cluster cluster;
     private final String region;
@@ -80,11 +80,11 @@ final class StoreWatch {
     }
 
     /** Samples the next few keys. */
-    void look() {
+    void sample() {
         sampleGenerations();
         sampleSwitches();
         List<Key> all = keys();
-        for (int i = 0; i < Math.min(KEYS_PER_LOOK, all.size()); i++) {
+        for (int i = 0; i < Math.min(KEYS_PER_SAMPLE, all.size()); i++) {
             Key key = all.get(next++ % all.size());
             Copies copies = copiesOf(key);
             KeyRecord record = copies.onMajority();

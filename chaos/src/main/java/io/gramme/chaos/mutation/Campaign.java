@@ -44,7 +44,7 @@ final class Campaign {
             cpuMillis += caught.cpuMillis();
             if (caught.red()) {
                 checkReal(hunt, caught);
-                return row(mutation, MutationResult.State.NOTICED, hunt.toString(), caught, caught.said());
+                return row(mutation, MutationResult.State.NOTICED, hunt.toString(), caught, caught.message());
             }
         }
         return row(
@@ -53,19 +53,19 @@ final class Campaign {
 
     private void checkReal(Detector hunt, MutationRunResult caught)
             throws IOException, InterruptedException, NoVerdict {
-        String key = hunt.what() + " " + caught.seed();
+        String key = hunt.target() + " " + caught.seed();
         MutationRunResult known = real.get(key);
         if (known == null) {
             known = bench.run(hunt, null, new Seeds(caught.seed(), caught.seed(), seeds.operations()));
             real.put(key, known);
         }
         if (known.red()) {
-            throw new NoVerdict(key + " also fails without the mutation: " + known.said());
+            throw new NoVerdict(key + " also fails without the mutation: " + known.message());
         }
     }
 
     private MutationResult row(
-            Mutation mutation, MutationResult.State state, String hunt, MutationRunResult caught, String said) {
-        return new MutationResult(mutation.name(), mutation.fingerprint(), commit, state, hunt, caught, said);
+            Mutation mutation, MutationResult.State state, String hunt, MutationRunResult caught, String message) {
+        return new MutationResult(mutation.name(), mutation.fingerprint(), commit, state, hunt, caught, message);
     }
 }

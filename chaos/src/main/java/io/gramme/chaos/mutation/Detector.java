@@ -8,9 +8,9 @@ import java.util.List;
  * A scenario or test that is expected to detect a mutation.
  *
  * @param kind whether it is a scenario or a test
- * @param what the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code #method}
+ * @param target the scenario's name, or {@code MODULE/CLASS} with a fully qualified class and an optional {@code #method}
  */
-record Detector(Kind kind, String what) {
+record Detector(Kind kind, String target) {
     enum Kind {
         /** A simulator scenario, run with successive seeds. */
         SCENARIO,
@@ -31,18 +31,18 @@ record Detector(Kind kind, String what) {
 
     /** The path of the test's source file, relative to the root of the source tree. */
     String sourceOfTest() {
-        int slash = what.indexOf('/');
-        String test = what.substring(slash + 1).replaceFirst("#.*", "");
-        return what.substring(0, slash) + "/src/test/java/" + test.replace('.', '/') + ".java";
+        int slash = target.indexOf('/');
+        String test = target.substring(slash + 1).replaceFirst("#.*", "");
+        return target.substring(0, slash) + "/src/test/java/" + test.replace('.', '/') + ".java";
     }
 
     /** The working directory of the process. Tests resolve files against their module's directory. */
     Path directory(Path root) {
-        return kind == Kind.TEST ? root.resolve(what.substring(0, what.indexOf('/'))) : root;
+        return kind == Kind.TEST ? root.resolve(target.substring(0, target.indexOf('/'))) : root;
     }
 
     @Override
     public String toString() {
-        return kind == Kind.SCENARIO ? what : what.substring(what.lastIndexOf('.') + 1);
+        return kind == Kind.SCENARIO ? target : target.substring(target.lastIndexOf('.') + 1);
     }
 }

@@ -29,7 +29,7 @@ final class MutationHarness {
     private final Path root;
     private final Path scratch;
     private final String classPath;
-    private final long patienceMinutes;
+    private final long timeoutMinutes;
 
     /**
      * The range of seeds to run, in ascending order.
@@ -55,9 +55,9 @@ final class MutationHarness {
      * @param root the root of the source tree
      * @param scratch an empty directory
      * @param classPath the unmodified classes, including scenarios; relative to the working directory
-     * @param patienceMinutes the timeout after which a run is killed without a verdict
+     * @param timeoutMinutes the timeout after which a run is killed without a verdict
      */
-    MutationHarness(Path root, Path scratch, String classPath, long patienceMinutes) {
+    MutationHarness(Path root, Path scratch, String classPath, long timeoutMinutes) {
         this.root = root.toAbsolutePath().normalize();
         this.scratch = scratch;
         // Entries must be absolute, because a module's tests run in that module's directory.
@@ -65,7 +65,7 @@ final class MutationHarness {
                 .filter(entry -> !entry.isEmpty())
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize().toString())
                 .collect(Collectors.joining(File.pathSeparator));
-        this.patienceMinutes = patienceMinutes;
+        this.timeoutMinutes = timeoutMinutes;
     }
 
     /**
@@ -134,14 +134,14 @@ final class MutationHarness {
                 .start();
         boolean ended = false;
         try {
-            ended = child.waitFor(patienceMinutes, TimeUnit.MINUTES);
+            ended = child.waitFor(timeoutMinutes, TimeUnit.MINUTES);
         } finally {
             child.destroyForcibly();
         }
         if (!ended) {
-            throw new NoVerdict(hunt + " did not finish within " + patienceMinutes + " minutes");
+            throw new NoVerdict(hunt + " did not finish within " + timeoutMinutes + " minutes");
         }
-        MutationRunResult caught = told(hunt, child.exitValue(), output);
+        MutationRunResult caught = readResult(hunt, child.exitValue(), output);
         if (mutant != null) {
             checkLoaded(hunt, mutant, loaded);
         }
@@ -164,21 +164,21 @@ final class MutationHarness {
             Collections.addAll(
                     command,
                     MutationRunMain.class.getName(),
-                    hunt.what(),
+                    hunt.target(),
                     seeds.first + "",
                     seeds.last + "",
                     seeds.operations + "");
         } else {
-            Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", hunt.what());
+            Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", hunt.target());
         }
         return command;
     }
 
-    private static MutationRunResult told(Detector hunt, int exit, Path output) throws IOException, NoVerdict {
+    private static MutationRunResult readResult(Detector hunt, int exit, Path output) throws IOException, NoVerdict {
         String lastLine = "";
         // A broken process may print anything.
         for (String line : Files.readString(output, StandardCharsets.ISO_8859_1).split("\n", -1)) {
-            if (MutationRunResult.isTold(line)) {
+            if (MutationRunResult.isResultLine(line)) {
                 return MutationRunResult.ofLine(
                         new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
             }

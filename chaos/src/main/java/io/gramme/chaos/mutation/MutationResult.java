@@ -9,15 +9,15 @@ import java.util.List;
  * @param commit the commit that it was tested on
  * @param hunt the scenario or test that detected it; empty if none did
  * @param caught the result of the last run
- * @param said the failure message, or the reason that there is no verdict
+ * @param message the failure message, or the reason that there is no verdict
  */
 record MutationResult(
-        String name, String patch, String commit, State state, String hunt, MutationRunResult caught, String said) {
+        String name, String patch, String commit, State state, String hunt, MutationRunResult caught, String message) {
     private static final String TAB = "\t";
     private static final int FIELDS = 9;
 
     MutationResult {
-        said = said.replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
+        message = message.replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
     }
 
     /** The verdict. */
@@ -36,9 +36,9 @@ record MutationResult(
         return name + ": "
                 + switch (state) {
                     case NOTICED ->
-                        "detected after " + caught.runs() + " runs of " + hunt + ", " + seconds() + " s: " + said;
+                        "detected after " + caught.runs() + " runs of " + hunt + ", " + seconds() + " s: " + message;
                     case SURVIVED -> "SURVIVED " + seconds() + " s";
-                    case BROKEN -> "BROKEN: " + said;
+                    case BROKEN -> "BROKEN: " + message;
                 };
     }
 
@@ -58,7 +58,7 @@ record MutationResult(
                 caught.runs() + "",
                 caught.seed() + "",
                 caught.cpuMillis() + "",
-                said);
+                message);
     }
 
     /** @throws IllegalArgumentException if the line is malformed */

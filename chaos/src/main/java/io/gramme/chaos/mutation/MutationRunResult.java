@@ -9,16 +9,16 @@ import java.time.Duration;
  * @param runs the number of seeds or tests that were run
  * @param seed the first failing seed; 0 for a test
  * @param cpuMillis the CPU time, including process startup
- * @param said the failure message, in one line
+ * @param message the failure message, in one line
  */
-record MutationRunResult(boolean red, long runs, long seed, long cpuMillis, String said) {
+record MutationRunResult(boolean red, long runs, long seed, long cpuMillis, String message) {
     private static final String RED = "RED";
     private static final String GREEN = "GREEN";
-    private static final int WORDS = 5;
-    private static final int MOST_CHARACTERS = 200;
+    private static final int FIELDS = 5;
+    private static final int MAX_CHARACTERS = 200;
 
-    static MutationRunResult red(long runs, long seed, String said) {
-        return new MutationRunResult(true, runs, seed, cpuOfThisProcess(), said);
+    static MutationRunResult red(long runs, long seed, String message) {
+        return new MutationRunResult(true, runs, seed, cpuOfThisProcess(), message);
     }
 
     static MutationRunResult green(long runs) {
@@ -35,27 +35,27 @@ record MutationRunResult(boolean red, long runs, long seed, long cpuMillis, Stri
 
     /** Formats the line with which a child process reports this result. */
     String toLine() {
-        return String.join(" ", red ? RED : GREEN, runs + "", seed + "", cpuMillis + "", oneLine(said));
+        return String.join(" ", red ? RED : GREEN, runs + "", seed + "", cpuMillis + "", oneLine(message));
     }
 
     private static String oneLine(String text) {
         String line = text.replaceAll("\\s+", " ").trim();
-        return line.length() <= MOST_CHARACTERS ? line : line.substring(0, MOST_CHARACTERS - 1) + "…";
+        return line.length() <= MAX_CHARACTERS ? line : line.substring(0, MAX_CHARACTERS - 1) + "…";
     }
 
     /** Whether a line of a child process's output is a result line. */
-    static boolean isTold(String line) {
+    static boolean isResultLine(String line) {
         return line.matches("(" + RED + "|" + GREEN + ")( [0-9]+){3} .*");
     }
 
     /** Parses a result line. */
     static MutationRunResult ofLine(String line) {
-        String[] words = line.split(" ", WORDS);
+        String[] fields = line.split(" ", FIELDS);
         return new MutationRunResult(
-                words[0].equals(RED),
-                Long.parseLong(words[1]),
-                Long.parseLong(words[2]),
-                Long.parseLong(words[3]),
-                words[4]);
+                fields[0].equals(RED),
+                Long.parseLong(fields[1]),
+                Long.parseLong(fields[2]),
+                Long.parseLong(fields[3]),
+                fields[4]);
     }
 }

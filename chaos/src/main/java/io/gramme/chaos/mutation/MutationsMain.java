@@ -24,7 +24,7 @@ public final class MutationsMain {
             commit.""";
 
     private static final int OPERATIONS = 500;
-    private static final long PATIENCE_MINUTES = 90;
+    private static final long TIMEOUT_MINUTES = 90;
 
     private MutationsMain() {}
 
@@ -53,7 +53,7 @@ public final class MutationsMain {
         String commit = System.getProperty("gramme.commit", "unknown");
         try {
             MutationHarness bench =
-                    new MutationHarness(Path.of(""), scratch, System.getProperty("java.class.path"), PATIENCE_MINUTES);
+                    new MutationHarness(Path.of(""), scratch, System.getProperty("java.class.path"), TIMEOUT_MINUTES);
             Campaign campaign = new Campaign(bench, new MutationHarness.Seeds(1, options.seeds(), OPERATIONS), commit);
             String file = options.results();
             Results results = file == null ? null : Results.open(Path.of(file));
@@ -74,13 +74,13 @@ public final class MutationsMain {
             if (results != null) {
                 results.keepOnly(all);
             }
-            return tell(rows, out);
+            return report(rows, out);
         } finally {
             delete(scratch);
         }
     }
 
-    private static int tell(List<MutationResult> rows, PrintStream out) {
+    private static int report(List<MutationResult> rows, PrintStream out) {
         List<MutationResult> unnoticed =
                 rows.stream().filter(row -> !row.noticed()).toList();
         unnoticed.forEach(row -> out.println(row.progress()));

@@ -95,7 +95,7 @@ final class UnifiedDiff {
             List<String> lines = new ArrayList<>(source.linesOf(entry.getKey()));
             int moved = 0;
             for (Hunk hunk : entry.getValue()) {
-                int at = place(lines, hunk.before(), hunk.line() - 1 + moved);
+                int at = findPosition(lines, hunk.before(), hunk.line() - 1 + moved);
                 if (at < 0) {
                     throw new DoesNotApply(entry.getKey() + " no longer has the lines at " + hunk.line());
                 }
@@ -109,10 +109,10 @@ final class UnifiedDiff {
     }
 
     /** Returns the matching position nearest to the wanted one, or -1 if there is none. */
-    private static int place(List<String> lines, List<String> before, int wanted) {
+    private static int findPosition(List<String> lines, List<String> before, int expected) {
         int best = -1;
         for (int at = 0; at + before.size() <= lines.size(); at++) {
-            boolean nearer = best < 0 || Math.abs(at - wanted) < Math.abs(best - wanted);
+            boolean nearer = best < 0 || Math.abs(at - expected) < Math.abs(best - expected);
             if (nearer && lines.subList(at, at + before.size()).equals(before)) {
                 best = at;
             }

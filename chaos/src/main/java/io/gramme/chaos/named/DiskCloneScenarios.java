@@ -11,12 +11,12 @@ import java.util.function.IntConsumer;
 
 /** Scenarios in which two processes run on copies of one disk. */
 final class DiskCloneScenarios {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private DiskCloneScenarios() {}
 
     /** A node stops cleanly, its disk is copied, and both copies start while no node can reach them both. */
-    static void twoCopiesThatHearNothingOfEachOther(ScenarioFixture stage) throws IOException {
+    static void twoIsolatedCopies(ScenarioFixture stage) throws IOException {
         twice(stage, machine -> {});
     }
 
@@ -31,7 +31,7 @@ final class DiskCloneScenarios {
                             stage.cluster().node(machine).node().membership().onDamage());
             stage.eventually(
                     "the node has a new generation",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> stage.cluster().node(machine).generation() == 1
                             && stage.cluster().node(machine).serves());
         });
@@ -39,9 +39,9 @@ final class DiskCloneScenarios {
 
     private static void twice(ScenarioFixture stage, IntConsumer beforeWriting) throws IOException {
         int original = stage.owner(0);
-        CausalContext shown =
+        CausalContext context =
                 Objects.requireNonNull(stage.put(original, "v1").w(3).must().context());
-        stage.check(stage.cluster().stop(original, PATIENCE), "the node did not stop");
+        stage.check(stage.cluster().stop(original, TIMEOUT), "the node did not stop");
         SimFiles disk = stage.backup(original);
         int copy = stage.cluster().addMachine(NodeMetrics.NONE);
         stage.machine(copy).insert(disk);
@@ -50,16 +50,16 @@ final class DiskCloneScenarios {
             stage.start(machine);
             stage.eventually(
                     "the node is serving",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> stage.cluster().node(machine).serves());
             beforeWriting.accept(machine);
         }
-        Written one = stage.put(original, "original's").context(shown).must();
-        Written other = stage.put(copy, "copy's").context(shown).must();
+        Written one = stage.put(original, "original's").context(context).must();
+        Written other = stage.put(copy, "copy's").context(context).must();
         stage.check(!one.dot().equals(other.dot()), "dot %s identifies both writes", one.dot());
         stage.kill(copy);
         stage.machine(copy).insert(SimFiles.empty());
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("copy's", "original's");
+        stage.get(stage.owner(1)).mustReturn("copy's", "original's");
     }
 }

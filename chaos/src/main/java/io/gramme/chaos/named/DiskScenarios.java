@@ -30,11 +30,11 @@ final class DiskScenarios {
 
     /** A disk is restored from a backup. The node's later writes are not lost, and none of its dots is reused. */
     static void restoredFromABackup(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "v1").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "v1").w(3).must().context();
         SimFiles backup = stage.backup(stage.owner(0));
         for (int i = 2; i < 6; i++) {
-            shown = stage.put(stage.owner(0), "v" + i)
-                    .context(shown)
+            context = stage.put(stage.owner(0), "v" + i)
+                    .context(context)
                     .w(3)
                     .must()
                     .context();
@@ -48,15 +48,15 @@ final class DiskScenarios {
         Written written = stage.put(stage.owner(0), "restored").must();
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("restored", "v5");
+        stage.get(stage.owner(1)).mustReturn("restored", "v5");
     }
 
     /** A restored disk's records are not served until they have been checked with every owner, even a dead one. */
     static void aRestoredDiskWaitsForTheDead(ScenarioFixture stage) throws IOException {
         int restored = stage.owner(0);
-        CausalContext shown = stage.put(restored, "v1").w(3).must().context();
+        CausalContext context = stage.put(restored, "v1").w(3).must().context();
         SimFiles backup = stage.backup(restored);
-        stage.put(restored, "v2").context(shown).w(3).must();
+        stage.put(restored, "v2").context(context).w(3).must();
         // Long enough for the peers to learn this node's log position.
         stage.run(60);
         stage.kill(stage.owner(2));
@@ -70,7 +70,7 @@ final class DiskScenarios {
                 Duration.ofMinutes(1),
                 () -> !stage.holdsBack(restored));
         stage.converge();
-        stage.get(restored).mustShow("v2");
+        stage.get(restored).mustReturn("v2");
     }
 
     /** Seconds after peers learn of a restart, all nodes lose power. Then a disk from before that restart returns. */
@@ -78,11 +78,11 @@ final class DiskScenarios {
         int restored = stage.owner(0);
         long actor = stage.put(restored, "v1").w(3).must().dot().actor();
         SimFiles backup = stage.backup(restored);
-        CausalContext shown = stage.put(restored, "v2").w(3).must().context();
+        CausalContext context = stage.put(restored, "v2").w(3).must().context();
         stage.kill(restored);
         stage.start(restored);
         stage.eventually("all nodes are serving", Duration.ofSeconds(20), stage.cluster()::allServe);
-        stage.put(restored, "v3").context(shown).w(3).must();
+        stage.put(restored, "v3").context(context).w(3).must();
         for (int machine = 0; machine < 3; machine++) {
             stage.kill(machine);
         }
@@ -97,7 +97,7 @@ final class DiskScenarios {
                 written.dot());
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("restored", "v1", "v3");
+        stage.get(stage.owner(1)).mustReturn("restored", "v1", "v3");
     }
 
     /** A disk from several starts ago returns after the node was declared dead. It rejoins and detects the restore. */
@@ -125,7 +125,7 @@ final class DiskScenarios {
         Written written = stage.put(restored, "restored").must();
         stage.check(Actor.generation(written.dot().actor()) > 0, "written under the old generation: %s", written.dot());
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("restored", "v1");
+        stage.get(stage.owner(1)).mustReturn("restored", "v1");
     }
 
     /** All nodes lose power during writes. */
@@ -147,14 +147,14 @@ final class DiskScenarios {
         stage.run(30);
         for (int i = 0; i < calls.size(); i++) {
             if (calls.get(i).result() instanceof Written) {
-                stage.get((i + 1) % 5).of(key(i)).r(3).mustShow("v" + i);
+                stage.get((i + 1) % 5).of(key(i)).r(3).mustReturn("v" + i);
             }
         }
     }
 
     /** One of three disks is full. Writes continue, and the full node still serves reads and deletes. */
     static void oneDiskIsFull(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "before").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "before").w(3).must().context();
         stage.kill(stage.owner(2));
         long used = stage.machine(stage.owner(2)).disk().space().totalBytes()
                 - stage.machine(stage.owner(2)).disk().space().freeBytes();
@@ -162,23 +162,26 @@ final class DiskScenarios {
         stage.start(stage.owner(2));
         stage.eventually("all nodes are serving", Duration.ofMinutes(1), stage.cluster()::allServe);
         CausalContext during =
-                stage.put(stage.owner(0), "during").context(shown).must().context();
-        stage.get(stage.owner(2)).r(2).mustShow("during");
+                stage.put(stage.owner(0), "during").context(context).must().context();
+        stage.get(stage.owner(2)).r(2).mustReturn("during");
         stage.delete(stage.owner(1)).context(during).must();
         stage.check(stage.machine(stage.owner(2)).isRunning(), "a full disk stopped the node");
         stage.converge();
-        stage.get(stage.owner(2)).mustShow();
+        stage.get(stage.owner(2)).mustReturn();
     }
 
     /** A node whose fsyncs take 300 ms is slow, not dead. */
     static void aSlowDisk(ScenarioFixture stage) throws IOException {
         stage.machine(stage.owner(1)).disk(new DiskSpeed(Duration.ofMillis(300), 1));
-        CausalContext shown = null;
+        CausalContext context = null;
         for (int i = 0; i < 10; i++) {
-            shown = stage.put(stage.owner(i % 3), "v" + i).context(shown).must().context();
+            context = stage.put(stage.owner(i % 3), "v" + i)
+                    .context(context)
+                    .must()
+                    .context();
         }
         stage.run(20);
-        stage.get(stage.owner(1)).mustShow("v9");
+        stage.get(stage.owner(1)).mustReturn("v9");
         stage.check(stage.machine(stage.owner(1)).isRunning(), "the slow node stopped");
         stage.converge();
     }
@@ -196,7 +199,7 @@ final class DiskScenarios {
                 Duration.ofSeconds(30),
                 () -> !stage.machine(stage.owner(1)).isRunning());
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("before", "during");
+        stage.get(stage.owner(1)).mustReturn("before", "during");
     }
 
     /** A bit flips in a live record. It does not read as not-found, and the other owners supply the record. */
@@ -213,10 +216,10 @@ final class DiskScenarios {
         stage.kill(stage.owner(2));
         // One of the two remaining owners has an unreadable copy, which counts neither towards R nor as not-found.
         stage.get(stage.owner(0)).r(2).mustFail();
-        stage.get(stage.owner(0)).r(1).mustShow("value-to-be-damaged");
+        stage.get(stage.owner(0)).r(1).mustReturn("value-to-be-damaged");
         stage.heal();
         stage.run(5);
-        stage.get(stage.owner(0)).r(2).mustShow("value-to-be-damaged");
+        stage.get(stage.owner(0)).r(2).mustReturn("value-to-be-damaged");
     }
 
     /** The coordinator's copy is unreadable. The write first merges another owner's copy, so no sibling is lost. */
@@ -225,7 +228,7 @@ final class DiskScenarios {
         damage(stage, stage.owner(0), "sibling-to-be-damaged");
         stage.put(stage.owner(0), "blind").must();
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("blind", "sibling-to-be-damaged");
+        stage.get(stage.owner(0)).mustReturn("blind", "sibling-to-be-damaged");
     }
 
     /** Bits flip in a sealed segment while the node is down. Later records are not mistaken for a torn tail. */
@@ -262,7 +265,7 @@ final class DiskScenarios {
 
     /** Flips one bit in every occurrence of a string in the log. */
     private static void flip(SimFiles disk, String text) throws IOException {
-        byte[] wanted = text.getBytes(java.nio.charset.StandardCharsets.UTF_8);
+        byte[] pattern = text.getBytes(java.nio.charset.StandardCharsets.UTF_8);
         for (String name : disk.list("log")) {
             String path = "log/" + name;
             java.nio.ByteBuffer bytes = java.nio.ByteBuffer.allocate((int) disk.size(path));
@@ -270,8 +273,8 @@ final class DiskScenarios {
                 file.read(0, bytes);
             }
             byte[] content = bytes.array();
-            for (int at = 0; at + wanted.length <= content.length; at++) {
-                if (java.util.Arrays.equals(content, at, at + wanted.length, wanted, 0, wanted.length)) {
+            for (int at = 0; at + pattern.length <= content.length; at++) {
+                if (java.util.Arrays.equals(content, at, at + pattern.length, pattern, 0, pattern.length)) {
                     disk.flipBit(path, at, 0);
                 }
             }

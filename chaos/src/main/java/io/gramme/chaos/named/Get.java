@@ -59,14 +59,14 @@ final class Get {
         return this;
     }
 
-    ReadResult ask() {
+    ReadResult execute() {
         ReadRequest request = new ReadRequest(key, r, pr, Cluster.BUDGET_MILLIS, consistent, readAfter, "play");
         return stage.cluster().await(stage.cluster().node(machine).read(request, result -> {}));
     }
 
     /** Executes the read, which must succeed. */
     Seen must() {
-        ReadResult result = ask();
+        ReadResult result = execute();
         if (result instanceof ReadResult.Found found) {
             return new Seen(
                     ScenarioFixture.texts(found.view().siblings()), found.view().context(), found.achieved());
@@ -77,16 +77,17 @@ final class Get {
     }
 
     /** Executes the read, which must return exactly these values, in any order. */
-    Seen mustShow(String... values) {
+    Seen mustReturn(String... values) {
         Seen seen = must();
-        List<String> wanted = List.of(values).stream().sorted().toList();
-        stage.check(seen.values().equals(wanted), "get at n%s returned %s, not %s", machine + 1, seen.values(), wanted);
+        List<String> expected = List.of(values).stream().sorted().toList();
+        stage.check(
+                seen.values().equals(expected), "get at n%s returned %s, not %s", machine + 1, seen.values(), expected);
         return seen;
     }
 
     /** Executes the read, which must fail. */
     RequestFailure mustFail() {
-        ReadResult result = ask();
+        ReadResult result = execute();
         stage.check(result instanceof RequestFailure, "get at n%s unexpectedly succeeded: %s", machine + 1, result);
         return (RequestFailure) result;
     }

@@ -17,7 +17,7 @@ final class HandoffScenarios {
     private HandoffScenarios() {}
 
     /** A write coordinated by a fallback is handed off unchanged, not coordinated a second time. */
-    static void nobodyCoordinatesTwice(ScenarioFixture stage) throws IOException {
+    static void handoffDoesNotCoordinateAgain(ScenarioFixture stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
         Dot dot = stage.put(stage.fallback(0), "once").must().dot();
         KeyRecord end = stage.converge();
@@ -31,15 +31,15 @@ final class HandoffScenarios {
     /** A hint written before a delete arrives after it. */
     static void aHintOlderThanADelete(ScenarioFixture stage) throws IOException {
         stage.cutOffForLong(stage.owner(2));
-        CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "old").w(3).must().context();
         // Kill the fallback that holds the hint before the owner returns.
         stage.kill(stage.fallback(0));
         stage.kill(stage.fallback(1));
         stage.reconnect();
         stage.run(20);
-        stage.delete(stage.owner(0)).context(shown).w(3).must();
+        stage.delete(stage.owner(0)).context(context).w(3).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow();
+        stage.get(stage.owner(2)).mustReturn();
     }
 
     /** The only copy of a write is a hint that has exceeded the maximum age. */
@@ -48,7 +48,7 @@ final class HandoffScenarios {
         stage.put(stage.fallback(0), "only copy").w(1).must();
         stage.run(3 * MAX_AGE_SECONDS);
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("only copy");
+        stage.get(stage.owner(0)).mustReturn("only copy");
     }
 
     /** Two clients' writes are merged in one hint, and both are delivered. */
@@ -57,14 +57,14 @@ final class HandoffScenarios {
         stage.put(stage.fallback(0), "one").must();
         stage.put(stage.fallback(1), "other").must();
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("one", "other");
+        stage.get(stage.owner(0)).mustReturn("one", "other");
     }
 
     /**
      * A fallback holds the only copy of a write, for all owners. A concurrent write is then added to that hint for two
      * of them. The third owner must still receive the first write.
      */
-    static void aHintThatGrowsForgetsNobody(ScenarioFixture stage) throws IOException {
+    static void aMergedHintReachesEveryOwner(ScenarioFixture stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0));
         stage.put(stage.fallback(0), "only here").w(1).must();
         stage.kill(stage.owner(1));
@@ -75,7 +75,8 @@ final class HandoffScenarios {
         stage.eventually(
                 "both nodes consider each other alive",
                 Duration.ofMinutes(2),
-                () -> stage.hears(stage.fallback(0), stage.owner(0)) && stage.hears(stage.owner(0), stage.fallback(0)));
+                () -> stage.considersAlive(stage.fallback(0), stage.owner(0))
+                        && stage.considersAlive(stage.owner(0), stage.fallback(0)));
         stage.put(stage.owner(0), "second").w(1).must();
         stage.eventually(
                 "the live owner receives both writes",
@@ -91,29 +92,29 @@ final class HandoffScenarios {
         stage.kill(stage.fallback(0));
         stage.kill(stage.fallback(1));
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("kept");
+        stage.get(stage.owner(0)).mustReturn("kept");
     }
 
     /** A fallback coordinates further writes of a key after delivering its earlier hint for that key. */
     static void aFallbackCoordinatesAgainAfterDelivery(ScenarioFixture stage) throws IOException {
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
-        CausalContext shown = stage.put(stage.fallback(0), "v1").must().context();
+        CausalContext context = stage.put(stage.fallback(0), "v1").must().context();
         stage.converge();
         stage.cutOffForLong(stage.fallback(0), stage.fallback(1));
-        stage.put(stage.fallback(0), "v2").context(shown).must();
+        stage.put(stage.fallback(0), "v2").context(context).must();
         stage.put(stage.fallback(0), "v3").must();
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("v2", "v3");
+        stage.get(stage.owner(0)).mustReturn("v2", "v3");
     }
 
     /** A hint's target owner repeatedly crashes during delivery. */
     static void aFlappingOwnerGetsItsHints(ScenarioFixture stage) throws IOException {
         stage.kill(stage.owner(2));
         stage.run(20);
-        CausalContext shown = null;
+        CausalContext context = null;
         for (int i = 0; i < 5; i++) {
-            shown = stage.put(stage.owner(0), "v" + i)
-                    .context(shown)
+            context = stage.put(stage.owner(0), "v" + i)
+                    .context(context)
                     .w(3)
                     .must()
                     .context();

@@ -59,7 +59,7 @@ final class Kv679Scenarios {
         stage.put(stage.owner(0), "new2").context(one).must();
         stage.start(stage.owner(2));
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("new2");
+        stage.get(stage.owner(1)).mustReturn("new2");
     }
 
     /** The coordinator's disk has lost the key that it writes. */
@@ -71,7 +71,7 @@ final class Kv679Scenarios {
         stage.run(20);
         stage.put(stage.owner(0), "v3").w(3).must();
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("v2", "v3");
+        stage.get(stage.owner(1)).mustReturn("v2", "v3");
     }
 
     /** Read repair restores part of the history, and then the same node coordinates again. */
@@ -85,11 +85,11 @@ final class Kv679Scenarios {
         // The hints for the second owner are on the first owner's disk and are lost with it.
         stage.restore(stage.owner(0), before);
         stage.run(20);
-        CausalContext shown = stage.get(stage.owner(0)).mustShow("v1").context();
-        stage.put(stage.owner(0), "v3").context(shown).must();
+        CausalContext context = stage.get(stage.owner(0)).mustReturn("v1").context();
+        stage.put(stage.owner(0), "v3").context(context).must();
         stage.start(stage.owner(2));
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("v2", "v3");
+        stage.get(stage.owner(1)).mustReturn("v2", "v3");
     }
 
     /** A replica that lost data coordinates a write, and afterwards receives hints with its own earlier writes. */
@@ -107,15 +107,15 @@ final class Kv679Scenarios {
         stage.eventually("all nodes are serving", java.time.Duration.ofMinutes(1), stage.cluster()::allServe);
         stage.put(stage.owner(0), "v4").context(one).must();
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("v3", "v4");
+        stage.get(stage.owner(1)).mustReturn("v3", "v4");
     }
 
     /** Two machines share one disk's identity. The second is rejected, and the first keeps trusting its disk. */
     static void uid(ScenarioFixture stage) throws IOException {
         stage.put(stage.owner(0), "v1").w(3).must();
         SimFiles copy = stage.backup(stage.owner(0));
-        CausalContext shown =
-                Objects.requireNonNull(stage.get(stage.owner(1)).mustShow("v1").context());
+        CausalContext context = Objects.requireNonNull(
+                stage.get(stage.owner(1)).mustReturn("v1").context());
         int clone = stage.cluster().addMachine(io.gramme.node.app.NodeMetrics.NONE);
         stage.machine(clone).insert(copy);
         stage.start(clone);
@@ -123,7 +123,7 @@ final class Kv679Scenarios {
         stage.check(!stage.machine(clone).isRunning(), "the clone is running alongside the original");
         int generation = stage.cluster().node(stage.owner(0)).generation();
         stage.check(generation == 0, "the original was treated as restored %d times", generation);
-        stage.put(stage.owner(0), "v2").context(shown).must();
+        stage.put(stage.owner(0), "v2").context(context).must();
         stage.machine(clone).insert(SimFiles.empty());
         stage.start(clone);
         stage.reconnect();

@@ -59,7 +59,7 @@ public final class NamedScenarios {
         add("retry-after-an-overwrite", FIVE, WriteScenarios::retryAfterAnOverwrite);
         add("retry-on-both-sides", FIVE, WriteScenarios::retryOnBothSidesOfAPartition);
         add("siblings-of-one-actor", FIVE, WriteScenarios::siblingsOfOneActor);
-        add("writes-at-one-moment", FIVE, WriteScenarios::writesAtOneMoment);
+        add("writes-at-one-moment", FIVE, WriteScenarios::simultaneousWrites);
         add("a-timeout-is-not-a-failure", FIVE, WriteScenarios::aTimeoutIsNotAFailure);
         add("a-coordinator-dies-in-the-middle", FIVE, WriteScenarios::aCoordinatorDiesInTheMiddle);
         add("a-coordinator-forgets", FIVE, WriteScenarios::aCoordinatorForgetsItsLastWrite);
@@ -70,7 +70,7 @@ public final class NamedScenarios {
         add("a-hint-is-a-vote", FIVE, QuorumScenarios::aHintIsAVote);
         add("a-node-counts-once", FIVE, QuorumScenarios::aNodeCountsOnce);
         add("one-slot-for-two", FIVE, QuorumScenarios::anOwnerAndItsFallbackAreOneSlot);
-        add("own-hint-counts-for-nothing", THREE, QuorumScenarios::aHintBesideTheOwnCopyCountsForNothing);
+        add("own-hint-counts-for-nothing", THREE, QuorumScenarios::aLocalHintIsNoExtraVote);
         add("an-unknown-digest-is-fetched", FIVE, QuorumScenarios::anUnknownDigestIsFetched);
         add("consistent-read", THREE, QuorumScenarios::aConsistentReadIsWrittenBack);
         add("read-after", FIVE, QuorumScenarios::readAfterASession);
@@ -78,14 +78,14 @@ public final class NamedScenarios {
     }
 
     private void addHandoff() {
-        add("handoff-double-coordination", FIVE, HandoffScenarios::nobodyCoordinatesTwice);
+        add("handoff-double-coordination", FIVE, HandoffScenarios::handoffDoesNotCoordinateAgain);
         add("hint-older-than-a-delete", FIVE, HandoffScenarios::aHintOlderThanADelete);
         add(
                 "sole-copy-hint",
                 FIVE.with("hints.maxAge", HandoffScenarios.MAX_AGE_SECONDS + "s"),
                 HandoffScenarios::aSoleCopyIsNeverDropped);
         add("hints-merge", FIVE, HandoffScenarios::hintsMerge);
-        add("one-hint-for-all", FIVE, HandoffScenarios::aHintThatGrowsForgetsNobody);
+        add("one-hint-for-all", FIVE, HandoffScenarios::aMergedHintReachesEveryOwner);
         add("hint-survives-a-power-cut", FIVE, HandoffScenarios::aHintSurvivesAPowerCut);
         add("fallback-coordinates-again", FIVE, HandoffScenarios::aFallbackCoordinatesAgainAfterDelivery);
         add("flapping-owner", FIVE, HandoffScenarios::aFlappingOwnerGetsItsHints);
@@ -96,7 +96,7 @@ public final class NamedScenarios {
         add("restored-after-a-mass-restart", THREE, DiskScenarios::restoredAfterAMassRestart);
         add("a-restored-disk-waits", THREE, DiskScenarios::aRestoredDiskWaitsForTheDead);
         add("older-disk-after-a-death", THREE, DiskScenarios::anOlderDiskAfterADeath);
-        add("two-copies-of-a-disk", FIVE, DiskCloneScenarios::twoCopiesThatHearNothingOfEachOther);
+        add("two-copies-of-a-disk", FIVE, DiskCloneScenarios::twoIsolatedCopies);
         add("two-copies-raised-alike", FIVE, DiskCloneScenarios::twoCopiesThatRaiseTheirGeneration);
         add("mass-restart", FIVE, DiskScenarios::massRestart);
         add("disk-full-on-one-of-three", THREE, DiskScenarios::oneDiskIsFull);

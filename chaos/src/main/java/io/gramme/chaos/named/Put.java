@@ -41,8 +41,8 @@ final class Put {
         return this;
     }
 
-    Put context(@Nullable CausalContext shown) {
-        context = shown;
+    Put context(@Nullable CausalContext newContext) {
+        context = newContext;
         return this;
     }
 
@@ -90,20 +90,20 @@ final class Put {
                         result -> {});
     }
 
-    WriteResult ask() {
+    WriteResult execute() {
         return stage.cluster().await(send());
     }
 
     /** Executes the write, which must succeed. */
     Written must() {
-        WriteResult result = ask();
+        WriteResult result = execute();
         stage.check(result instanceof Written, "%s of %s to n%s ended with %s", this, key, machine + 1, result);
         return (Written) result;
     }
 
     /** Executes the write, which must fail. */
     RequestFailure mustFail() {
-        WriteResult result = ask();
+        WriteResult result = execute();
         stage.check(result instanceof RequestFailure, "%s to n%s was acknowledged: %s", this, machine + 1, result);
         return (RequestFailure) result;
     }

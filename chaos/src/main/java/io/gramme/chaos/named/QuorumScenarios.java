@@ -35,7 +35,7 @@ final class QuorumScenarios {
         AchievedQuorum achieved = written.achieved();
         stage.check(
                 achieved.owners() == 0 && achieved.hinted() == 2, "expected two fallbacks to store it: %s", achieved);
-        stage.get(stage.fallback(1)).mustShow("kept");
+        stage.get(stage.fallback(1)).mustReturn("kept");
         RequestFailure failure = stage.put(stage.fallback(0), "primaries").pw(1).mustFail();
         stage.check(
                 failure.reason() == RequestFailure.Reason.PRIMARIES_UNAVAILABLE,
@@ -84,7 +84,7 @@ final class QuorumScenarios {
     }
 
     /** With three nodes there is no fallback. A hint on the coordinator does not count in addition to its copy. */
-    static void aHintBesideTheOwnCopyCountsForNothing(ScenarioFixture stage) throws IOException {
+    static void aLocalHintIsNoExtraVote(ScenarioFixture stage) throws IOException {
         stage.cutOffForLong(stage.owner(0));
         stage.put(stage.owner(0), "alone").mustFail();
         AchievedQuorum achieved = stage.put(stage.owner(0), "one").w(1).must().achieved();
@@ -103,12 +103,13 @@ final class QuorumScenarios {
         stage.eventually(
                 "both nodes consider each other alive",
                 Duration.ofMinutes(2),
-                () -> stage.hears(stage.owner(0), stage.owner(1)) && stage.hears(stage.owner(1), stage.owner(0)));
+                () -> stage.considersAlive(stage.owner(0), stage.owner(1))
+                        && stage.considersAlive(stage.owner(1), stage.owner(0)));
         // A connection from before the partition may not have failed yet.
-        ReadResult result = stage.get(stage.owner(0)).pr(2).ask();
+        ReadResult result = stage.get(stage.owner(0)).pr(2).execute();
         for (int attempt = 0; attempt < 100 && result instanceof RequestFailure; attempt++) {
             stage.cluster().run(Duration.ofMillis(200));
-            result = stage.get(stage.owner(0)).pr(2).ask();
+            result = stage.get(stage.owner(0)).pr(2).execute();
         }
         stage.check(
                 result instanceof ReadResult.Found found
@@ -151,17 +152,17 @@ final class QuorumScenarios {
                 stage.put(stage.owner(0), "new").context(old).must().context();
         RequestFailure failure = stage.get(stage.owner(2)).r(1).after(mine).mustFail();
         stage.check(failure.reason() == RequestFailure.Reason.STALE, "not stale, but %s", failure);
-        stage.get(stage.owner(2)).r(1).mustShow("old");
+        stage.get(stage.owner(2)).r(1).mustReturn("old");
         stage.reconnect();
         stage.run(20);
-        stage.get(stage.owner(2)).r(1).after(mine).mustShow("new");
+        stage.get(stage.owner(2)).r(1).after(mine).mustReturn("new");
         stage.converge();
     }
 
     /** An owner's not-found counts towards R. */
     static void anOwnersNotFoundIsAVote(ScenarioFixture stage) throws IOException {
         stage.kill(stage.owner(2));
-        stage.get(stage.owner(0)).r(2).mustShow();
+        stage.get(stage.owner(0)).r(2).mustReturn();
         stage.start(stage.owner(2));
     }
 }

@@ -118,13 +118,14 @@ final class RangeScenarios {
         stage.eventually(
                 "all nodes consider each other alive",
                 Duration.ofMinutes(2),
-                () -> IntStream.range(0, count * count).allMatch(pair -> stage.hears(pair / count, pair % count)));
+                () -> IntStream.range(0, count * count)
+                        .allMatch(pair -> stage.considersAlive(pair / count, pair % count)));
         stage.run(10);
         stage.cutOffForLong(machines);
     }
 
     private static boolean hasValue(ScenarioFixture stage, int machine, Key key) {
-        KeyRecord record = Replicas.held(stage.cluster().node(machine), key);
+        KeyRecord record = Replicas.liveRecord(stage.cluster().node(machine), key);
         return record != null && !record.holdsOnlyTombstones();
     }
 

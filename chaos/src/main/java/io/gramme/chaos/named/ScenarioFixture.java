@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * {@code owner(0..2)} follows the order of the replica set, and {@code fallback(0..)} that of the preference list.
  */
 final class ScenarioFixture {
-    private static final Duration START_PATIENCE = Duration.ofMinutes(2);
-    private static final Duration HEAL_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration HEAL_TIMEOUT = Duration.ofMinutes(5);
 
     private final Cluster cluster;
     private final Key key;
@@ -66,7 +66,7 @@ final class ScenarioFixture {
         Cluster cluster = Cluster.founded(simulation, shape, founded, NodeMetrics.NONE);
         ScenarioFixture stage = new ScenarioFixture(cluster, Key.of("stage", "key"));
         cluster.startAll();
-        stage.eventually("all nodes are serving", START_PATIENCE, cluster::allServe);
+        stage.eventually("all nodes are serving", START_TIMEOUT, cluster::allServe);
         stage.assign();
         return stage;
     }
@@ -132,8 +132,8 @@ final class ScenarioFixture {
     }
 
     /** Runs until a condition holds; fails on timeout. */
-    void eventually(String what, Duration patience, BooleanSupplier condition) {
-        check(cluster.runUntil(patience, condition), "timed out after %s waiting until %s", patience, what);
+    void eventually(String description, Duration timeout, BooleanSupplier condition) {
+        check(cluster.runUntil(timeout, condition), "timed out after %s waiting until %s", timeout, description);
     }
 
     void run(int seconds) {
@@ -159,27 +159,27 @@ final class ScenarioFixture {
         for (int one = 0; one < cluster.machines().size(); one++) {
             for (int other = 0; other < cluster.machines().size(); other++) {
                 if (side.contains(one) != side.contains(other)) {
-                    holdsForDead(one, other);
+                    awaitConsideredDead(one, other);
                 }
             }
         }
     }
 
-    private void holdsForDead(int one, int other) {
+    private void awaitConsideredDead(int one, int other) {
         eventually(
                 names(List.of(one)) + " considers " + names(List.of(other)) + " dead",
-                HEAL_PATIENCE,
+                HEAL_TIMEOUT,
                 () -> liveness(one, other) == Liveness.DEAD);
     }
 
     /** Whether one machine considers another running machine alive. */
-    boolean hears(int one, int other) {
+    boolean considersAlive(int one, int other) {
         return liveness(one, other) == Liveness.ALIVE;
     }
 
     private Liveness liveness(int one, int other) {
-        NodeId whom = cluster.node(other).node().identity().current().node();
-        return cluster.node(one).node().membership().liveness(whom);
+        NodeId peer = cluster.node(other).node().identity().current().node();
+        return cluster.node(one).node().membership().liveness(peer);
     }
 
     List<String> names(List<Integer> machines) {
@@ -222,7 +222,7 @@ final class ScenarioFixture {
         }
         cluster.run(Duration.ofSeconds(2));
         cluster.startAll();
-        eventually("all nodes are serving again", HEAL_PATIENCE, cluster::allServe);
+        eventually("all nodes are serving again", HEAL_TIMEOUT, cluster::allServe);
     }
 
     /** Heals the cluster, lets handoff and repair finish, and checks that all owners hold the same record. */
@@ -230,11 +230,11 @@ final class ScenarioFixture {
         heal();
         eventually(
                 "no hints are left",
-                HEAL_PATIENCE,
+                HEAL_TIMEOUT,
                 () -> cluster.running().stream().allMatch(node -> hintsOf(node).isEmpty()));
         // Anti-entropy would converge eventually; reading from all owners is faster.
         for (int attempt = 0; attempt < 10 && !isEqual(); attempt++) {
-            get(owner(attempt % 3)).r(3).consistent().ask();
+            get(owner(attempt % 3)).r(3).consistent().execute();
             run(5);
         }
         check(

@@ -50,7 +50,7 @@ final class TimeScenarios {
         Written first = stage.put(stage.owner(0), "from the future").must();
         stage.put(stage.owner(1), "after it").context(first.context()).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("after it");
+        stage.get(stage.owner(2)).mustReturn("after it");
     }
 
     /** As above, but the second coordinator has not received the version that the context covers. */
@@ -58,17 +58,17 @@ final class TimeScenarios {
         lastWriterWins(stage);
         stage.machine(stage.owner(0)).clock().stepWall(900);
         stage.cutOffForLong(stage.owner(1), stage.owner(2), stage.fallback(1));
-        CausalContext shown =
+        CausalContext context =
                 stage.put(stage.owner(0), "from the future").w(2).must().context();
-        stage.put(stage.owner(1), "after it").context(shown).must();
+        stage.put(stage.owner(1), "after it").context(context).must();
         long stamp = Objects.requireNonNull(stage.record(stage.owner(1)))
                 .siblings()
                 .get(0)
                 .hlc();
         // Otherwise a third write with a timestamp between the two would win or lose depending on merge order.
-        stage.check(stamp > shown.hlc(), "timestamp %d is not later than the context's %d", stamp, shown.hlc());
+        stage.check(stamp > context.hlc(), "timestamp %d is not later than the context's %d", stamp, context.hlc());
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("after it");
+        stage.get(stage.owner(2)).mustReturn("after it");
     }
 
     /**
@@ -87,7 +87,7 @@ final class TimeScenarios {
             stage.machine(stage.owner(0)).resume();
             stage.run(5);
             stage.converge();
-            stage.get(stage.owner(2)).mustShow("v2");
+            stage.get(stage.owner(2)).mustReturn("v2");
         }
     }
 
@@ -105,12 +105,12 @@ final class TimeScenarios {
         stage.put(stage.owner(0), "still jumped").w(3).must();
         stage.run(5);
         stage.put(stage.owner(1), "later").w(3).must();
-        stage.get(stage.owner(2)).r(3).mustShow("later");
+        stage.get(stage.owner(2)).r(3).mustReturn("later");
         stage.machine(stage.owner(0)).clock().stepWall(-HOUR_MILLIS);
         stage.run(30);
         stage.put(stage.owner(0), "after").must();
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("after");
+        stage.get(stage.owner(0)).mustReturn("after");
     }
 
     /**
@@ -121,11 +121,11 @@ final class TimeScenarios {
         stage.machine(stage.owner(0)).clock().stepWall(900);
         stage.run(1);
         stage.put(stage.owner(1), "mortal").ttlMillis(800).w(3).must();
-        stage.get(stage.owner(0)).r(3).mustShow();
-        stage.get(stage.owner(1)).r(3).mustShow("mortal");
+        stage.get(stage.owner(0)).r(3).mustReturn();
+        stage.get(stage.owner(1)).r(3).mustReturn("mortal");
         stage.put(stage.owner(1), "other").w(3).must();
         stage.put(stage.owner(0), "third").w(3).must();
-        stage.get(stage.owner(1)).r(3).mustShow("mortal", "other", "third");
+        stage.get(stage.owner(1)).r(3).mustReturn("mortal", "other", "third");
         List<String> kept = ScenarioFixture.texts(stage.converge().siblings());
         stage.check(kept.contains("mortal"), "a fast clock removed a value: %s", kept);
     }
@@ -139,15 +139,15 @@ final class TimeScenarios {
                         .with(new Link.Delay(
                                 Duration.ofNanos(50_000), Duration.ofMillis(2), 0.1, Duration.ofMinutes(10)))
                         .with(new Link.Loss(0.02, 0.3, 0.02)));
-        CausalContext shown = null;
+        CausalContext context = null;
         int acknowledged = 0;
         for (int i = 0; i < 40; i++) {
             WriteResult result = stage.put(stage.owner(i % 3), "v" + i)
-                    .context(shown)
+                    .context(context)
                     .id(100 + i)
-                    .ask();
+                    .execute();
             if (result instanceof Written written) {
-                shown = written.context();
+                context = written.context();
                 acknowledged = i;
             }
             stage.run(1);
@@ -179,17 +179,17 @@ final class TimeScenarios {
             stage.run(2);
         }
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("a14", "b14");
+        stage.get(stage.owner(2)).mustReturn("a14", "b14");
     }
 
     /** A coordinator is paused during a write and later resumes, unaware of the pause. */
     static void aPausedCoordinator(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "v1").w(3).must().context();
-        stage.put(stage.owner(0), "stalled").context(shown).send();
+        CausalContext context = stage.put(stage.owner(0), "v1").w(3).must().context();
+        stage.put(stage.owner(0), "stalled").context(context).send();
         stage.cluster().run(Duration.ofNanos(100_000));
         stage.machine(stage.owner(0)).pause();
         stage.run(40);
-        stage.put(stage.owner(1), "v2").context(shown).must();
+        stage.put(stage.owner(1), "v2").context(context).must();
         stage.machine(stage.owner(0)).resume();
         stage.run(20);
         stage.converge();

@@ -27,11 +27,11 @@ final class WriteScenarios {
                     .context(theirs)
                     .must()
                     .context();
-            int shown = stage.get(stage.owner(0)).r(3).must().values().size();
-            stage.check(shown <= 3, "%d siblings after %d writes of two clients", shown, 2 * i);
+            int siblings = stage.get(stage.owner(0)).r(3).must().values().size();
+            stage.check(siblings <= 3, "%d siblings after %d writes of two clients", siblings, 2 * i);
         }
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("a" + (MANY / 2 - 1), "b" + (MANY / 2 - 1));
+        stage.get(stage.owner(1)).mustReturn("a" + (MANY / 2 - 1), "b" + (MANY / 2 - 1));
     }
 
     /** A put's context covers its input context and its own dot, but no other versions on the coordinator. */
@@ -42,7 +42,7 @@ final class WriteScenarios {
                 stage.put(stage.owner(0), "mine2").context(mine).must().context();
         stage.put(stage.owner(1), "mine3").context(again).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("mine3", "theirs");
+        stage.get(stage.owner(2)).mustReturn("mine3", "theirs");
     }
 
     /** If the body is returned, the context covers the whole merged record, because the client has seen it. */
@@ -51,7 +51,7 @@ final class WriteScenarios {
         Written written = stage.put(stage.owner(0), "mine").returnBody().must();
         stage.put(stage.owner(1), "merged").context(written.context()).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("merged");
+        stage.get(stage.owner(2)).mustReturn("merged");
     }
 
     /** A context with a gap covers nothing in the gap. */
@@ -61,46 +61,46 @@ final class WriteScenarios {
         CausalContext third = stage.put(stage.owner(0), "v3").w(3).must().context();
         stage.put(stage.owner(1), "v4").context(first.union(third)).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("v2", "v4");
+        stage.get(stage.owner(2)).mustReturn("v2", "v4");
     }
 
     /** The coordinator crashes before responding, and the client retries elsewhere. The result is still one write. */
     static void lostAckAndRetryElsewhere(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
-        stage.put(stage.owner(0), "once").context(shown).id(7).send();
+        CausalContext context = stage.put(stage.owner(0), "old").w(3).must().context();
+        stage.put(stage.owner(0), "once").context(context).id(7).send();
         stage.cluster().run(Duration.ofMillis(2));
         stage.kill(stage.owner(0));
-        stage.put(stage.owner(1), "once").context(shown).id(7).must();
+        stage.put(stage.owner(1), "once").context(context).id(7).must();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("once");
+        stage.get(stage.owner(2)).mustReturn("once");
     }
 
     /** As above, but another client has overwritten the value in between. The retry must not resurrect it. */
     static void retryAfterAnOverwrite(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "old").w(3).must().context();
         Written first =
-                stage.put(stage.owner(0), "once").context(shown).id(7).w(3).must();
-        CausalContext seen = stage.get(stage.owner(1)).mustShow("once").context();
+                stage.put(stage.owner(0), "once").context(context).id(7).w(3).must();
+        CausalContext seen = stage.get(stage.owner(1)).mustReturn("once").context();
         stage.put(stage.owner(1), "newer").context(seen).w(3).must();
         stage.kill(stage.owner(0));
-        Written again = stage.put(stage.owner(2), "once").context(shown).id(7).must();
+        Written again = stage.put(stage.owner(2), "once").context(context).id(7).must();
         stage.check(again.dot().equals(first.dot()), "written as %s, and again as %s", first.dot(), again.dot());
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("newer");
+        stage.get(stage.owner(2)).mustReturn("newer");
     }
 
     /** Two partitioned coordinators receive the same request. The result is one version with two dots. */
     static void retryOnBothSidesOfAPartition(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "old").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "old").w(3).must().context();
         stage.cutOffForLong(stage.owner(0), stage.fallback(0));
-        stage.put(stage.owner(0), "once").context(shown).id(7).must();
+        stage.put(stage.owner(0), "once").context(context).id(7).must();
         CausalContext alias =
-                stage.put(stage.owner(1), "once").context(shown).id(7).must().context();
+                stage.put(stage.owner(1), "once").context(context).id(7).must().context();
         stage.converge();
-        stage.get(stage.owner(2)).mustShow("once");
+        stage.get(stage.owner(2)).mustReturn("once");
         stage.put(stage.owner(2), "next").context(alias).must();
         stage.converge();
-        stage.get(stage.owner(0)).mustShow("next");
+        stage.get(stage.owner(0)).mustReturn("next");
     }
 
     /** Concurrent writes of one actor are siblings; each context replaces exactly the versions that it covers. */
@@ -109,21 +109,21 @@ final class WriteScenarios {
         stage.put(stage.owner(0), "v2").must();
         stage.put(stage.owner(0), "v3").context(first).must();
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("v2", "v3");
+        stage.get(stage.owner(1)).mustReturn("v2", "v3");
     }
 
     /** Simultaneous writes at all owners are all kept, even if their timestamps are equal. */
-    static void writesAtOneMoment(ScenarioFixture stage) throws IOException {
+    static void simultaneousWrites(ScenarioFixture stage) throws IOException {
         for (int round = 0; round < 5; round++) {
-            CausalContext shown = stage.get(stage.owner(0)).r(3).must().context();
+            CausalContext context = stage.get(stage.owner(0)).r(3).must().context();
             for (int slot = 0; slot < 3; slot++) {
                 stage.put(stage.owner(slot), "r" + round + "s" + slot)
-                        .context(shown)
+                        .context(context)
                         .send();
             }
             stage.run(2);
             stage.converge();
-            stage.get(stage.owner(1)).mustShow("r" + round + "s0", "r" + round + "s1", "r" + round + "s2");
+            stage.get(stage.owner(1)).mustReturn("r" + round + "s0", "r" + round + "s1", "r" + round + "s2");
         }
     }
 
@@ -140,15 +140,15 @@ final class WriteScenarios {
                 stage.put(stage.owner(0), "perhaps").w(2).budgetMillis(1_000).mustFail();
         stage.check(failure.outcome() != Outcome.NONE, "a write that was sent was reported with outcome none");
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("perhaps");
+        stage.get(stage.owner(1)).mustReturn("perhaps");
     }
 
     /** A coordinator crashes during a write. Any version that it sent is valid, and its dot is never reused. */
     static void aCoordinatorDiesInTheMiddle(ScenarioFixture stage) throws IOException {
-        CausalContext shown = stage.put(stage.owner(0), "v0").w(3).must().context();
+        CausalContext context = stage.put(stage.owner(0), "v0").w(3).must().context();
         for (int round = 1; round <= 10; round++) {
             Call<WriteResult> call =
-                    stage.put(stage.owner(0), "v" + round).context(shown).send();
+                    stage.put(stage.owner(0), "v" + round).context(context).send();
             // The crash time ranges from before the first message to after the last acknowledgement.
             stage.cluster().run(Duration.ofNanos(150_000L * round));
             stage.kill(stage.owner(0));
@@ -159,7 +159,7 @@ final class WriteScenarios {
             stage.checkDots();
             List<String> values = stage.get(stage.owner(1)).must().values();
             stage.check(!acknowledged || values.contains("v" + round), "v%d is lost: %s", round, values);
-            shown = stage.put(stage.owner(1), "w" + round)
+            context = stage.put(stage.owner(1), "w" + round)
                     .context(stage.get(stage.owner(1)).must().context())
                     .w(3)
                     .must()
@@ -173,11 +173,11 @@ final class WriteScenarios {
      */
     static void aCoordinatorForgetsItsLastWrite(ScenarioFixture stage) throws IOException {
         int coordinator = stage.owner(0);
-        CausalContext shown = stage.put(coordinator, "v0").w(3).must().context();
+        CausalContext context = stage.put(coordinator, "v0").w(3).must().context();
         ScriptedFaults faults = new ScriptedFaults();
         faults.failForceAfter(0);
         stage.machine(coordinator).disk().inject(faults);
-        stage.put(coordinator, "v1").context(shown).send();
+        stage.put(coordinator, "v1").context(context).send();
         stage.eventually(
                 "the node stops",
                 Duration.ofSeconds(30),
@@ -191,9 +191,9 @@ final class WriteScenarios {
                 Duration.ofMinutes(1),
                 () -> stage.cluster().node(coordinator).serves());
         stage.check(stage.values(coordinator).contains("v0"), "the coordinator holds %s", stage.values(coordinator));
-        stage.put(coordinator, "v2").context(shown).w(1).must();
+        stage.put(coordinator, "v2").context(context).w(1).must();
         stage.checkDots();
         stage.converge();
-        stage.get(stage.owner(1)).mustShow("v1", "v2");
+        stage.get(stage.owner(1)).mustReturn("v1", "v2");
     }
 }

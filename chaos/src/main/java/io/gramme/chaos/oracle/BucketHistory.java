@@ -42,7 +42,7 @@ public final class BucketHistory {
     }
 
     /** Returns the settings that may have applied to a key at any node, from the given time until now. */
-    public Possible since(Key key, long beganNanos) {
+    public Possible since(Key key, long startNanos) {
         Bucket bucket = bucketOf(key);
         if (bucket == null) {
             return ever(key);
@@ -58,7 +58,7 @@ public final class BucketHistory {
             bucket.current = haveSameStamps(key) ? current : Set.of();
             bucket.sinceNanos = cluster.simulation().loop().nowNanos();
         }
-        return current.size() == 1 && bucket.sinceNanos < beganNanos ? new Possible(List.copyOf(current)) : ever(key);
+        return current.size() == 1 && bucket.sinceNanos < startNanos ? new Possible(List.copyOf(current)) : ever(key);
     }
 
     /** Equal values are not enough: a change may still be in flight after another has undone it. */
@@ -96,12 +96,12 @@ public final class BucketHistory {
             boolean writes = named.writes();
             return new Reaches.Named(
                     named.key(),
-                    least(named.count(), bucket -> writes ? bucket.w() : bucket.r(), replicas / 2 + 1),
-                    least(named.owners(), bucket -> writes ? bucket.pw() : bucket.pr(), 0),
+                    minRequired(named.count(), bucket -> writes ? bucket.w() : bucket.r(), replicas / 2 + 1),
+                    minRequired(named.owners(), bucket -> writes ? bucket.pw() : bucket.pr(), 0),
                     writes);
         }
 
-        private int least(@Nullable Integer requested, Setting setting, int byDefault) {
+        private int minRequired(@Nullable Integer requested, Setting setting, int byDefault) {
             return requested != null
                     ? requested
                     : alternatives.stream()

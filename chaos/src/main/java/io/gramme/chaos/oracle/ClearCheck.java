@@ -97,7 +97,7 @@ public final class ClearCheck {
     }
 
     private static List<Dot> values(RunningNode node, Key key) {
-        KeyRecord record = Replicas.held(node, key);
+        KeyRecord record = Replicas.liveRecord(node, key);
         boolean lww = Arrays.equals(key.bucket(), WalkQuery.bytes(Cluster.LWW_BUCKET));
         return record == null
                 ? List.of()

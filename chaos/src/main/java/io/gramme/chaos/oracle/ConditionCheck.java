@@ -35,10 +35,10 @@ public final class ConditionCheck {
                 || request.budgetMillis() < Cluster.BUDGET_MILLIS
                 || reads.reaches().hasRegions();
         if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
-            Reach reach = reads.reaches().ofPrecedingRead(region, write.key(), written.achieved(), write.beganNanos());
-            ReadCheck.Asked asked = new ReadCheck.Asked(write.key(), write.beganNanos(), null, 0, 0, 0, reach);
+            Reach reach = reads.reaches().ofPrecedingRead(region, write.key(), written.achieved(), write.startNanos());
+            ReadCheck.Asked read = new ReadCheck.Asked(write.key(), write.startNanos(), null, 0, 0, 0, reach);
             reads.checkFresh(
-                    asked,
+                    read,
                     reads.oracle().history(write.key()),
                     written.achieved(),
                     written.context(),

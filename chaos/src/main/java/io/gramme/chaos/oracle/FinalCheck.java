@@ -29,7 +29,7 @@ public final class FinalCheck {
             checkReplaced(key, history, record, where);
             checkLatest(key, history, record, where);
         }
-        checkKept(key, history, record, where);
+        checkRetained(key, history, record, where);
     }
 
     private void checkHidden(Key key, KeyHistory history, KeyRecord record, Object where) {
@@ -65,7 +65,7 @@ public final class FinalCheck {
         }
     }
 
-    private void checkKept(Key key, KeyHistory history, @Nullable KeyRecord record, Object where) {
+    private void checkRetained(Key key, KeyHistory history, @Nullable KeyRecord record, Object where) {
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();

@@ -50,7 +50,7 @@ final class KeyHistory {
     /** Dots that an acknowledged write has permanently replaced. */
     private final Set<Dot> replaced = new HashSet<>();
     /** The union of all contexts returned to clients. */
-    private CausalContext told = CausalContext.EMPTY;
+    private CausalContext returnedContexts = CausalContext.EMPTY;
 
     /**
      * The rules that apply to the key.
@@ -65,7 +65,7 @@ final class KeyHistory {
         this.lww = kind.lww;
         this.nowNanos = kind.nowNanos;
         this.purges = kind.promises.purges();
-        this.ordered = kind.lww && kind.promises.oneTime();
+        this.ordered = kind.lww && kind.promises.clocksAgree();
         this.problems = problems;
     }
 
@@ -81,13 +81,13 @@ final class KeyHistory {
         return dots.values();
     }
 
-    LogicalWrite add(int number, LogicalWrite.WriteSpec wish) {
-        LogicalWrite write = new LogicalWrite(number, wish);
+    LogicalWrite add(int number, LogicalWrite.WriteSpec spec) {
+        LogicalWrite write = new LogicalWrite(number, spec);
         writes.add(write);
-        if (!wish.content().tombstone()) {
-            byValue.put(wish.content().value(), write);
+        if (!spec.content().tombstone()) {
+            byValue.put(spec.content().value(), write);
         }
-        RequestId id = wish.id();
+        RequestId id = spec.id();
         if (id != null) {
             byId.put(id, write);
         }
@@ -106,7 +106,7 @@ final class KeyHistory {
         }
         SeenDot known = dots.get(sibling.dot());
         if (known == null) {
-            meet(sibling, where);
+            registerDot(sibling, where);
         } else if (!isSameWrite(known.sibling(), sibling)) {
             problems.accept(where + ": dot " + sibling.dot() + " of " + key + " identifies two writes: "
                     + text(known.sibling()) + " and " + text(sibling));
@@ -114,7 +114,7 @@ final class KeyHistory {
                 && known.sibling().content().emptied()
                 && !sibling.content().emptied()) {
             // Only the value identifies the write.
-            meet(sibling, where);
+            registerDot(sibling, where);
             onEmptied(known.sibling(), where);
         }
         if (sibling.content().emptied()) {
@@ -156,12 +156,12 @@ final class KeyHistory {
         LogicalWrite write = value.write();
         Content content = value.sibling().content();
         long now = nowNanos.getAsLong();
-        long ageMillis = write == null ? Long.MAX_VALUE : (now - write.beganNanos()) / 1_000_000;
+        long ageMillis = write == null ? Long.MAX_VALUE : (now - write.startNanos()) / 1_000_000;
         long ttlMillis = content.expiryMillis() - content.lastModifiedMillis();
         return SimClock.START_MILLIS + now / 1_000_000 >= content.expiryMillis() || ageMillis >= ttlMillis;
     }
 
-    private void meet(Sibling sibling, Object where) {
+    private void registerDot(Sibling sibling, Object where) {
         LogicalWrite write = writeOf(sibling);
         if (write == null
                 && !sibling.content().tombstone()
@@ -200,9 +200,9 @@ final class KeyHistory {
             LogicalWrite newer = dot.write();
             if (newer != null
                     && newer.isAcked()
-                    && newer.beganNanos() > settled
+                    && newer.startNanos() > settled
                     && dot.sibling().hlc() < sibling.hlc()
-                    && newer.beganNanos() - settled + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
+                    && newer.startNanos() - settled + nanosBetween(dot.sibling(), sibling) > PAUSE_NANOS) {
                 problems.accept(where + ": a late attempt of " + write + " of " + key + " created " + text(sibling)
                         + ", later than " + text(dot.sibling()) + " of " + newer
                         + ", which began after it had completed");
@@ -260,11 +260,11 @@ final class KeyHistory {
     }
 
     /** Records a context returned to a client, and returns whether it covers anything new. */
-    boolean isNews(CausalContext context) {
-        if (told.covers(context)) {
+    boolean addReturnedContext(CausalContext context) {
+        if (returnedContexts.covers(context)) {
             return false;
         }
-        told = told.union(context);
+        returnedContexts = returnedContexts.union(context);
         return true;
     }
 
@@ -297,7 +297,7 @@ final class KeyHistory {
             if (!write.mayHaveApplied() || write == dot.write()) {
                 continue;
             }
-            if (write.isJudged() && mayReadAsNotFound) {
+            if (write.isIfAbsent() && mayReadAsNotFound) {
                 return true;
             }
             for (Dot name : known) {
@@ -325,8 +325,8 @@ final class KeyHistory {
         Set<Dot> known = names.getOrDefault(value, Set.of());
         return writes.stream()
                 .filter(write -> write != value && write.mayHaveApplied())
-                .anyMatch(write ->
-                        (write.isJudged() && isMortal(value)) || known.stream().anyMatch(write::mayReplace));
+                .anyMatch(write -> (write.isIfAbsent() && isMortal(value))
+                        || known.stream().anyMatch(write::mayReplace));
     }
 
     /** Whether a record that reflects the given writes may still hold a version of some kind. */
@@ -335,7 +335,7 @@ final class KeyHistory {
         for (int i = writes.size() - 1; i >= 0; i--) {
             LogicalWrite write = writes.get(i);
             if (kind.test(write.shortestLived())
-                    && (write.isInDoubt()
+                    && (write.isIndeterminate()
                             || names.getOrDefault(write, Set.of()).stream().anyMatch(remains))) {
                 return true;
             }
@@ -351,15 +351,15 @@ final class KeyHistory {
         return purges && mayBePurged(write, new HashSet<>());
     }
 
-    private boolean mayBePurged(LogicalWrite write, Set<LogicalWrite> met) {
+    private boolean mayBePurged(LogicalWrite write, Set<LogicalWrite> visited) {
         if (isMortal(write)) {
             return true;
         }
-        met.add(write);
+        visited.add(write);
         Set<Dot> known = names.getOrDefault(write, Set.of());
         for (LogicalWrite other : writes) {
             boolean covers = known.stream().anyMatch(other::mayReplace) || (lww && isMortal(other));
-            if (covers && other.mayHaveApplied() && !met.contains(other) && mayBePurged(other, met)) {
+            if (covers && other.mayHaveApplied() && !visited.contains(other) && mayBePurged(other, visited)) {
                 return true;
             }
         }
@@ -397,14 +397,14 @@ final class KeyHistory {
      * Returns a version that the context covers but that is unjustifiably missing from the siblings, or {@code null}.
      */
     @Nullable
-    SeenDot hidden(CausalContext context, List<Sibling> shown, long wallMillis) {
+    SeenDot hidden(CausalContext context, List<Sibling> visible, long wallMillis) {
         if (lww && wallMillis != Long.MIN_VALUE && !knowsAllOf(context)) {
             return null;
         }
         SeenDot latest = lww ? latest(context) : null;
         for (SeenDot dot : dots.values()) {
             boolean later = latest != null && dot.isBefore(latest);
-            if (context.covers(dot.dot()) && !later && !mayBeHidden(dot, shown, wallMillis)) {
+            if (context.covers(dot.dot()) && !later && !mayBeHidden(dot, visible, wallMillis)) {
                 return dot;
             }
         }
@@ -432,11 +432,11 @@ final class KeyHistory {
      *
      * @param wallMillis the time at which expired versions were filtered out, or {@link Long#MIN_VALUE} if none were
      */
-    private boolean mayBeHidden(SeenDot dot, List<Sibling> shown, long wallMillis) {
+    private boolean mayBeHidden(SeenDot dot, List<Sibling> visible, long wallMillis) {
         if (mayBeGone(dot) || (wallMillis != Long.MIN_VALUE && dot.isTombstone()) || dot.mayBeExpired(wallMillis)) {
             return true;
         }
-        return isShown(dot, shown) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
+        return isVisible(dot, visible) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
     }
 
     boolean hasExpiredAttempt(Sibling version, long wallMillis) {
@@ -460,8 +460,8 @@ final class KeyHistory {
     }
 
     /** Whether the siblings contain a version, under any dot of its write. */
-    boolean isShown(SeenDot dot, List<Sibling> shown) {
-        for (Sibling sibling : shown) {
+    boolean isVisible(SeenDot dot, List<Sibling> visible) {
+        for (Sibling sibling : visible) {
             if (sibling.dot().equals(dot.dot()) || sibling.aliases().contains(dot.dot())) {
                 return true;
             }

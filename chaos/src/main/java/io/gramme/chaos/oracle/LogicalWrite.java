@@ -20,10 +20,10 @@ public final class LogicalWrite {
     private final Content content;
     private final @Nullable CausalContext context;
     private final @Nullable RequestId id;
-    private final boolean judged;
+    private final boolean ifAbsent;
     private final List<Try> tries = new ArrayList<>();
     private BooleanSupplier mayGetTtl = () -> false;
-    private boolean gotTtl;
+    private boolean hasAssignedTtl;
     private boolean forced;
     private List<Sibling> matched = List.of();
     /** Covers all that the observed attempts of a forced delete have replaced. */
@@ -35,7 +35,7 @@ public final class LogicalWrite {
      * The write as the client specifies it.
      *
      * @param context the client's causal context, or {@code null} for a blind write
-     * @param judged whether it is conditional on a quorum read finding no value; it then replaces the tombstones and
+     * @param ifAbsent whether it is conditional on a quorum read finding no value; it then replaces the tombstones and
      *     expired versions that this read returned
      */
     public record WriteSpec(
@@ -43,7 +43,7 @@ public final class LogicalWrite {
             Content content,
             @Nullable CausalContext context,
             @Nullable RequestId id,
-            boolean judged) {}
+            boolean ifAbsent) {}
 
     /** The state of one attempt. */
     public enum State {
@@ -59,7 +59,7 @@ public final class LogicalWrite {
 
     /** One attempt, sent to one node. */
     public static final class Try {
-        private final long beganNanos;
+        private final long startNanos;
         private final long budgetNanos;
         private final String region;
         private Reach reach = Reach.NONE;
@@ -67,9 +67,9 @@ public final class LogicalWrite {
         private @Nullable Dot dot;
         private @Nullable AchievedQuorum achieved;
 
-        Try(long beganNanos, int budgetMillis, String region) {
+        Try(long startNanos, int budgetMillis, String region) {
             this.region = region;
-            this.beganNanos = beganNanos;
+            this.startNanos = startNanos;
             this.budgetNanos = budgetMillis * 1_000_000L;
         }
 
@@ -103,13 +103,13 @@ public final class LogicalWrite {
         }
     }
 
-    LogicalWrite(int number, WriteSpec wish) {
+    LogicalWrite(int number, WriteSpec spec) {
         this.number = number;
-        this.key = wish.key;
-        this.content = wish.content;
-        this.context = wish.context;
-        this.id = wish.id;
-        this.judged = wish.judged && wish.context == null;
+        this.key = spec.key;
+        this.content = spec.content;
+        this.context = spec.context;
+        this.id = spec.id;
+        this.ifAbsent = spec.ifAbsent && spec.context == null;
     }
 
     public Key key() {
@@ -126,8 +126,8 @@ public final class LogicalWrite {
     }
 
     /** Whether the write had no context and used that of the coordinator's not-found read. */
-    public boolean isJudged() {
-        return judged;
+    public boolean isIfAbsent() {
+        return ifAbsent;
     }
 
     void mayGetTtl(BooleanSupplier condition) {
@@ -135,12 +135,13 @@ public final class LogicalWrite {
     }
 
     void onSeen(Content stored) {
-        gotTtl |= stored.expiryMillis() != 0;
+        hasAssignedTtl |= stored.expiryMillis() != 0;
     }
 
     /** The content with its earliest possible expiry. If the bucket's TTL may apply, that is any time. */
     Content shortestLived() {
-        boolean inherits = !content.tombstone() && content.expiryMillis() == 0 && (gotTtl || mayGetTtl.getAsBoolean());
+        boolean inherits =
+                !content.tombstone() && content.expiryMillis() == 0 && (hasAssignedTtl || mayGetTtl.getAsBoolean());
         return inherits ? content.expiringAt(1) : content;
     }
 
@@ -174,13 +175,13 @@ public final class LogicalWrite {
     }
 
     /** Whether an attempt may have been applied under a dot that no response has reported. */
-    boolean isInDoubt() {
+    boolean isIndeterminate() {
         return tries.stream().anyMatch(one -> one.state == State.OPEN || one.state == State.MAYBE);
     }
 
     /** The time of the first attempt. */
-    long beganNanos() {
-        return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).beganNanos;
+    long startNanos() {
+        return tries.isEmpty() ? Long.MAX_VALUE : tries.get(0).startNanos;
     }
 
     /**
@@ -189,7 +190,7 @@ public final class LogicalWrite {
      */
     long settledNanos() {
         return tries.stream()
-                .mapToLong(one -> Math.max(one.beganNanos + one.budgetNanos, firstMajorityNanos(one.region)))
+                .mapToLong(one -> Math.max(one.startNanos + one.budgetNanos, firstMajorityNanos(one.region)))
                 .max()
                 .orElse(Long.MAX_VALUE);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks which versions each key may and must hold, and collects the first violations. */
 public final class Oracle {
-    private static final int MOST_PROBLEMS = 20;
+    private static final int MAX_PROBLEMS = 20;
 
     private final Set<String> lwwBuckets;
     private final Promises promises;
@@ -34,9 +34,9 @@ public final class Oracle {
      * The conditions of a run that determine which guarantees apply.
      *
      * @param purges whether tombstones and expired versions may be purged
-     * @param oneTime whether all clocks agree, so that the LWW order can be checked against real time
+     * @param clocksAgree whether all clocks agree, so that the LWW order can be checked against real time
      */
-    public record Promises(boolean purges, boolean oneTime) {}
+    public record Promises(boolean purges, boolean clocksAgree) {}
 
     /**
      * @param lwwBuckets buckets in which the last writer wins
@@ -62,7 +62,7 @@ public final class Oracle {
     }
 
     public void problem(String text) {
-        if (problems.size() < MOST_PROBLEMS) {
+        if (problems.size() < MAX_PROBLEMS) {
             problems.add(text);
         }
     }
@@ -99,8 +99,8 @@ public final class Oracle {
     }
 
     /** Registers a new logical write. */
-    public LogicalWrite begin(LogicalWrite.WriteSpec wish) {
-        return history(wish.key()).add(++writes, wish);
+    public LogicalWrite begin(LogicalWrite.WriteSpec spec) {
+        return history(spec.key()).add(++writes, spec);
     }
 
     /** Registers an attempt of a write, at a node of the given region. */
@@ -113,7 +113,7 @@ public final class Oracle {
      *
      * @param reach gives the reach of an acknowledgement
      */
-    public void answered(
+    public void onResponse(
             LogicalWrite write, LogicalWrite.Try one, WriteResult result, Function<AchievedQuorum, Reach> reach) {
         if (result instanceof WriteResult.Written written) {
             one.ack(written.dot(), written.achieved(), reach.apply(written.achieved()));
@@ -148,16 +148,16 @@ public final class Oracle {
         if (!answer.covers(written.dot())) {
             problem(write + ": the response's context " + answer + " does not cover its dot " + written.dot());
         }
-        if (write.isJudged()) {
-            checkJudged(write, written);
+        if (write.isIfAbsent()) {
+            checkIfAbsent(write, written);
         }
-        if (written.view() != null || write.isJudged() || write.isForced()) {
+        if (written.view() != null || write.isIfAbsent() || write.isForced()) {
             return;
         }
-        CausalContext given = write.context() == null ? CausalContext.EMPTY : write.context();
-        CausalContext expected = given.with(written.dot(), answer.hlc());
+        CausalContext supplied = write.context() == null ? CausalContext.EMPTY : write.context();
+        CausalContext expected = supplied.with(written.dot(), answer.hlc());
         if (!expected.covers(answer)) {
-            problem(write + ": the response's context " + answer + " covers more than the given " + given + " and "
+            problem(write + ": the response's context " + answer + " covers more than the given " + supplied + " and "
                     + written.dot());
         } else if (!answer.covers(expected) && expected.isolated().size() <= 64) {
             problem(write + ": the response's context " + answer + " covers less than " + expected);
@@ -165,14 +165,14 @@ public final class Oracle {
     }
 
     /** A conditional write must not cover any live version that it did not match and its response does not include. */
-    private void checkJudged(LogicalWrite write, WriteResult.Written written) {
+    private void checkIfAbsent(LogicalWrite write, WriteResult.Written written) {
         KeyHistory history = history(write.key());
         LiveView view = written.view();
-        List<Sibling> shown = view == null ? List.of() : view.siblings();
+        List<Sibling> visible = view == null ? List.of() : view.siblings();
         for (SeenDot dot : history.dots()) {
             boolean own = dot.write() == write || (history.isLww() && dot.write() != null);
             if (!own
-                    && !history.isShown(dot, shown)
+                    && !history.isVisible(dot, visible)
                     && written.context().covers(dot.dot())
                     && !history.mayBeOverwritten(dot)) {
                 problem(write + ": although its condition excludes it, it covers " + KeyHistory.text(dot.sibling()));

@@ -120,8 +120,8 @@ public final class Reaches {
             int replicas = reached.current(ring.partition(named.key)).size();
             boolean sloppy = fallbacks && ring.members().in(reached.id()).size() > replicas;
             Named weakest = buckets.ever(named.key).weakest(named, replicas);
-            int least = sloppy ? weakest.primaries(replicas) : weakest.needed(replicas);
-            quorums.put(name, new Reach.Quorum(name.equals(claimed.get(0)) ? achieved.owners() : least, replicas));
+            int min = sloppy ? weakest.primaries(replicas) : weakest.needed(replicas);
+            quorums.put(name, new Reach.Quorum(name.equals(claimed.get(0)) ? achieved.owners() : min, replicas));
         }
         List<String> regions = ring == null
                 ? List.of()
@@ -158,8 +158,8 @@ public final class Reaches {
      * Whether a read must return an acknowledged write. Copies that a disk may have lost since do not count. If the key's
      * partition has moved between the two, the new owners have every write only if all previous owners were available.
      */
-    public boolean mustSee(Reach read, long readBeganNanos, Reach write) {
-        if (write.nanos() >= readBeganNanos || !read.overlaps(write)) {
+    public boolean mustSee(Reach read, long readStartNanos, Reach write) {
+        if (write.nanos() >= readStartNanos || !read.overlaps(write)) {
             return false;
         }
         boolean intact = losses.of(write, region -> true) == 0;
@@ -177,9 +177,9 @@ public final class Reaches {
     }
 
     /** Returns the least reach of the quorum read that preceded an acknowledged write. Hints may have counted for it. */
-    public Reach ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long beganNanos) {
+    public Reach ofPrecedingRead(String region, Key key, AchievedQuorum achieved, long startNanos) {
         int replicas = smallestReplicaSet(region, key, achieved);
-        Named read = buckets.since(key, beganNanos).weakest(new Named(key, null, null), replicas);
+        Named read = buckets.since(key, startNanos).weakest(new Named(key, null, null), replicas);
         Ring ring = ringAt(achieved.epoch());
         boolean hasFallbacks = ring == null
                 || ring.regions()

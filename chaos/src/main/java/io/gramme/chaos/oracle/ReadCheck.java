@@ -20,17 +20,17 @@ public final class ReadCheck {
     private final Oracle oracle;
     private final Reaches reaches;
 
-    private final Consumer<Key> lookAround;
+    private final Consumer<Key> scanReplicas;
 
     /**
-     * @param lookAround passes every node's copy of a key to the oracle; called if the observed messages do not explain
+     * @param scanReplicas passes every node's copy of a key to the oracle; called if the observed messages do not explain
      *     a response, or if a client receives a new context
      */
-    public ReadCheck(Oracle oracle, Reaches reaches, Consumer<Key> lookAround) {
+    public ReadCheck(Oracle oracle, Reaches reaches, Consumer<Key> scanReplicas) {
         this.oracle = oracle;
         this.reaches = reaches;
 
-        this.lookAround = lookAround;
+        this.scanReplicas = scanReplicas;
     }
 
     /**
@@ -42,7 +42,7 @@ public final class ReadCheck {
      */
     public record Asked(
             Key key,
-            long beganNanos,
+            long startNanos,
             @Nullable CausalContext after,
             int r,
             long earliestMillis,
@@ -58,33 +58,34 @@ public final class ReadCheck {
     }
 
     /** Checks a successful read. */
-    public void check(Asked asked, ReadResult result, Object where) {
+    public void check(Asked request, ReadResult result, Object where) {
         AchievedQuorum achieved;
-        List<Sibling> shown;
+        List<Sibling> visible;
         CausalContext context;
         if (result instanceof ReadResult.Found found) {
             achieved = found.achieved();
-            shown = found.view().siblings();
+            visible = found.view().siblings();
             context = found.view().context();
         } else {
             ReadResult.NotFound none = (ReadResult.NotFound) result;
             achieved = none.achieved();
-            shown = List.of();
+            visible = List.of();
             context = none.context() == null ? CausalContext.EMPTY : none.context();
         }
-        check(asked, achieved, shown, context, where);
+        check(request, achieved, visible, context, where);
     }
 
-    private void check(Asked asked, AchievedQuorum achieved, List<Sibling> shown, CausalContext context, Object where) {
-        KeyHistory history = oracle.history(asked.key());
-        shown.forEach(sibling -> history.see(sibling, where));
-        told(asked.key(), context);
-        checkShown(asked, history, shown, context, where);
-        checkFresh(asked, history, achieved, context, where);
-        checkCounts(asked, achieved, where);
-        CausalContext after = asked.after();
+    private void check(
+            Asked request, AchievedQuorum achieved, List<Sibling> visible, CausalContext context, Object where) {
+        KeyHistory history = oracle.history(request.key());
+        visible.forEach(sibling -> history.see(sibling, where));
+        onContextReturned(request.key(), context);
+        checkVisible(request, history, visible, context, where);
+        checkFresh(request, history, achieved, context, where);
+        checkCounts(request, achieved, where);
+        CausalContext after = request.after();
         if (after != null && !context.covers(after) && !mayBeForgotten(history, after, context)) {
-            oracle.problem(where + ": a read of " + asked.key() + " after " + after + " returned " + context);
+            oracle.problem(where + ": a read of " + request.key() + " after " + after + " returned " + context);
         }
     }
 
@@ -109,7 +110,7 @@ public final class ReadCheck {
                 && write != null
                 && latest.sibling().hlc() == after.hlc()
                 && survivingDots(write).anyMatch(latest.dot()::equals)
-                && (oracle.promises().oneTime() || !oracle.promises().purges())) {
+                && (oracle.promises().clocksAgree() || !oracle.promises().purges())) {
             oracle.problem(where + ": " + write + " of " + key + " was reported as lost to a read after " + after);
         }
     }
@@ -123,19 +124,19 @@ public final class ReadCheck {
      *
      * @param view {@code null} if the walk requested no values
      */
-    void checkListed(Asked asked, AchievedQuorum achieved, @Nullable LiveView view, Object where) {
+    void checkListed(Asked request, AchievedQuorum achieved, @Nullable LiveView view, Object where) {
         if (view != null) {
-            check(asked, achieved, view.siblings(), view.context(), where);
-        } else if (!mayRemain(asked, certain(asked), content -> !content.tombstone())) {
-            oracle.problem(where + " returned " + asked.key() + ", which was deleted before or never written");
+            check(request, achieved, view.siblings(), view.context(), where);
+        } else if (!mayRemain(request, certain(request), content -> !content.tombstone())) {
+            oracle.problem(where + " returned " + request.key() + ", which was deleted before or never written");
         }
     }
 
     /** Checks a key that a complete walk did not return: each value that it must have seen needs a reason to be gone. */
-    void checkOmitted(Asked asked, Object where) {
-        KeyHistory history = oracle.history(asked.key());
-        List<LogicalWrite> certain = certain(asked);
-        Predicate<Content> invisible = content -> !content.isLiveAt(asked.latestMillis() + 1_000);
+    void checkOmitted(Asked request, Object where) {
+        KeyHistory history = oracle.history(request.key());
+        List<LogicalWrite> certain = certain(request);
+        Predicate<Content> invisible = content -> !content.isLiveAt(request.latestMillis() + 1_000);
         for (LogicalWrite write : certain) {
             if (invisible.test(write.shortestLived())
                     || history.mayBeOverwritten(write)
@@ -143,8 +144,8 @@ public final class ReadCheck {
                 continue;
             }
             // With LWW, a concurrent delete or expired value may hide it.
-            if (!history.isLww() || !mayRemain(asked, certain, invisible)) {
-                oracle.problem(where + " omitted " + asked.key() + ", yet " + write
+            if (!history.isLww() || !mayRemain(request, certain, invisible)) {
+                oracle.problem(where + " omitted " + request.key() + ", yet " + write
                         + " was acknowledged before, and was neither replaced nor expired");
             }
             return;
@@ -152,55 +153,55 @@ public final class ReadCheck {
     }
 
     /** Checks the value in a feed's event like that of a read. The feed's own oracle checks that it is fresh. */
-    public void checkEvent(Asked asked, LiveView view, Object where) {
-        KeyHistory history = oracle.history(asked.key());
+    public void checkEvent(Asked request, LiveView view, Object where) {
+        KeyHistory history = oracle.history(request.key());
         view.siblings().forEach(sibling -> history.see(sibling, where));
-        checkShown(asked, history, view.siblings(), view.context(), where);
+        checkVisible(request, history, view.siblings(), view.context(), where);
     }
 
     /** Checks the reason that a feed gives for a key without a value. */
-    public void checkGone(Asked asked, boolean expired, Object where) {
-        if (!mayHaveWritten(asked, expired ? content -> hasExpired(asked, content) : Content::tombstone)) {
+    public void checkAbsent(Asked request, boolean expired, Object where) {
+        if (!mayHaveWritten(request, expired ? content -> hasExpired(request, content) : Content::tombstone)) {
             oracle.problem(
-                    where + ": " + asked.key() + " was wrongly reported as " + (expired ? "expired" : "deleted"));
+                    where + ": " + request.key() + " was wrongly reported as " + (expired ? "expired" : "deleted"));
         }
     }
 
     /** Checks that a version which was shown before has a reason to be gone. With LWW, any write may hide it. */
-    public void checkRemoved(Asked asked, Sibling version, Object where) {
-        KeyHistory history = oracle.history(asked.key());
-        if (!history.isLww() && !hasExpired(asked, version.content()) && !history.mayBeOverwritten(version)) {
-            lookAround.accept(asked.key());
+    public void checkRemoved(Asked request, Sibling version, Object where) {
+        KeyHistory history = oracle.history(request.key());
+        if (!history.isLww() && !hasExpired(request, version.content()) && !history.mayBeOverwritten(version)) {
+            scanReplicas.accept(request.key());
             if (!history.mayBeOverwritten(version)
-                    && !history.hasExpiredAttempt(version, asked.latestMillis() + 1_000)) {
-                oracle.problem(where + ": " + asked.key() + " no longer shows " + KeyHistory.text(version)
+                    && !history.hasExpiredAttempt(version, request.latestMillis() + 1_000)) {
+                oracle.problem(where + ": " + request.key() + " no longer shows " + KeyHistory.text(version)
                         + ", which was neither replaced nor expired");
             }
         }
     }
 
-    private boolean mayHaveWritten(Asked asked, Predicate<Content> kind) {
-        return oracle.history(asked.key()).writes().stream()
+    private boolean mayHaveWritten(Asked request, Predicate<Content> kind) {
+        return oracle.history(request.key()).writes().stream()
                 .anyMatch(write -> write.mayHaveApplied() && kind.test(write.shortestLived()));
     }
 
-    private static boolean hasExpired(Asked asked, Content content) {
-        return content.expiryMillis() != 0 && content.expiryMillis() <= asked.latestMillis() + 1_000;
+    private static boolean hasExpired(Asked request, Content content) {
+        return content.expiryMillis() != 0 && content.expiryMillis() <= request.latestMillis() + 1_000;
     }
 
     /** The writes that a read must see. */
-    private List<LogicalWrite> certain(Asked asked) {
-        return oracle.history(asked.key()).writes().stream()
-                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(asked, one)))
+    private List<LogicalWrite> certain(Asked request) {
+        return oracle.history(request.key()).writes().stream()
+                .filter(write -> write.tries().stream().anyMatch(one -> mustSee(request, one)))
                 .toList();
     }
 
-    private boolean mayRemain(Asked asked, List<LogicalWrite> certain, Predicate<Content> kind) {
-        KeyHistory history = oracle.history(asked.key());
+    private boolean mayRemain(Asked request, List<LogicalWrite> certain, Predicate<Content> kind) {
+        KeyHistory history = oracle.history(request.key());
         if (history.mayRemain(certain, kind)) {
             return true;
         }
-        lookAround.accept(asked.key());
+        scanReplicas.accept(request.key());
         return history.mayRemain(certain, kind);
     }
 
@@ -208,14 +209,15 @@ public final class ReadCheck {
      * Records a context returned to a client. A new dot in it may be an alias that exists only in the responding node's
      * hints, and a write with this context replaces that version under both dots.
      */
-    public void told(Key key, CausalContext context) {
-        if (oracle.history(key).isNews(context)) {
-            lookAround.accept(key);
+    public void onContextReturned(Key key, CausalContext context) {
+        if (oracle.history(key).addReturnedContext(context)) {
+            scanReplicas.accept(key);
         }
     }
 
-    private void checkShown(Asked asked, KeyHistory history, List<Sibling> shown, CausalContext context, Object where) {
-        for (Sibling sibling : shown) {
+    private void checkVisible(
+            Asked request, KeyHistory history, List<Sibling> visible, CausalContext context, Object where) {
+        for (Sibling sibling : visible) {
             long expiry = sibling.content().expiryMillis();
             if (!context.covers(sibling.dot())) {
                 oracle.problem(
@@ -223,48 +225,49 @@ public final class ReadCheck {
             }
             if (sibling.content().tombstone()
                     || sibling.content().emptied()
-                    || (expiry != 0 && expiry + 1_000 <= asked.earliestMillis())) {
+                    || (expiry != 0 && expiry + 1_000 <= request.earliestMillis())) {
                 oracle.problem(
                         where + ": " + KeyHistory.text(sibling) + " was returned although it is deleted or expired");
             }
         }
-        long expired = asked.latestMillis() + 1_000;
-        if (history.hidden(context, shown, expired) != null) {
-            lookAround.accept(asked.key());
+        long expired = request.latestMillis() + 1_000;
+        if (history.hidden(context, visible, expired) != null) {
+            scanReplicas.accept(request.key());
         }
-        SeenDot hidden = history.hidden(context, shown, expired);
+        SeenDot hidden = history.hidden(context, visible, expired);
         if (hidden != null) {
-            oracle.problem(where + ": the context " + context + " of " + asked.key() + " covers "
+            oracle.problem(where + ": the context " + context + " of " + request.key() + " covers "
                     + KeyHistory.text(hidden.sibling()) + ", which was neither returned nor replaced; returned: "
-                    + shown.stream().map(KeyHistory::text).toList());
+                    + visible.stream().map(KeyHistory::text).toList());
         }
     }
 
     /** If the owners that acknowledged an earlier write must intersect the read quorum, the read must cover it. */
-    void checkFresh(Asked asked, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
+    void checkFresh(Asked request, KeyHistory history, AchievedQuorum achieved, CausalContext context, Object where) {
         for (LogicalWrite write : history.writes()) {
             for (LogicalWrite.Try one : write.tries()) {
                 Dot dot = one.dot();
-                if (dot != null && !context.covers(dot) && mustSee(asked, one) && !history.mayBePurged(write)) {
-                    oracle.problem(where + ": " + asked.key() + " was read by " + achieved + " as " + context + ", yet "
-                            + write + " was acknowledged " + (asked.beganNanos() - one.ackedNanos()) / 1_000
-                            + " us before by " + one.achieved() + " as " + dot);
+                if (dot != null && !context.covers(dot) && mustSee(request, one) && !history.mayBePurged(write)) {
+                    oracle.problem(
+                            where + ": " + request.key() + " was read by " + achieved + " as " + context + ", yet "
+                                    + write + " was acknowledged " + (request.startNanos() - one.ackedNanos()) / 1_000
+                                    + " us before by " + one.achieved() + " as " + dot);
                 }
             }
         }
     }
 
-    private boolean mustSee(Asked asked, LogicalWrite.Try one) {
-        return reaches.mustSee(asked.reach(), asked.beganNanos(), one.reach());
+    private boolean mustSee(Asked request, LogicalWrite.Try one) {
+        return reaches.mustSee(request.reach(), request.startNanos(), one.reach());
     }
 
-    private void checkCounts(Asked asked, AchievedQuorum achieved, Object where) {
+    private void checkCounts(Asked request, AchievedQuorum achieved, Object where) {
         boolean tooMany =
-                asked.reach().quorums().values().stream().anyMatch(quorum -> quorum.owners() > quorum.replicas());
-        if (achieved.replies() < Math.min(asked.r(), asked.reach().localReplicas())
+                request.reach().quorums().values().stream().anyMatch(quorum -> quorum.owners() > quorum.replicas());
+        if (achieved.replies() < Math.min(request.r(), request.reach().localReplicas())
                 || tooMany
                 || achieved.replies() > achieved.asked()) {
-            oracle.problem(where + ": a read with r=" + asked.r() + " completed with " + achieved);
+            oracle.problem(where + ": a read with r=" + request.r() + " completed with " + achieved);
         }
     }
 }

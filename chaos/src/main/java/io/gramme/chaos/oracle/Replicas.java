@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Inspects the running owners' stores directly, bypassing all protocols. Use only between simulation steps. */
 public final class Replicas {
     private final Cluster cluster;
-    private final ReplicaExclusion apart;
+    private final ReplicaExclusion exclusion;
 
     /** Selects the replicas to exclude from inspection. */
     @FunctionalInterface
@@ -36,9 +36,9 @@ public final class Replicas {
         this(cluster, (node, ring, partition) -> false);
     }
 
-    public Replicas(Cluster cluster, ReplicaExclusion apart) {
+    public Replicas(Cluster cluster, ReplicaExclusion exclusion) {
         this.cluster = cluster;
-        this.apart = apart;
+        this.exclusion = exclusion;
     }
 
     /**
@@ -117,7 +117,7 @@ public final class Replicas {
     }
 
     /** Returns a node's live record, or {@code null} if it is missing or unreadable. */
-    public static @Nullable KeyRecord held(RunningNode node, Key key) {
+    public static @Nullable KeyRecord liveRecord(RunningNode node, Key key) {
         RecordStore records = AckCheck.recordsOf(node, key);
         return records != null && records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
                 ? held.stored().record()
@@ -176,7 +176,7 @@ public final class Replicas {
     }
 
     /** Describes the partitions whose Merkle trees differ between running owners. */
-    public List<String> unlikeTrees(Collection<Key> mayDiffer) {
+    public List<String> differingTrees(Collection<Key> mayDiffer) {
         List<String> unlike = new ArrayList<>();
         Map<Integer, String> roots = new TreeMap<>();
         for (RunningNode node : cluster.running()) {
@@ -185,8 +185,8 @@ public final class Replicas {
                     ? List.of()
                     : mayDiffer.stream().map(ring::partition).toList();
             for (int partition = 0; ring != null && partition < partitions(ring); partition++) {
-                if (ring.isOwner(partition, seat(node, ring))
-                        && !apart.is(node, ring, partition)
+                if (ring.isOwner(partition, memberIndex(node, ring))
+                        && !exclusion.is(node, ring, partition)
                         && !skipped.contains(partition)) {
                     String root = text(node.inspection().root(partition));
                     String other = roots.putIfAbsent(partition, root);
@@ -213,16 +213,16 @@ public final class Replicas {
     /** Whether a node is an owner of the key according to its own ring. */
     public static boolean owns(RunningNode node, Key key) {
         Ring ring = node.ring();
-        return ring != null && ring.isOwner(ring.partition(key), seat(node, ring));
+        return ring != null && ring.isOwner(ring.partition(key), memberIndex(node, ring));
     }
 
     private boolean isApart(RunningNode node, Key key) {
         Ring ring = node.ring();
-        return ring != null && apart.is(node, ring, ring.partition(key));
+        return ring != null && exclusion.is(node, ring, ring.partition(key));
     }
 
     /** Returns a node's index in its ring, or -1 if it is not a ring member. */
-    private static int seat(RunningNode node, Ring ring) {
+    private static int memberIndex(RunningNode node, Ring ring) {
         NodeId self = node.node().views(0).current().self();
         return ring.members().byId(self).map(Member::index).orElse(-1);
     }

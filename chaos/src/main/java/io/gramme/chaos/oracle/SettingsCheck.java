@@ -22,7 +22,7 @@ public final class SettingsCheck {
 
     /** Call after the oracle has recorded the result. */
     public void onResult(LogicalWrite write, WriteResult result) {
-        BucketHistory.Possible settings = reaches.buckets().since(write.key(), write.beganNanos());
+        BucketHistory.Possible settings = reaches.buckets().since(write.key(), write.startNanos());
         if (write.content().tombstone()) {
             return;
         }
@@ -39,7 +39,7 @@ public final class SettingsCheck {
     }
 
     private void checkTtl(LogicalWrite write, WriteResult.Written written, BucketHistory.Possible settings) {
-        if (!write.isInDoubt() && !settings.any(BucketHistory::hasTtl)) {
+        if (!write.isIndeterminate() && !settings.any(BucketHistory::hasTtl)) {
             write.mayGetTtl(() -> false);
         }
         for (SeenDot seen : oracle.history(write.key()).dots()) {
@@ -53,9 +53,9 @@ public final class SettingsCheck {
     }
 
     /** Checks the counts of a successful request in its coordinator's region. */
-    public void checkQuorum(String region, Reaches.Named named, AchievedQuorum achieved, long beganNanos) {
+    public void checkQuorum(String region, Reaches.Named named, AchievedQuorum achieved, long startNanos) {
         int replicas = reaches.smallestReplicaSet(region, named.key(), achieved);
-        BucketHistory.Possible settings = reaches.buckets().since(named.key(), beganNanos);
+        BucketHistory.Possible settings = reaches.buckets().since(named.key(), startNanos);
         Reaches.Named weakest = settings.weakest(named, replicas);
         boolean strict = settings.all(bucket -> Boolean.FALSE.equals(bucket.sloppy()));
         int owners = strict ? weakest.needed(replicas) : weakest.primaries(replicas);

@@ -29,7 +29,7 @@ public final class WalkCheck {
     private final ReadCheck reads;
     private final WalkQuery query;
     private final int r;
-    private final long beganNanos;
+    private final long startNanos;
     private final Set<Key> returned = new LinkedHashSet<>();
     private @Nullable Key previous;
     private final Set<Epoch> epochs = new LinkedHashSet<>();
@@ -44,7 +44,7 @@ public final class WalkCheck {
         this.reads = reads;
         this.query = query;
         this.r = r;
-        this.beganNanos = cluster.simulation().loop().nowNanos();
+        this.startNanos = cluster.simulation().loop().nowNanos();
     }
 
     /** Records the coordinator's ring and all clocks. Call it before each request. */
@@ -90,7 +90,7 @@ public final class WalkCheck {
                     + request.limit());
         }
         for (ListResult.Listed listed : page.keys()) {
-            checkPlace(listed.key());
+            checkPosition(listed.key());
             LiveView view = listed.view();
             if (request.detail() == ListRequest.Detail.VALUES && (view == null || view.isNotFound())) {
                 problem("returned " + listed.key() + " without a value");
@@ -116,7 +116,7 @@ public final class WalkCheck {
         Reaches.Named named = new Reaches.Named(key, r == 0 ? null : r, 0);
         int owners = reads.reaches()
                 .buckets()
-                .since(key, beganNanos)
+                .since(key, startNanos)
                 .weakest(named, replicas)
                 .needed(replicas);
         int replies = Math.max(r, owners);
@@ -128,7 +128,7 @@ public final class WalkCheck {
         return regions.iterator().next();
     }
 
-    private void checkPlace(Key key) {
+    private void checkPosition(Key key) {
         if (!query.selects(key)) {
             problem("returned " + key + ", which it does not select");
         } else if (!returned.add(key)) {
@@ -142,10 +142,10 @@ public final class WalkCheck {
     private ReadCheck.Asked asked(Key key, ListResult.Page page) {
         Reach reach = reads.reaches().of(region(), new Reaches.Named(key, r, null), quorum(key, page));
         // A clock that steps back and forth between two requests may have shown any time.
-        boolean known = reads.oracle().promises().oneTime();
+        boolean known = reads.oracle().promises().clocksAgree();
         return new ReadCheck.Asked(
                 key,
-                beganNanos,
+                startNanos,
                 null,
                 r,
                 known ? earliestMillis : Long.MIN_VALUE,
@@ -179,6 +179,6 @@ public final class WalkCheck {
 
     @Override
     public String toString() {
-        return "the walk of " + query + " with r=" + r + " from " + beganNanos / 1_000_000 + " ms";
+        return "the walk of " + query + " with r=" + r + " from " + startNanos / 1_000_000 + " ms";
     }
 }

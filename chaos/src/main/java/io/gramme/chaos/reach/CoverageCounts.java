@@ -10,7 +10,7 @@ import java.util.Set;
 /** Counts coverage events. Concurrent runs may add to a shared instance; a run's own is confined to its thread. */
 public final class CoverageCounts {
     /** The minimum number of occurrences of each event per thousand seeds. */
-    public static final long LEAST_PER_THOUSAND = 10;
+    public static final long MIN_PER_THOUSAND = 10;
 
     private final Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
     private final Set<Aspect> reported = EnumSet.noneOf(Aspect.class);
@@ -59,10 +59,10 @@ public final class CoverageCounts {
     /** Describes the events that were too rare for this many seeds. There is no minimum below a thousand seeds. */
     public List<String> missing(long seeds) {
         List<String> missing = new ArrayList<>();
-        long least = LEAST_PER_THOUSAND * (seeds / 1_000);
+        long min = MIN_PER_THOUSAND * (seeds / 1_000);
         for (CoverageEvent event : CoverageEvent.values()) {
-            if (of(event) < least && !impossible.contains(event)) {
-                missing.add(event.text() + ": " + of(event) + " times in " + seeds + " seeds, at least " + least
+            if (of(event) < min && !impossible.contains(event)) {
+                missing.add(event.text() + ": " + of(event) + " times in " + seeds + " seeds, at least " + min
                         + " required");
             }
         }

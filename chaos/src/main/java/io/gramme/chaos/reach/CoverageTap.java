@@ -46,7 +46,7 @@ final class CoverageTap implements MessageTap {
     public void onMessage(String machine, Message message) {
         if (message instanceof ReplicaWrite write) {
             onWrite(write);
-        } else if (message instanceof ReadRecord read && read.keptFor().length > 0) {
+        } else if (message instanceof ReadRecord read && read.hintedFor().length > 0) {
             reached.count(CoverageEvent.HINT_READ);
         } else if (message instanceof ReadDigest) {
             reached.count(CoverageEvent.DIGEST_SENT);
@@ -103,13 +103,13 @@ final class CoverageTap implements MessageTap {
             if (write.kind() == WriteKind.HINT_DELIVERY && !heldByAnOwner.test(write.key(), record)) {
                 reached.count(CoverageEvent.SOLE_COPY_DELIVERED);
             }
-            look(write.key(), record);
+            inspect(write.key(), record);
         } catch (MalformedRecordException malformed) {
             // RecordTap reports malformed records.
         }
     }
 
-    private void look(Key key, KeyRecord record) {
+    private void inspect(Key key, KeyRecord record) {
         Set<Dot> beyond = beyondGaps.computeIfAbsent(key, unused -> new HashSet<>());
         if (beyond.removeIf(record.context().vector()::covers)) {
             reached.count(CoverageEvent.ISOLATED_DOT_FOLDED);

@@ -9,11 +9,11 @@ import java.util.Set;
 
 /** Records which features and faults occurred in the same run. Not thread-safe. */
 final class PairCoverage {
-    private final Map<Aspect, Set<Aspect>> met = new EnumMap<>(Aspect.class);
+    private final Map<Aspect, Set<Aspect>> covered = new EnumMap<>(Aspect.class);
 
     /** Adds the aspects of one run. */
     void add(Set<Aspect> run) {
-        run.forEach(aspect -> met.computeIfAbsent(aspect, unused -> EnumSet.noneOf(Aspect.class))
+        run.forEach(aspect -> covered.computeIfAbsent(aspect, unused -> EnumSet.noneOf(Aspect.class))
                 .addAll(run));
     }
 
@@ -21,12 +21,12 @@ final class PairCoverage {
     List<String> gaps() {
         List<String> lines = new ArrayList<>();
         for (Aspect aspect : Aspect.values()) {
-            Set<Aspect> partners = met.get(aspect);
+            Set<Aspect> partners = covered.get(aspect);
             if (partners == null) {
                 lines.add(aspect.text() + ": never occurred");
                 continue;
             }
-            List<String> missed = met.keySet().stream()
+            List<String> missed = covered.keySet().stream()
                     .filter(other -> other.compareTo(aspect) > 0 && !partners.contains(other))
                     .map(Aspect::text)
                     .toList();

@@ -11,7 +11,7 @@ final class ReplayRead implements ReadFile {
     private final ReadFile file;
     private final int segment;
     private final CoverageCounts reached;
-    private boolean looked;
+    private boolean inspected;
 
     ReplayRead(ReadFile file, int segment, CoverageCounts reached) {
         this.file = file;
@@ -26,14 +26,14 @@ final class ReplayRead implements ReadFile {
 
     @Override
     public int read(long position, ByteBuffer into) throws IOException {
-        if (!looked) {
-            looked = true;
-            look(position);
+        if (!inspected) {
+            inspected = true;
+            inspect(position);
         }
         return file.read(position, into);
     }
 
-    private void look(long position) throws IOException {
+    private void inspect(long position) throws IOException {
         SegmentScan scan = new SegmentScan(file, segment, Math.toIntExact(position));
         Frame frame = scan.next();
         while (frame != null) {

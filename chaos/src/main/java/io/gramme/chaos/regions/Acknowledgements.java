@@ -51,13 +51,13 @@ final class Acknowledgements {
     Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
         Map<RunningNode, CausalContext> before = new LinkedHashMap<>();
         for (RunningNode each : cluster.running()) {
-            KeyRecord held = each.region().equals(node.region()) ? null : Replicas.held(each, request.key());
+            KeyRecord held = each.region().equals(node.region()) ? null : Replicas.liveRecord(each, request.key());
             before.put(each, held == null ? CausalContext.EMPTY : held.context());
         }
-        long began = cluster.simulation().loop().nowNanos();
+        long startNanos = cluster.simulation().loop().nowNanos();
         return result -> {
             if (result instanceof WriteResult.Written written) {
-                BucketHistory.Possible settings = reaches.buckets().since(request.key(), began);
+                BucketHistory.Possible settings = reaches.buckets().since(request.key(), startNanos);
                 checkClaims(node, settings.regions(request.options().regions(), true), written.achieved(), true);
                 Reaches.claimed(node.region(), written.achieved()).stream()
                         .skip(1)
@@ -66,12 +66,12 @@ final class Acknowledgements {
         };
     }
 
-    void onRead(RunningNode node, ReadRequest request, ReadResult result, long beganNanos) {
+    void onRead(RunningNode node, ReadRequest request, ReadResult result, long startNanos) {
         AchievedQuorum achieved = Reaches.achieved(result);
         if (achieved != null) {
             checkClaims(
                     node,
-                    reaches.buckets().since(request.key(), beganNanos).regions(request.regions(), false),
+                    reaches.buckets().since(request.key(), startNanos).regions(request.regions(), false),
                     achieved,
                     false);
         }

@@ -33,7 +33,7 @@ final class ClockJumps {
     }
 
     /** Reads all clocks. Call at least twice a second. */
-    void look() {
+    void sample() {
         long now = cluster.simulation().loop().nowNanos();
         for (SimNode<RunningNode> machine : cluster.machines()) {
             long own = machine.clock().wallMillis() * 1_000_000 - now;

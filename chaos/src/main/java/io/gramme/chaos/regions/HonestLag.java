@@ -107,8 +107,8 @@ final class HonestLag {
     }
 
     /** Checks the current reports of all nodes. */
-    void look() {
-        clocks.look();
+    void checkReports() {
+        clocks.sample();
         noteDeadMembers();
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
@@ -118,11 +118,14 @@ final class HonestLag {
             }
             for (Region other :
                     ring == null ? List.<Region>of() : ring.regions().others()) {
-                RegionLag lag = status.ownLag(other.id());
+                RegionLag lag = status.localLag(other.id());
                 // A filling region also awaits the writes of partitions that this node no longer owns.
                 if (lag != null && lag.completeUntilMillis() > 0 && other.isServing()) {
-                    long asked = cluster.simulation().loop().nowNanos() - lag.reportedMillisAgo() * 1_000_000;
-                    onComplete(node, other.name(), trueNanos(node, lag.completeUntilMillis(), asked - IN_FLIGHT_NANOS));
+                    long reportNanos = cluster.simulation().loop().nowNanos() - lag.reportedMillisAgo() * 1_000_000;
+                    onComplete(
+                            node,
+                            other.name(),
+                            trueNanos(node, lag.completeUntilMillis(), reportNanos - IN_FLIGHT_NANOS));
                 }
                 status.missingSinceMillis(other.id())
                         .ifPresent(millis -> onSafe(node, other.name(), trueNanos(node, millis)));
@@ -149,7 +152,7 @@ final class HonestLag {
             Write write = writes.remove();
             // A coordinator that has lost its copy in a crash, or the partition in a move, leaves the write to the
             // owners.
-            KeyRecord own = Replicas.held(node, write.key);
+            KeyRecord own = Replicas.liveRecord(node, write.key);
             if (own != null
                     && own.context().covers(write.dot)
                     && Replicas.owns(node, write.key)
@@ -184,7 +187,7 @@ final class HonestLag {
 
     /** Whether a node of the region has restarted since a time and may have aged its saved lag by a clock that jumped. */
     boolean mayMisjudgeItsDowntime(String region, long sinceNanos) {
-        clocks.look();
+        clocks.sample();
         return machinesIn(region)
                 .anyMatch(
                         machine -> hasRestartedSince(machine, sinceNanos) && clocks.hasJumpedSince(machine.name(), 0));

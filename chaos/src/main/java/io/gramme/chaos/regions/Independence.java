@@ -61,7 +61,7 @@ final class Independence {
         return context == null
                 || cluster.runningIn(node.region()).stream()
                         .filter(owner -> Replicas.owns(owner, key))
-                        .map(owner -> Replicas.held(owner, key))
+                        .map(owner -> Replicas.liveRecord(owner, key))
                         .allMatch(record -> record != null && record.context().covers(context));
     }
 
@@ -70,7 +70,7 @@ final class Independence {
         if (!isChecked(node)) {
             return result -> {};
         }
-        long began = cluster.simulation().loop().nowNanos();
+        long startNanos = cluster.simulation().loop().nowNanos();
         long runnableBefore = cluster.simulation().loop().runnableNanos();
         Ring before = Objects.requireNonNull(node.ring());
         return result -> {
@@ -83,7 +83,7 @@ final class Independence {
                     && isUnavailable(failure)
                     && !isDueToARingChange(failure, before, Objects.requireNonNull(node.ring()));
             if (nanos > LOCAL_NANOS || failed) {
-                findings.problem("the local " + request + " on " + node.machine() + " at " + began / 1_000_000
+                findings.problem("the local " + request + " on " + node.machine() + " at " + startNanos / 1_000_000
                         + " ms took " + nanos / 1_000_000 + " ms without any fault in region " + node.region()
                         + (result instanceof RequestFailure ? ", and returned " + result : ""));
             }
@@ -115,7 +115,7 @@ final class Independence {
     }
 
     /** Checks the failure detectors of the regions without faults. */
-    void look() {
+    void checkDetectors() {
         for (RunningNode node : cluster.running()) {
             ClusterView view = node.node().views(0).current();
             Ring ring = view.ring();

@@ -35,7 +35,7 @@ public final class RefillCheck {
     /** A wait that began this long ago began after the loss, because the checks start once the loss is detected. */
     private static final long WAITED_MILLIS = 20_000;
 
-    private static final int READS_PER_LOOK = 8;
+    private static final int READS_PER_CHECK = 8;
     private static final int PAGE = 1_000;
 
     private final Cluster cluster;
@@ -48,7 +48,7 @@ public final class RefillCheck {
         }
 
         boolean isOwnedBy(RunningNode node) {
-            return Replicas.owns(node, key) && isIn(Replicas.held(node, key));
+            return Replicas.owns(node, key) && isIn(Replicas.liveRecord(node, key));
         }
 
         @Override
@@ -94,7 +94,7 @@ public final class RefillCheck {
     }
 
     /** Checks a member's reports, and reads the keys through it that an owner in its region lacks. */
-    public void look(RunningNode node) {
+    public void check(RunningNode node) {
         Ring ring = Objects.requireNonNull(node.ring());
         List<RunningNode> local = cluster.runningIn(node.region());
         List<Expected> lacking = expected.stream()
@@ -108,7 +108,7 @@ public final class RefillCheck {
         if (lacking.isEmpty()) {
             return;
         }
-        lacking.stream().limit(READS_PER_LOOK).forEach(change -> read(node, change));
+        lacking.stream().limit(READS_PER_CHECK).forEach(change -> read(node, change));
         list(node, lacking);
         if (isCaughtUp(node.node().regions(), ring)) {
             // A tombstone may have been purged.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes a run's requests to the oracles for regions, and lets them inspect the nodes twice a second. */
 public final class RegionOracles implements RequestTap {
-    private static final long LOOK_NANOS = 500_000_000;
+    private static final long POLL_NANOS = 500_000_000;
 
     private final Cluster cluster;
     private final Reaches reaches;
@@ -65,13 +65,13 @@ public final class RegionOracles implements RequestTap {
     /** Starts the checks, which last until the end of the run. */
     public void start() {
         cluster.tapRequests(this);
-        look();
+        poll();
     }
 
-    private void look() {
-        independence.look();
-        lag.look();
-        cluster.simulation().loop().schedule(LOOK_NANOS, "oracle", this::look);
+    private void poll() {
+        independence.checkDetectors();
+        lag.checkReports();
+        cluster.simulation().loop().schedule(POLL_NANOS, "oracle", this::poll);
     }
 
     /** Call before a machine of the region is stopped, slowed or disconnected from its neighbours. */
@@ -116,8 +116,8 @@ public final class RegionOracles implements RequestTap {
     @Override
     public Consumer<ReadResult> onRead(RunningNode node, ReadRequest request) {
         crossings.onRead(request, reaches.buckets().ever(request.key()));
-        long began = cluster.simulation().loop().nowNanos();
-        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result, began);
+        long startNanos = cluster.simulation().loop().nowNanos();
+        Consumer<ReadResult> observer = result -> acknowledgements.onRead(node, request, result, startNanos);
         return independence.isCoveredLocally(node, request.key(), request.readAfter())
                 ? observer.andThen(ifLocal(node, request.key(), request.regions(), false))
                 : observer;
@@ -133,10 +133,10 @@ public final class RegionOracles implements RequestTap {
 
     /** Checks the independence of a request unless it, or its bucket, may have required other regions. */
     private <R> Consumer<R> ifLocal(RunningNode node, Key key, @Nullable RegionQuorum requested, boolean writes) {
-        long began = cluster.simulation().loop().nowNanos();
+        long startNanos = cluster.simulation().loop().nowNanos();
         Consumer<R> check = independence.onLocal(node, (writes ? "write of " : "read of ") + key);
         return result -> {
-            if (reaches.buckets().since(key, began).regions(requested, writes) == RegionQuorum.LOCAL) {
+            if (reaches.buckets().since(key, startNanos).regions(requested, writes) == RegionQuorum.LOCAL) {
                 check.accept(result);
             }
         };

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param output the output options
  */
 record SimOptions(String scenario, long first, long last, int operations, int jobs, Output output) {
-    private static final int MOST_JOBS = 64;
+    private static final int MAX_JOBS = 64;
 
     static final String USAGE = """
             usage: ./chaos/run sim --seeds A..B | --seed N [--trace] [--history FILE] [--shrink]
@@ -72,7 +72,7 @@ record SimOptions(String scenario, long first, long last, int operations, int jo
         if (seeds == null) {
             throw new WrongUsage("--seed or --seeds is required");
         }
-        if (jobs < 1 || jobs > MOST_JOBS || (trace && jobs > 1) || (resume && results == null)) {
+        if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1) || (resume && results == null)) {
             throw new WrongUsage("--jobs must be 1 to 64, and 1 with --trace; --resume needs --results");
         }
         int dots = seeds.indexOf("..");

@@ -60,13 +60,13 @@ final class SimRunner {
             String summary = summary(first);
             results.summary(summary);
             out.println(summary);
-            judgeReach();
+            checkCoverage();
         }
         return red;
     }
 
     /** Counts insufficient coverage as a failure. */
-    private void judgeReach() {
+    private void checkCoverage() {
         CoverageCounts reached = scenario.reached();
         if (reached == null) {
             return;

@@ -57,7 +57,7 @@ public record DiskSpeed(Duration force, long nanosPerByte, Duration read, int ca
 
             @Override
             public long turn() {
-                return loop.turn();
+                return loop.eventId();
             }
         };
     }

@@ -39,12 +39,12 @@ public final class Trace {
     }
 
     /** Records a notable event with its subject and a relevant number. */
-    public void note(String what, String whom, long number) {
-        mix(what);
-        mix(whom);
+    public void note(String description, String subject, long number) {
+        mix(description);
+        mix(subject);
         mix(number);
         if (reader != null) {
-            emit(what + " " + whom + " " + number);
+            emit(description + " " + subject + " " + number);
         }
     }
 

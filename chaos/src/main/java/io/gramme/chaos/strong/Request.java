@@ -94,7 +94,7 @@ record Request(StrongCommand command, StrongCall call) {
 
     /** A refusal from a receipt describes the key as it is now, which may meet the condition that it exists. */
     private StrongReply refusal(StrongResult.Refused refused) {
-        Status status = Status.valueOf(refused.why().name());
+        Status status = Status.valueOf(refused.reason().name());
         Sibling current = refused.current();
         if (current != null && status == Status.LOCK_HELD && Leases.isLease(current.content())) {
             return held(current.content());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetriedCall {
     private static final int SILENCE_MARGIN_MILLIS = 300;
-    private static final int MOST_RESTARTS = 3;
+    private static final int MAX_RESTARTS = 3;
 
     private final Port port;
     private final Key key;
@@ -166,7 +166,7 @@ final class RetriedCall {
         if (late.outcome() == Outcome.NONE && unresolved == 1) {
             port.count(CoverageEvent.STRONG_STARTED_OVER);
             since = late.since();
-            restarts = Math.min(restarts + 1, MOST_RESTARTS);
+            restarts = Math.min(restarts + 1, MAX_RESTARTS);
             onFailure(number, Outcome.NONE, "too-late");
         } else {
             port.count(CoverageEvent.STRONG_TOO_LATE);

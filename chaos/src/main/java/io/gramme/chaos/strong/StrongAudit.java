@@ -143,7 +143,7 @@ public final class StrongAudit {
         for (int partition = 0; partition < ring.shape().partitions().count(); partition++) {
             if (lacksMajority(ring.current(partition), damaged) || lacksMajority(ring.target(partition), damaged)) {
                 any = true;
-                for (int number = 0; number < StrongWorkload.MOST_KEYS; number++) {
+                for (int number = 0; number < StrongWorkload.MAX_KEYS; number++) {
                     if (ring.partition(StrongWorkload.key(number)) == partition) {
                         clients.cut(StrongWorkload.key(number));
                     }

@@ -45,7 +45,7 @@ public final class StrongClients {
     /** Two clocks drift apart by at most one part in this many. */
     private static final long DRIFT = 500;
 
-    private static final int MOST_DELAY_MILLIS = 10_000;
+    private static final int MAX_DELAY_MILLIS = 10_000;
 
     private final Cluster cluster;
     private final SimLoop loop;
@@ -140,7 +140,7 @@ public final class StrongClients {
     }
 
     RetriedCall.Style style(Randomness random) {
-        return RetriedCall.Style.draw(random, (int) Math.min(MOST_DELAY_MILLIS, conditions.longestDelay.toMillis()));
+        return RetriedCall.Style.draw(random, (int) Math.min(MAX_DELAY_MILLIS, conditions.longestDelay.toMillis()));
     }
 
     /** Stops recording a key, because its acknowledged changes may be lost. Its calls in flight stay unknown. */

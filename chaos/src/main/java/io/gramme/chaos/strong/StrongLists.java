@@ -110,7 +110,7 @@ final class StrongLists {
                 ListRequest request = new ListRequest(
                         selection,
                         from,
-                        1 + random.nextInt(StrongWorkload.MOST_KEYS),
+                        1 + random.nextInt(StrongWorkload.MAX_KEYS),
                         ListRequest.Detail.VALUES,
                         null,
                         Cluster.BUDGET_MILLIS,

@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  * of the others. The keys have the names of plain keys, from which they must be independent.
  */
 public final class StrongWorkload {
-    static final int MOST_KEYS = 32;
+    static final int MAX_KEYS = 32;
 
     private static final int ROLES = 3;
     private static final int LIST_EVERY = 25;
-    private static final int MOST_IN_A_BURST = 8;
+    private static final int MAX_BURST = 8;
 
     private final StrongClients clients;
     private final int keys;
@@ -39,7 +39,7 @@ public final class StrongWorkload {
     /** @param random chooses the number of keys and the mix of calls */
     public StrongWorkload(StrongClients clients, Randomness random) {
         this.clients = clients;
-        this.keys = 2 + random.nextInt(random.nextInt(2) == 0 ? 5 : MOST_KEYS - 1);
+        this.keys = 2 + random.nextInt(random.nextInt(2) == 0 ? 5 : MAX_KEYS - 1);
         this.firstRole = random.nextInt(ROLES);
         this.readPercent = 15 + random.nextInt(40);
         this.deletePercent = 2 + random.nextInt(25);
@@ -57,7 +57,7 @@ public final class StrongWorkload {
         if (random.nextInt(LIST_EVERY) == 0) {
             clients.lists().list(key(number).bucket(), random.fork("list"), complete -> {});
         }
-        int turns = random.nextInt(16) == 0 ? 2 + random.nextInt(MOST_IN_A_BURST - 1) : 1;
+        int turns = random.nextInt(16) == 0 ? 2 + random.nextInt(MAX_BURST - 1) : 1;
         for (int i = 0; i < turns; i++) {
             turn(number, random.fork("turn " + i));
         }
@@ -158,7 +158,7 @@ public final class StrongWorkload {
                     && request.command().kind() == Kind.PUT) {
                 versions.computeIfAbsent(key, unused -> new ArrayList<>()).add(applied.dot());
             }
-            if (result instanceof StrongResult.Refused refused && refused.why() == StrongResult.Refusal.FENCED) {
+            if (result instanceof StrongResult.Refused refused && refused.reason() == StrongResult.Refusal.FENCED) {
                 clients.count(CoverageEvent.WRITE_FENCED);
             }
             if (result != null) {

@@ -95,7 +95,7 @@ final class Clear {
 
         @Override
         public void list(ListRequest request, Consumer<ListResult> onResult) {
-            checkLeftNothing();
+            checkAllDeleted();
             lastPage = request.from();
             check.onRequest(node);
             real.list(request, result -> {
@@ -156,7 +156,7 @@ final class Clear {
                 return;
             }
             if (!lastPage.equals(step.next())) {
-                checkLeftNothing();
+                checkAllDeleted();
             }
             if (step.keys() + step.items() != deleted) {
                 check.problem("cleared " + deleted + " keys, but reported " + step);
@@ -167,7 +167,7 @@ final class Clear {
             walk.onProgress(Clear.this::requestStep, step.next());
         }
 
-        private void checkLeftNothing() {
+        private void checkAllDeleted() {
             if (!undeleted.isEmpty() || check.hasGaps()) {
                 check.problem("is a clear that moved past " + (check.hasGaps() ? "unreadable keys" : undeleted));
             }

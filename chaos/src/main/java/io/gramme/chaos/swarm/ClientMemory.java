@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The contexts that one client has received, by key. */
 final class ClientMemory {
-    private static final int MOST_OLD = 8;
+    private static final int MAX_OLD = 8;
 
     private final Map<Key, CausalContext> read = new HashMap<>();
     private final Map<Key, CausalContext> written = new HashMap<>();
     private final Map<Key, List<CausalContext>> old = new HashMap<>();
-    private final Map<Key, CausalContext> told = new HashMap<>();
+    private final Map<Key, CausalContext> received = new HashMap<>();
 
     void onRead(Key key, CausalContext context) {
         read.put(key, context);
@@ -29,11 +29,11 @@ final class ClientMemory {
 
     private void remember(Key key, CausalContext context) {
         List<CausalContext> contexts = old.computeIfAbsent(key, unused -> new ArrayList<>());
-        if (contexts.size() == MOST_OLD) {
+        if (contexts.size() == MAX_OLD) {
             contexts.remove(0);
         }
         contexts.add(context);
-        told.merge(key, context, CausalContext::union);
+        received.merge(key, context, CausalContext::union);
     }
 
     /** The context of the last read. */
@@ -58,6 +58,6 @@ final class ClientMemory {
     /** The union of all contexts that this client has received, used for session reads. */
     @Nullable
     CausalContext session(Key key) {
-        return told.get(key);
+        return received.get(key);
     }
 }

@@ -31,7 +31,7 @@ final class CollectionChecks {
     private static final int MAX_LIMIT = 40;
 
     /** Every node is audited at one look in this many. */
-    private static final int LOOKS_PER_AUDIT = 8;
+    private static final int POLLS_PER_AUDIT = 8;
 
     private final Cluster cluster;
     private final Oracle oracle;
@@ -39,7 +39,7 @@ final class CollectionChecks {
     private final NameAudit audit;
     private final Randomness random;
     private final Map<String, Seen> processes = new HashMap<>();
-    private int looks;
+    private int polls;
 
     /** A process whose store was open at the last look. */
     private record Seen(RunningNode node, boolean filling) {}
@@ -53,8 +53,8 @@ final class CollectionChecks {
     }
 
     /** Audits the nodes that have restarted or finished their fill since the last look, and sometimes all nodes. */
-    void look() {
-        boolean all = ++looks % LOOKS_PER_AUDIT == 0;
+    void poll() {
+        boolean all = ++polls % POLLS_PER_AUDIT == 0;
         for (RunningNode node : cluster.running()) {
             if (node.records(0) == null) {
                 continue;

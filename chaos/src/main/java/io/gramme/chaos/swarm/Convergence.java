@@ -36,7 +36,7 @@ final class Convergence {
     private static final int REPAIR_ROUNDS = 3;
 
     private static final Duration STEP = Duration.ofMillis(500);
-    private static final int LOOKS_UNTIL_RESTART = 90;
+    private static final int POLLS_UNTIL_RESTART = 90;
     /** The largest forward clock step, plus a margin. */
     private static final Duration FAR_AHEAD = Duration.ofMinutes(65);
 
@@ -64,12 +64,12 @@ final class Convergence {
     boolean reach() {
         long end = cluster.simulation().loop().nowNanos() + bound.toNanos();
         boolean waited = false;
-        for (int looks = 1; true; looks++) {
+        for (int polls = 1; true; polls++) {
             List<String> differences = differences();
             if (differences.isEmpty()) {
                 return true;
             }
-            if (cluster.simulation().loop().nowNanos() >= end && !waited && onlyPurgesWaitForTheirTime()) {
+            if (cluster.simulation().loop().nowNanos() >= end && !waited && onlyPurgesArePending()) {
                 end += FAR_AHEAD.toNanos();
                 waited = true;
             }
@@ -80,7 +80,7 @@ final class Convergence {
                 oracle.problem("not converged " + bound + " after healing; still pending: " + differences);
                 return false;
             }
-            if (looks % LOOKS_UNTIL_RESTART == 0) {
+            if (polls % POLLS_UNTIL_RESTART == 0) {
                 machines.restartDamaged();
             }
             cluster.run(STEP);
@@ -98,7 +98,7 @@ final class Convergence {
             if (node != null
                     && !hasDeparted(node, node)
                     && cluster.running().stream().anyMatch(peer -> hasDeparted(node, peer))) {
-                machines.startAfresh(i);
+                machines.startWithEmptyDisk(i);
                 any = true;
             }
         }
@@ -114,7 +114,7 @@ final class Convergence {
      * Whether the only differences are partly purged tombstones or TTL values with future timestamps. These were
      * written and purged while clocks were far ahead; the other owners purge them when their clocks catch up.
      */
-    private boolean onlyPurgesWaitForTheirTime() {
+    private boolean onlyPurgesArePending() {
         List<Map<String, Replicas.Copy>> unlike = keys().stream()
                 .map(replicas::of)
                 .filter(copies -> !areEqual(copies))
@@ -169,7 +169,7 @@ final class Convergence {
         List<Key> halfPurged = new ArrayList<>();
         for (Key key : keys()) {
             Map<String, Replicas.Copy> copies = replicas.of(key);
-            if (!areEqual(copies) && awaitsTheRestOfItsPurge(key, copies)) {
+            if (!areEqual(copies) && awaitsPurgeCompletion(key, copies)) {
                 halfPurged.add(key);
             } else if (found.size() < 5 && !areEqual(copies)) {
                 found.add(key + ": " + copies);
@@ -177,14 +177,14 @@ final class Convergence {
             found.addAll(replicas.strays(key));
         }
         if (found.isEmpty()) {
-            found.addAll(replicas.unlikeTrees(halfPurged));
+            found.addAll(replicas.differingTrees(halfPurged));
         }
         return found;
     }
 
     private static boolean hasPartitionsDue(RunningNode node, Ring ring) {
         return ring.regions().others().stream()
-                .map(region -> node.node().regions().ownLag(region.id()))
+                .map(region -> node.node().regions().localLag(region.id()))
                 .anyMatch(lag -> lag != null && lag.partitionsDue() > 0);
     }
 
@@ -229,7 +229,7 @@ final class Convergence {
     }
 
     /** A region that missed the end of a purge keeps its tombstone until the next round, which needs the dead member. */
-    private boolean awaitsTheRestOfItsPurge(Key key, Map<String, Replicas.Copy> copies) {
+    private boolean awaitsPurgeCompletion(Key key, Map<String, Replicas.Copy> copies) {
         return !dead.isEmpty()
                 && cluster.shape().hasRegions()
                 && cluster.running().stream().anyMatch(node -> Replicas.isInLedger(node, key))

@@ -57,7 +57,7 @@ final class ConvergencePhase {
     }
 
     /** Patches the documents once more, and then leaves them idle until they must have been folded or purged. */
-    void restDocuments() {
+    void idleDocuments() {
         run.enter("leaving the documents idle");
         run.documents.checkHealed();
         if (run.documents.awaitsShrinking()) {

@@ -234,7 +234,8 @@ final class DiskFaultInjector {
         } else if (cluster.running().stream().anyMatch(DocumentClients::knowsBucket) && random.nextInt(2) == 0) {
             key = DocumentWorkload.anyObject(random);
         }
-        KeyRecord record = cluster.machine(machine).isRunning() ? Replicas.held(cluster.node(machine), key) : null;
+        KeyRecord record =
+                cluster.machine(machine).isRunning() ? Replicas.liveRecord(cluster.node(machine), key) : null;
         if (record == null || record.siblings().isEmpty()) {
             return null;
         }

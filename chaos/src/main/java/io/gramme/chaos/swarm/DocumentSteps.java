@@ -38,7 +38,7 @@ final class DocumentSteps {
     }
 
     /** In one of four seeds, adds a turn on a document to every other plain operation. */
-    static SwarmPlan sometimesBeside(SwarmPlan plan) {
+    static SwarmPlan maybeAddTo(SwarmPlan plan) {
         DocumentSteps added = new DocumentSteps(plan);
         return added.random.nextInt(4) == 0 ? added.generate(50, 100, 0) : plan;
     }

@@ -29,9 +29,9 @@ final class DocumentTraffic {
     private static final int PROBES = 10;
 
     /** Each owner may have a share of each counter, and so may one earlier process. */
-    private static final int USUAL_SHARES = 4;
+    private static final int EXPECTED_SHARES = 4;
 
-    private static final int MOST_SURPLUS = 32;
+    private static final int MAX_SURPLUS = 32;
 
     private final Cluster cluster;
     private final SwarmPlan plan;
@@ -134,7 +134,7 @@ final class DocumentTraffic {
     boolean awaitsShrinking() {
         return !keys().isEmpty()
                 && plan.purges()
-                && plan.hasOneTime()
+                && plan.clocksAgree()
                 && random.fork("rest").nextInt(5) == 0;
     }
 
@@ -153,7 +153,7 @@ final class DocumentTraffic {
                 if (record != null
                         && record.liveAt(cluster.running().get(0).wallMillis()).isNotFound()) {
                     observers.problems().accept(machine + " has not purged " + key + ": " + copy);
-                } else if (record != null && surplus(record) > MOST_SURPLUS) {
+                } else if (record != null && surplus(record) > MAX_SURPLUS) {
                     observers
                             .problems()
                             .accept(machine + " has not folded " + key + ", which has " + surplus(record)
@@ -169,7 +169,7 @@ final class DocumentTraffic {
         for (Sibling sibling : record.siblings()) {
             DocumentEntry entry = sibling.entry();
             boolean extra = entry instanceof DocumentEntry.Share share
-                    ? shares.merge(share.path(), 1, Integer::sum) > USUAL_SHARES
+                    ? shares.merge(share.path(), 1, Integer::sum) > EXPECTED_SHARES
                     : entry instanceof DocumentEntry.Reset || entry instanceof DocumentEntry.PatchReceipt;
             surplus += extra ? 1 : 0;
         }

@@ -32,11 +32,11 @@ final class Faults {
     private final CoverageCollector watch;
     private final SimNetwork network;
     private final Duration longestDelay;
-    private final int leastCachePages;
+    private final int minCachePages;
     private final DiskFaultInjector disks;
     private final RegionLinks regionLinks;
     private final long[] disturbedNanos;
-    private final BitSet stopAsked = new BitSet();
+    private final BitSet stopRequested = new BitSet();
     private final BitSet paused = new BitSet();
     private final BitSet thrashing = new BitSet();
     private final BitSet switchedOff = new BitSet();
@@ -48,7 +48,7 @@ final class Faults {
         this.watch = watch;
         this.network = cluster.simulation().network();
         this.longestDelay = plan.longestDelay();
-        this.leastCachePages = leastCachePages(plan);
+        this.minCachePages = minCachePages(plan);
         this.delaysFills = plan.data() == SwarmPlan.Data.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), watch);
         this.regionLinks = new RegionLinks(cluster);
@@ -158,7 +158,7 @@ final class Faults {
         SimNode<RunningNode> machine = cluster.machine(number);
         if (machine.isRunning()) {
             RunningNode node = machine.process();
-            stopAsked.set(number);
+            stopRequested.set(number);
             node.node().stop(() -> cluster.simulation().loop().schedule(0, machine.name(), () -> ended(number, node)));
         }
     }
@@ -175,7 +175,7 @@ final class Faults {
         if (cluster.machine(number).isRunning() || switchedOff.get(number)) {
             return;
         }
-        stopAsked.clear(number);
+        stopRequested.clear(number);
         paused.clear(number);
         disturbedNanos[number] = cluster.simulation().loop().nowNanos();
         disks.beforeStart(number);
@@ -218,7 +218,7 @@ final class Faults {
     }
 
     /** Restarts a machine with an empty disk, regardless of its state. */
-    void startAfresh(int number) {
+    void startWithEmptyDisk(int number) {
         if (cluster.machine(number).isRunning()) {
             cluster.machine(number).endProcess();
         }
@@ -244,7 +244,7 @@ final class Faults {
      * Requests rely on the cache to keep their prefetched records. A proposer reads its record again in each round, and
      * a feed prefetches many keys of a crowded plan at once.
      */
-    private static int leastCachePages(SwarmPlan plan) {
+    private static int minCachePages(SwarmPlan plan) {
         boolean copiesCrowd = plan.data() == SwarmPlan.Data.CROWDED
                 && plan.steps().stream().anyMatch(step -> step.action() == Action.FOLLOW);
         return plan.hasStrongKeys() || copiesCrowd ? 32 : 2;
@@ -266,7 +266,7 @@ final class Faults {
             return slowFsyncs;
         }
         return (kind == 1 ? slowFsyncs : DiskSpeed.FAST)
-                .withSlowReads(Duration.ofMillis(1 + random.nextInt(20)), leastCachePages << random.nextInt(6));
+                .withSlowReads(Duration.ofMillis(1 + random.nextInt(20)), minCachePages << random.nextInt(6));
     }
 
     private static Crash crash(SimNode<RunningNode> machine, Randomness random) {
@@ -331,8 +331,8 @@ final class Faults {
     }
 
     private static Link slow(Randomness random) {
-        Duration most = Duration.ofMillis(50 + random.nextInt(1_500));
-        return Link.HEALTHY.with(new Link.Delay(most.dividedBy(2), most, 0, most));
+        Duration max = Duration.ofMillis(50 + random.nextInt(1_500));
+        return Link.HEALTHY.with(new Link.Delay(max.dividedBy(2), max, 0, max));
     }
 
     private void linkBothWays(String machine, Link link) {
@@ -364,7 +364,7 @@ final class Faults {
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
             machine.clock().drift(0);
-            machine.clock().setWallRight();
+            machine.clock().correctWall();
             setDisk(i, DiskSpeed.FAST);
             machine.disk().inject(new ScriptedFaults());
             machine.disk().capacity(Long.MAX_VALUE);
@@ -378,7 +378,7 @@ final class Faults {
     }
 
     private boolean isStopping(int number) {
-        return stopAsked.get(number) && cluster.machine(number).isRunning();
+        return stopRequested.get(number) && cluster.machine(number).isRunning();
     }
 
     /** Restarts dead machines. A corrupt disk on which the node cannot start is replaced. */

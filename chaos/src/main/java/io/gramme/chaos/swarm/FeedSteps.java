@@ -10,7 +10,7 @@ final class FeedSteps {
     private FeedSteps() {}
 
     /** In one of four seeds, adds two consumers. */
-    static SwarmPlan sometimesBeside(SwarmPlan plan) {
+    static SwarmPlan maybeAddTo(SwarmPlan plan) {
         Randomness random = new SeededRandomness(plan.seed()).fork("feed steps");
         return random.nextInt(4) == 0 ? withConsumers(plan, 2, random) : plan;
     }

@@ -19,7 +19,7 @@ final class FeedTraffic {
                 workload.cluster(),
                 new FeedConsumers.Conditions(
                         plan.purges(),
-                        plan.hasOneTime(),
+                        plan.clocksAgree(),
                         !plan.losesData() && !plan.changesRing(),
                         plan.isFaultless(),
                         ages.ledgerKeep().toMillis(),

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 final class HealingPhase {
     private static final Duration SERVE = Duration.ofMinutes(2);
     /** Allows for failure detection, transfers, switches, removing a dead member after a minute, and cancellation. */
-    private static final Duration REST = Duration.ofMinutes(5);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(5);
 
-    private static final Duration IMPATIENCE = Duration.ofMinutes(2);
-    private static final Duration OPERATOR_TURN = Duration.ofSeconds(10);
+    private static final Duration OVERDUE_AFTER = Duration.ofMinutes(2);
+    private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(10);
 
     private final RunContext run;
     private final SwarmPlan plan;
@@ -32,7 +32,7 @@ final class HealingPhase {
         run.enter("healing");
         run.workload.stopWalks();
         run.documents.stop();
-        run.feeds.calm();
+        run.feeds.faultsStopped();
         run.sdk.heal();
 
         run.faults.heal(plan.crippled());
@@ -51,7 +51,7 @@ final class HealingPhase {
         run.strong.checkWithoutAMember();
         run.enter("restarting the dead machine");
         run.reviveDead();
-        run.operators.everybodyLives();
+        run.operators.onDeadRevived();
         if (awaitCore()) {
             settleRing();
         }
@@ -65,25 +65,26 @@ final class HealingPhase {
         long nextTurn = begin;
         boolean restarted = false;
         while (true) {
-            run.rings.look();
-            List<String> unrest = Stream.concat(run.operators.unrest().stream(), run.regions.unrest().stream())
+            run.rings.poll();
+            List<String> pending = Stream.concat(
+                            run.operators.pendingChanges().stream(), run.regions.pendingChanges().stream())
                     .toList();
             long waited = run.loop.nowNanos() - begin;
-            if (unrest.isEmpty()) {
+            if (pending.isEmpty()) {
                 return;
             }
-            if (waited >= REST.toNanos()) {
-                oracle.problem("the ring is not stable " + REST + " after healing: " + unrest);
+            if (waited >= SETTLE_TIMEOUT.toNanos()) {
+                oracle.problem("the ring is not stable " + SETTLE_TIMEOUT + " after healing: " + pending);
                 return;
             }
-            if (waited >= IMPATIENCE.toNanos() && !restarted) {
+            if (waited >= OVERDUE_AFTER.toNanos() && !restarted) {
                 // An unreadable index is rebuilt at the next start, as the node advises.
                 run.faults.restartDamaged();
                 restarted = true;
             }
             if (run.loop.nowNanos() >= nextTurn) {
-                run.operators.settle(random, waited >= IMPATIENCE.toNanos());
-                nextTurn = run.loop.nowNanos() + OPERATOR_TURN.toNanos();
+                run.operators.settle(random, waited >= OVERDUE_AFTER.toNanos());
+                nextTurn = run.loop.nowNanos() + OPERATOR_INTERVAL.toNanos();
             }
             cluster.run(Duration.ofMillis(200));
         }

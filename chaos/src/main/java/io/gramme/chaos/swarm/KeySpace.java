@@ -34,8 +34,8 @@ final class KeySpace {
 
     /** Returns a plain key or an item. Half of the draws of plain keys go to the first few. */
     Key key(Randomness random) {
-        int most = random.nextInt(2) == 0 ? Math.min(plan.keys(), 2) : plan.keys();
-        Key plain = Key.of(bucket(random), "k" + random.nextInt(most));
+        int max = random.nextInt(2) == 0 ? Math.min(plan.keys(), 2) : plan.keys();
+        Key plain = Key.of(bucket(random), "k" + random.nextInt(max));
         if (plan.data() == SwarmPlan.Data.PLAIN) {
             return plain;
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LivenessCheck {
     private static final int ATTEMPTS = 20;
-    private static final int AT_ONCE = 16;
+    private static final int CONCURRENCY = 16;
     private static final Duration PAUSE = Duration.ofSeconds(3);
 
     private final RunContext run;
@@ -131,8 +131,8 @@ final class LivenessCheck {
         Map<Probe, Call<?>> calls = new LinkedHashMap<>();
         for (Probe probe : probes) {
             calls.put(probe, probe.send.get());
-            if (calls.size() % AT_ONCE == 0 || calls.size() == probes.size()) {
-                cluster.runUntil(PAUSE, () -> calls.values().stream().allMatch(Call::isOver));
+            if (calls.size() % CONCURRENCY == 0 || calls.size() == probes.size()) {
+                cluster.runUntil(PAUSE, () -> calls.values().stream().allMatch(Call::isDone));
             }
         }
         calls.values().removeIf(call -> isServed(call.result()));

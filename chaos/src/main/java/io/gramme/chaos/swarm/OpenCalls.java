@@ -37,8 +37,8 @@ final class OpenCalls {
             }
             boolean late = call.elapsedNanos() > call.budgetMillis() * 1_000_000L * 101 / 100 + BUDGET_SLACK_NANOS;
             SimNode<RunningNode> machine = cluster.machine(entry.getValue());
-            boolean undisturbed = faults.disturbedNanos(entry.getValue()) < call.beganNanos()
-                    && machine.upSinceNanos() < call.beganNanos()
+            boolean undisturbed = faults.disturbedNanos(entry.getValue()) < call.startNanos()
+                    && machine.upSinceNanos() < call.startNanos()
                     && machine.isRunning();
             if (undisturbed && late) {
                 oracle.problem("a request to " + call.machine() + " with a timeout of " + call.budgetMillis()
@@ -47,7 +47,7 @@ final class OpenCalls {
             if (call.results() > 1) {
                 oracle.problem("a request to " + call.machine() + " received " + call.results() + " responses");
             }
-            if (call.isOver() || late) {
+            if (call.isDone() || late) {
                 calls.remove();
             }
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operators {
     private static final int MIN_RING_MEMBERS = 3;
-    private static final Duration HIRING = Duration.ofSeconds(3);
+    private static final Duration PROVISION_DELAY = Duration.ofSeconds(3);
     private static final int[] WEIGHTS = {50, 100, 150, 200};
 
     private final Cluster cluster;
@@ -37,7 +37,7 @@ final class Operators {
     private final boolean wantsStrongKeys;
     private final String victimRegion;
     private int crippled;
-    private @Nullable PlanResult lastAnswer;
+    private @Nullable PlanResult lastResult;
 
     Operators(Cluster cluster, Faults machines, CoverageCollector watch, SwarmPlan plan) {
         this.cluster = cluster;
@@ -50,7 +50,7 @@ final class Operators {
     }
 
     /** Records that the dead machine is running again. */
-    void everybodyLives() {
+    void onDeadRevived() {
         crippled = -1;
     }
 
@@ -62,46 +62,52 @@ final class Operators {
         }
     }
 
-    private void turn(Randomness random, boolean mayHire) {
-        RunningNode desk = desk(random);
-        Ring ring = desk == null ? null : desk.ring();
-        if (desk == null || ring == null || active(ring).isEmpty()) {
+    private void turn(Randomness random, boolean mayProvision) {
+        RunningNode adminNode = adminNode(random);
+        Ring ring = adminNode == null ? null : adminNode.ring();
+        if (adminNode == null || ring == null || active(ring).isEmpty()) {
             return;
         }
         PlanEdit lost = ofLostDisk(ring);
         int draw = random.nextInt(10);
         if (lost != null) {
-            commit(desk, List.of(lost));
+            commit(adminNode, List.of(lost));
         } else if (draw < 2) {
-            cancel(desk);
+            cancel(adminNode);
         } else {
-            List<PlanEdit> wishes = new ArrayList<>();
-            add(wishes, wish(ring, draw, random));
+            List<PlanEdit> edits = new ArrayList<>();
+            add(edits, edit(ring, draw, random));
             if (random.nextInt(4) == 0) {
-                add(wishes, new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random)));
+                add(edits, new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random)));
             }
-            if (!wishes.isEmpty()) {
-                commit(desk, wishes);
-            } else if (mayHire && hire(ring, random)) {
+            if (!edits.isEmpty()) {
+                commit(adminNode, edits);
+            } else if (mayProvision && provision(ring, random)) {
                 Runnable again = () -> turn(random.fork("hired"), false);
-                cluster.simulation().loop().schedule(HIRING.toNanos(), "operator", again);
+                cluster.simulation().loop().schedule(PROVISION_DELAY.toNanos(), "operator", again);
             }
         }
     }
 
     /** Requests the newest feature level on a random node. */
     void raise(Randomness random) {
-        RunningNode desk = desk(random);
-        if (desk != null) {
-            desk.loops().get(0).execute(() -> desk.node().moves().levels().raise(answer -> lastAnswer = answer));
+        RunningNode adminNode = adminNode(random);
+        if (adminNode != null) {
+            adminNode
+                    .loops()
+                    .get(0)
+                    .execute(() -> adminNode.node().moves().levels().raise(answer -> lastResult = answer));
         }
     }
 
     /** Tries to enable strong keys on a random node. */
     void enableStrongKeys(Randomness random) {
-        RunningNode desk = desk(random);
-        if (desk != null) {
-            desk.loops().get(0).execute(() -> desk.node().moves().plans().enableStrongKeys(answer -> {}));
+        RunningNode adminNode = adminNode(random);
+        if (adminNode != null) {
+            adminNode
+                    .loops()
+                    .get(0)
+                    .execute(() -> adminNode.node().moves().plans().enableStrongKeys(answer -> {}));
         }
     }
 
@@ -109,9 +115,9 @@ final class Operators {
         return wantsStrongKeys && !ring.hasStrongKeys() && ring.level().number() >= FeatureLevel.STRONG_KEYS;
     }
 
-    private static void add(List<PlanEdit> wishes, @Nullable PlanEdit wish) {
-        if (wish != null) {
-            wishes.add(wish);
+    private static void add(List<PlanEdit> edits, @Nullable PlanEdit edit) {
+        if (edit != null) {
+            edits.add(edit);
         }
     }
 
@@ -119,7 +125,7 @@ final class Operators {
         return WEIGHTS[random.nextInt(WEIGHTS.length)];
     }
 
-    private @Nullable PlanEdit wish(Ring ring, int draw, Randomness random) {
+    private @Nullable PlanEdit edit(Ring ring, int draw, Randomness random) {
         Member leaver = removable(ring, random);
         if (draw == 2) {
             return new PlanEdit.Weight(anyRingMember(ring, random).name(), weight(random));
@@ -151,9 +157,9 @@ final class Operators {
 
     /** Picks a serving ring member to send the operator's commands to. */
     @Nullable
-    RunningNode desk(Randomness random) {
+    RunningNode adminNode(Randomness random) {
         Ring newest = newest();
-        List<RunningNode> desks = cluster.running().stream()
+        List<RunningNode> candidates = cluster.running().stream()
                 .filter(RunningNode::serves)
                 .filter(node -> {
                     Ring ring = node.ring();
@@ -162,7 +168,7 @@ final class Operators {
                             && !isOfDroppedRegion(node, newest);
                 })
                 .toList();
-        return desks.isEmpty() ? null : desks.get(random.nextInt(desks.size()));
+        return candidates.isEmpty() ? null : candidates.get(random.nextInt(candidates.size()));
     }
 
     private static boolean isOfDroppedRegion(RunningNode node, @Nullable Ring newest) {
@@ -210,7 +216,7 @@ final class Operators {
     }
 
     /** Provides a node that can join, by starting a spare or wiping a machine whose node was removed. */
-    private boolean hire(Ring ring, Randomness random) {
+    private boolean provision(Ring ring, Randomness random) {
         List<Integer> idle = new ArrayList<>();
         for (int i = 0; i < cluster.machines().size(); i++) {
             SimNode<RunningNode> machine = cluster.machine(i);
@@ -226,41 +232,43 @@ final class Operators {
         if (idle.isEmpty()) {
             return false;
         }
-        machines.startAfresh(idle.get(random.nextInt(idle.size())));
+        machines.startWithEmptyDisk(idle.get(random.nextInt(idle.size())));
         return true;
     }
 
     /** Stages the edits on a node, and commits them unless the last one is refused. */
-    void commit(RunningNode desk, List<PlanEdit> wishes) {
-        desk.loops().get(0).execute(() -> {
-            PlanService plans = desk.node().moves().plans();
+    void commit(RunningNode adminNode, List<PlanEdit> edits) {
+        adminNode.loops().get(0).execute(() -> {
+            PlanService plans = adminNode.node().moves().plans();
             plans.clear();
-            stage(plans, wishes, 0);
+            stage(plans, edits, 0);
         });
     }
 
     /** Drops a lost region without the voters. */
-    void recoverWithout(RunningNode desk, String region) {
-        desk.loops()
+    void recoverWithout(RunningNode adminNode, String region) {
+        adminNode
+                .loops()
                 .get(0)
-                .execute(() -> desk.node().moves().plans().recoverWithoutRegion(region, answer -> lastAnswer = answer));
+                .execute(() ->
+                        adminNode.node().moves().plans().recoverWithoutRegion(region, answer -> lastResult = answer));
     }
 
-    private void stage(PlanService plans, List<PlanEdit> wishes, int at) {
-        plans.stage(wishes.get(at), answer -> {
-            if (at + 1 < wishes.size()) {
-                stage(plans, wishes, at + 1);
+    private void stage(PlanService plans, List<PlanEdit> edits, int at) {
+        plans.stage(edits.get(at), answer -> {
+            if (at + 1 < edits.size()) {
+                stage(plans, edits, at + 1);
             } else if (answer instanceof PlanResult.Staged staged) {
                 // Small regions are founded with fewer than N members.
                 plans.commit(staged.plan().etag(), cluster.shape().hasRegions(), this::onCommitted);
             } else {
-                lastAnswer = answer;
+                lastResult = answer;
             }
         });
     }
 
     private void onCommitted(PlanResult answer) {
-        lastAnswer = answer;
+        lastResult = answer;
         if (answer instanceof PlanResult.Decided) {
             watch.count(CoverageEvent.PLAN_DECIDED);
         } else if (answer instanceof PlanResult.Lost) {
@@ -268,10 +276,11 @@ final class Operators {
         }
     }
 
-    void cancel(RunningNode desk) {
-        desk.loops()
+    void cancel(RunningNode adminNode) {
+        adminNode
+                .loops()
                 .get(0)
-                .execute(() -> desk.node().moves().plans().cancelMoves(answer -> {
+                .execute(() -> adminNode.node().moves().plans().cancelMoves(answer -> {
                     if (answer instanceof PlanResult.Decided) {
                         watch.count(CoverageEvent.MOVES_CANCELLED);
                     }
@@ -323,7 +332,7 @@ final class Operators {
             boolean itsMachine = machines.disks().home(member).equals(node.machine());
             boolean elsewhere =
                     cluster.running().stream().anyMatch(other -> other.id().equals(member.id()) && !isCopy(other));
-            if (itsMachine && !elsewhere && !member.id().equals(node.id()) && keepsItsPlace(ring, member)) {
+            if (itsMachine && !elsewhere && !member.id().equals(node.id()) && keepsPartitions(ring, member)) {
                 return member;
             }
         }
@@ -331,7 +340,7 @@ final class Operators {
     }
 
     /** A member that was declared lost keeps its partitions until a plan removes or replaces it. */
-    static boolean keepsItsPlace(Ring ring, Member member) {
+    static boolean keepsPartitions(Ring ring, Member member) {
         return member.activeInRing()
                 || IntStream.range(0, ring.shape().partitions().count())
                         .anyMatch(p ->
@@ -353,28 +362,31 @@ final class Operators {
     /**
      * Takes one step after healing: replaces members with lost disks and cancels moves that cannot finish.
      *
-     * @param impatient whether pending moves are overdue
+     * @param overdue whether pending moves are overdue
      */
-    void settle(Randomness random, boolean impatient) {
-        RunningNode desk = desk(random);
-        Ring ring = desk == null ? null : desk.ring();
-        if (desk == null || ring == null) {
+    void settle(Randomness random, boolean overdue) {
+        RunningNode adminNode = adminNode(random);
+        Ring ring = adminNode == null ? null : adminNode.ring();
+        if (adminNode == null || ring == null) {
             return;
         }
         PlanEdit lost = ofLostDisk(ring);
         int removed = removedOnLostDisk(ring);
         // A lost disk and a restored region can leave the voters without a majority.
-        List<String> advised = impatient ? SimHealth.advisedAsLost(desk.node(), false) : List.of();
-        if (lost != null && !advised.isEmpty() && lastAnswer instanceof PlanResult.Unknown) {
-            desk.loops().get(0).execute(() -> desk.node().moves().plans().recover(advised, this::onCommitted));
+        List<String> advised = overdue ? SimHealth.advisedAsLost(adminNode.node(), false) : List.of();
+        if (lost != null && !advised.isEmpty() && lastResult instanceof PlanResult.Unknown) {
+            adminNode
+                    .loops()
+                    .get(0)
+                    .execute(() -> adminNode.node().moves().plans().recover(advised, this::onCommitted));
         } else if (lost != null) {
-            commit(desk, List.of(lost));
+            commit(adminNode, List.of(lost));
         } else if (removed >= 0) {
-            machines.startAfresh(removed);
+            machines.startWithEmptyDisk(removed);
         } else if (lacksJoinCandidate(ring)) {
-            hire(atVictim(ring), random);
-        } else if (impatient && ring.ownership().pending() > 0) {
-            cancel(desk);
+            provision(atVictim(ring), random);
+        } else if (overdue && ring.ownership().pending() > 0) {
+            cancel(adminNode);
         } else if (ring.level().number() < FeatureLevel.NEWEST) {
             raise(random);
         } else if (mustEnableStrongKeys(ring)) {
@@ -383,7 +395,7 @@ final class Operators {
     }
 
     /** Describes why the ring is not stable yet; empty if it is. */
-    List<String> unrest() {
+    List<String> pendingChanges() {
         List<String> found = new ArrayList<>();
         Ring newest = newest();
         if (newest == null) {
@@ -393,8 +405,8 @@ final class Operators {
                 .filter(region -> region.ownership().pending() > 0)
                 .forEach(region -> found.add(StuckMoves.describe(cluster, newest.in(region.id()))));
         newest.members().all().stream()
-                .filter(member -> !member.activeInRing() && !isHeldUp(member))
-                .forEach(member -> found.add(member.name() + " is " + member.state() + doings(member)));
+                .filter(member -> !member.activeInRing() && !isBlockedByHints(member))
+                .forEach(member -> found.add(member.name() + " is " + member.state() + describeActivity(member)));
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
             boolean activeInRing = newest.members().byId(node.id()).isPresent();
@@ -404,7 +416,7 @@ final class Operators {
             }
         }
         if (crippled < 0 && newest.level().number() < FeatureLevel.NEWEST) {
-            found.add("the cluster is at feature level " + newest.level() + ", last response " + lastAnswer);
+            found.add("the cluster is at feature level " + newest.level() + ", last response " + lastResult);
         }
         if (mustEnableStrongKeys(newest)) {
             found.add("strong keys are not enabled");
@@ -415,13 +427,13 @@ final class Operators {
         }
         PlanEdit lost = ofLostDisk(newest);
         if (lost != null) {
-            found.add("still to do: " + lost.text() + ", last response " + lastAnswer);
+            found.add("still to do: " + lost.text() + ", last response " + lastResult);
         }
         return found;
     }
 
     /** A leaving member with hints for the dead machine must stay until they are delivered. */
-    private boolean isHeldUp(Member leaving) {
+    private boolean isBlockedByHints(Member leaving) {
         return crippled >= 0
                 && cluster.running().stream()
                         .filter(node -> node.id().equals(leaving.id()))
@@ -429,7 +441,7 @@ final class Operators {
                                 .anyMatch(shard -> !node.node().hints(shard).isEmpty()));
     }
 
-    private String doings(Member member) {
+    private String describeActivity(Member member) {
         return cluster.running().stream()
                 .filter(node -> node.id().equals(member.id()))
                 .map(node -> " and has the transfers " + node.node().moves().transfers() + " and the hints "
@@ -462,7 +474,7 @@ final class Operators {
 
     /** The last response to a command, for messages. */
     @Nullable
-    PlanResult lastAnswer() {
-        return lastAnswer;
+    PlanResult lastResult() {
+        return lastResult;
     }
 }

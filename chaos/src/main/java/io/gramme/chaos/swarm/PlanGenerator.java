@@ -22,9 +22,9 @@ final class PlanGenerator {
     private static final int REQUESTS_AN_HOUR = 180;
     private static final int HOURS_BETWEEN_CHANGES = 3;
     /** Measured in requests of a long run (three per minute); longer than any of its faults. */
-    private static final int CALM_BEFORE = 30;
+    private static final int FAULTLESS_BEFORE = 30;
 
-    private static final int CALM_AFTER = 45;
+    private static final int FAULTLESS_AFTER = 45;
     /** The number of attempts to raise the feature level during or after an upgrade. */
     private static final int RAISES = 6;
 
@@ -141,7 +141,7 @@ final class PlanGenerator {
         for (int i = 0; i < RAISES; i++) {
             add((long) (releases.nextDouble() * now), Action.RAISE_LEVEL, 0);
         }
-        return shape.speaking(fromFirst ? 1 : FeatureLevel.NEWEST - 1);
+        return shape.withLevel(fromFirst ? 1 : FeatureLevel.NEWEST - 1);
     }
 
     /** Half of the seeds use collections. One in ten is also crowded, and so is every other upgrade from level 1. */
@@ -255,8 +255,8 @@ final class PlanGenerator {
 
     /** Slows the pace, so that moves, purges and messages between regions have time to complete. */
     private Tempo slower(Tempo drawn) {
-        long least = layout != null ? 16 * MILLI : ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
-        return new Tempo(Math.max(least, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
+        long min = layout != null ? 16 * MILLI : ringChangeEvery > 0 || ages.purges() ? 8 * MILLI : 0;
+        return new Tempo(Math.max(min, drawn.paceNanos), drawn.faultsPerThousand, drawn.stretch);
     }
 
     private void chooseClients() {
@@ -297,7 +297,7 @@ final class PlanGenerator {
             if (random.nextInt(pauseEvery) == 0) {
                 now += random.nextInt(10_000) * MILLI;
             }
-            while (!isCalm(i) && random.nextInt(1_000) < faultsPerThousand) {
+            while (!isFaultless(i) && random.nextInt(1_000) < faultsPerThousand) {
                 fault(used.stretch);
             }
             if (ringChangeEvery > 0 && i % ringChangeEvery == ringChangeEvery / 2) {
@@ -309,9 +309,9 @@ final class PlanGenerator {
     }
 
     /** Whether an operation is in the fault-free window around a long run's ring change. */
-    private boolean isCalm(int operation) {
+    private boolean isFaultless(int operation) {
         int sinceChange = ringChangeEvery == 0 ? 0 : operation % ringChangeEvery - ringChangeEvery / 2;
-        return tempo != null && sinceChange > -CALM_BEFORE && sinceChange < CALM_AFTER;
+        return tempo != null && sinceChange > -FAULTLESS_BEFORE && sinceChange < FAULTLESS_AFTER;
     }
 
     /** Adds a ring change, often with a crash during it. */
@@ -361,9 +361,9 @@ final class PlanGenerator {
             machine = Math.floorMod(seed, machines);
         }
         add(now, action, machine);
-        int most = durationOf(action);
-        if (most > 0) {
-            int scale = (random.nextInt(3) == 0 ? most : most / 20) * stretch;
+        int max = durationOf(action);
+        if (max > 0) {
+            int scale = (random.nextInt(3) == 0 ? max : max / 20) * stretch;
             add(now + (1 + random.nextInt(scale)) * MILLI, endOf(action), machine);
         }
     }

@@ -90,10 +90,10 @@ final class RecoveryDocuments {
         List<String> found = new ArrayList<>();
         attempted.forEach((counter, attempts) -> {
             ReadResult result = cluster.await(cluster.read(machine, counter.key));
-            int least = counter.losses == losses ? acknowledged.getOrDefault(counter, 0) : 0;
+            int min = counter.losses == losses ? acknowledged.getOrDefault(counter, 0) : 0;
             long value = result instanceof ReadResult.Found document ? valueOf(counter, document.view()) : 0;
-            if (result instanceof RequestFailure || value < least || value > attempts) {
-                found.add(counter + " is " + value + " instead of " + least + " to " + attempts + ": " + result);
+            if (result instanceof RequestFailure || value < min || value > attempts) {
+                found.add(counter + " is " + value + " instead of " + min + " to " + attempts + ": " + result);
             }
         });
         return found;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class RecoveryOperator {
     private static final int MIN_MEMBERS = 3;
     private static final int MAX_MEMBERS = 6;
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final Pattern RESIZE = Pattern.compile("plan region set (\\S+) --n (\\d)");
 
     private final Cluster cluster;
@@ -104,12 +104,12 @@ final class RecoveryOperator {
     void recoverStep(boolean strongMajorityLost) throws IOException {
         List<Member> unplanned = unplanned();
         List<String> advised = SimHealth.advisedAsLost(anyMember().node(), strongMajorityLost);
-        boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > PATIENCE.toNanos();
+        boolean overdue = cluster.simulation().loop().nowNanos() - plannedNanos > TIMEOUT.toNanos();
         Region destroyed = destroyedRegion();
         if (destroyed != null && (planFailed || !rebuildsRegions || unplanned.isEmpty())) {
             drop(destroyed.name());
         } else if (!advised.isEmpty() && (unplanned.isEmpty() ? overdue : planFailed || !plansFirst)) {
-            PlanResult result = ask(anyMember(), (plans, then) -> plans.recover(advised, then));
+            PlanResult result = execute(anyMember(), (plans, then) -> plans.recover(advised, then));
             // Without the voters of a destroyed region, the advice for that region comes first.
             planFailed = destroyed != null && !(result instanceof PlanResult.Decided);
             note("recover " + advised, result);
@@ -126,7 +126,7 @@ final class RecoveryOperator {
             plannedNanos = cluster.simulation().loop().nowNanos();
         } else if (strongMajorityLost
                 && SimHealth.advisesAcceptingALoss(anyMember().node())) {
-            note("recover", ask(anyMember(), (plans, then) -> plans.recover(List.of(), then)));
+            note("recover", execute(anyMember(), (plans, then) -> plans.recover(List.of(), then)));
         } else {
             Matcher advice = RESIZE.matcher(
                     String.join("\n", SimHealth.reasons(anyMember().node())));
@@ -159,7 +159,7 @@ final class RecoveryOperator {
         RunningNode node = anyMember();
         String advice = String.join("\n", SimHealth.reasons(node.node()));
         if (advice.contains("--lost-region " + region)) {
-            note("recover without " + region, ask(node, (plans, then) -> plans.recoverWithoutRegion(region, then)));
+            note("recover without " + region, execute(node, (plans, then) -> plans.recoverWithoutRegion(region, then)));
         } else if (advice.contains("region remove " + region + " --lost")) {
             commit(List.of(new PlanEdit.RemoveRegion(region, true)));
         }
@@ -171,7 +171,7 @@ final class RecoveryOperator {
         List<NodeId> running = members().stream().map(RunningNode::id).toList();
         return ring.members().all().stream()
                 .filter(member -> !running.contains(member.id()))
-                .filter(member -> Operators.keepsItsPlace(ring, member))
+                .filter(member -> Operators.keepsPartitions(ring, member))
                 .toList();
     }
 
@@ -187,7 +187,7 @@ final class RecoveryOperator {
         cluster.upgrade(machine);
         cluster.seeds(machine, seeds);
         cluster.start(machine);
-        cluster.runUntil(PATIENCE, () -> cluster.node(machine).ring() != null);
+        cluster.runUntil(TIMEOUT, () -> cluster.node(machine).ring() != null);
         cluster.run(Duration.ofSeconds(2));
         return cluster.node(machine).id();
     }
@@ -198,16 +198,16 @@ final class RecoveryOperator {
         node.loops().get(0).execute(() -> node.node().moves().plans().clear());
         PlanResult result = null;
         for (PlanEdit edit : edits) {
-            result = ask(node, (plans, then) -> plans.stage(edit, then));
+            result = execute(node, (plans, then) -> plans.stage(edit, then));
         }
         if (result instanceof PlanResult.Staged staged) {
-            result = ask(node, (plans, then) -> plans.commit(staged.plan().etag(), true, then));
+            result = execute(node, (plans, then) -> plans.commit(staged.plan().etag(), true, then));
         }
         note(edits.stream().map(PlanEdit::text).toList().toString(), result);
         return result instanceof PlanResult.Decided;
     }
 
-    private @Nullable PlanResult ask(RunningNode node, BiConsumer<PlanService, Consumer<PlanResult>> command) {
+    private @Nullable PlanResult execute(RunningNode node, BiConsumer<PlanService, Consumer<PlanResult>> command) {
         List<PlanResult> results = new ArrayList<>();
         node.loops().get(0).execute(() -> command.accept(node.node().moves().plans(), results::add));
         return cluster.runUntil(Duration.ofMinutes(1), () -> !results.isEmpty()) ? results.get(0) : null;

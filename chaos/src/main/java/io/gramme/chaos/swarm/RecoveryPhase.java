@@ -40,12 +40,12 @@ import java.util.stream.Stream;
 final class RecoveryPhase {
     private static final int WRITES_PER_ROUND = 16;
     private static final Duration DETECTION = Duration.ofSeconds(30);
-    private static final Duration OPERATOR_TURN = Duration.ofSeconds(5);
+    private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(5);
     private static final Duration RECOVERY = Duration.ofMinutes(8);
     private static final Duration REPAIR = Duration.ofMinutes(2);
     private static final int REPORTED = 6;
     private static final String BUCKET = "recovery";
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration POLL = Duration.ofMillis(250);
 
     private final Cluster cluster;
     private final Faults faults;
@@ -168,9 +168,9 @@ final class RecoveryPhase {
         List<RunningNode> lost = draw(count, survivors);
         survivors.removeAll(lost);
         survivors.add(spared);
-        int fate = random.nextInt(5);
+        int variant = random.nextInt(5);
         Map<RunningNode, SimFiles> restored =
-                snapshots(fate == 0 ? survivors : fate == 1 ? List.of(spared) : List.of());
+                snapshots(variant == 0 ? survivors : variant == 1 ? List.of(spared) : List.of());
         String loss = "lost " + names(lost) + " at epoch " + operator.ring().epoch();
         strong.onDisksLost(
                 operator.ring().atHome(),
@@ -178,7 +178,7 @@ final class RecoveryPhase {
                         .map(RunningNode::id)
                         .toList());
         lost.forEach(node -> machineOf(node).kill(Crash.syncedOnly()));
-        List<RunningNode> restarted = fate == 2 ? survivors : List.copyOf(restored.keySet());
+        List<RunningNode> restarted = variant == 2 ? survivors : List.copyOf(restored.keySet());
         restarted.forEach(node -> machineOf(node).endProcess());
         restored.forEach((node, disk) -> machineOf(node).insert(disk));
         for (RunningNode node : restarted) {
@@ -227,13 +227,13 @@ final class RecoveryPhase {
                         && ring.epoch().equals(node.ring().epoch()))) {
             return disks;
         }
-        List<List<String>> begun =
+        List<List<String>> started =
                 nodes.stream().map(node -> SimSnapshots.begin(node.node())).toList();
         try {
             for (int i = 0; i < nodes.size(); i++) {
                 SimFiles disk = machineOf(nodes.get(i)).disk();
                 disks.put(
-                        nodes.get(i), SimSnapshots.restore(cluster.simulation().loop(), begun.get(i), disk));
+                        nodes.get(i), SimSnapshots.restore(cluster.simulation().loop(), started.get(i), disk));
             }
         } catch (IOException incomplete) {
             operator.note("snapshot", incomplete.getMessage());
@@ -257,23 +257,23 @@ final class RecoveryPhase {
         while (!operator.unfinished().isEmpty() && cluster.simulation().loop().nowNanos() < end) {
             operator.recoverStep(strong.hasLostAMajority());
             useDocumentsAndFeed();
-            watchOneTurn();
+            watchOneInterval();
         }
     }
 
     /** Checks one member, and each member as soon as its ring changes, because new owners begin to serve then. */
-    private void watchOneTurn() {
+    private void watchOneInterval() {
         Map<RunningNode, Epoch> seen = new HashMap<>();
-        refills.look(anyMember());
-        for (long left = OPERATOR_TURN.dividedBy(LOOK); left > 0; left--) {
+        refills.check(anyMember());
+        for (long left = OPERATOR_INTERVAL.dividedBy(POLL); left > 0; left--) {
             for (RunningNode node : operator.members()) {
                 Epoch epoch = Objects.requireNonNull(node.ring()).epoch();
                 Epoch before = seen.put(node, epoch);
                 if (before != null && !before.equals(epoch)) {
-                    refills.look(node);
+                    refills.check(node);
                 }
             }
-            cluster.run(LOOK);
+            cluster.run(POLL);
         }
     }
 
@@ -282,7 +282,7 @@ final class RecoveryPhase {
         if (!operator.unfinished().isEmpty()) {
             // An unreadable index blocks moves until the next start rebuilds it, as the node advises.
             faults.restartDamaged();
-            cluster.run(OPERATOR_TURN);
+            cluster.run(OPERATOR_INTERVAL);
             strong.noticeLostVotes(operator.ring().atHome());
             recoverWithin(RECOVERY.dividedBy(2));
         }
@@ -314,7 +314,7 @@ final class RecoveryPhase {
         long end = cluster.simulation().loop().nowNanos() + timeout.toNanos();
         List<String> found = findings.get();
         while (!found.isEmpty() && cluster.simulation().loop().nowNanos() < end) {
-            cluster.run(OPERATOR_TURN);
+            cluster.run(OPERATOR_INTERVAL);
             found = findings.get();
         }
         List<String> problems = new ArrayList<>();

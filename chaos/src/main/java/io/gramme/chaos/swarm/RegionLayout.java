@@ -41,7 +41,7 @@ record RegionLayout(
     };
 
     private static final List<String> NAMES = List.of("ap", "eu", "sa", "us", "za");
-    private static final int MOST_REGIONS = 5;
+    private static final int MAX_REGIONS = 5;
     private static final int QUORUM_NODES = 3;
 
     /** The faults of a run. The fewer there are, the more guarantees can be checked. */
@@ -69,8 +69,8 @@ record RegionLayout(
         if (weather == Weather.FAULTLESS) {
             return new RegionLayout(founded, List.of(), null, false, weather);
         }
-        boolean adds = sizes.length < MOST_REGIONS && random.nextInt(8) < (sizes.length == 1 ? 6 : 1);
-        List<String> added = Collections.nCopies(adds ? 1 + random.nextInt(3) : 0, NAMES.get(MOST_REGIONS - 1));
+        boolean adds = sizes.length < MAX_REGIONS && random.nextInt(8) < (sizes.length == 1 ? 6 : 1);
+        List<String> added = Collections.nCopies(adds ? 1 + random.nextInt(3) : 0, NAMES.get(MAX_REGIONS - 1));
         Action ending = switch (adds || sizes.length > 1 ? random.nextInt(8) : -1) {
             case 0 -> Action.REGION_REMOVAL;
             case 1 -> Action.REGION_LOSS;

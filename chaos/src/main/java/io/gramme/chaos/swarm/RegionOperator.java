@@ -36,7 +36,7 @@ final class RegionOperator {
     /** The number of turns after healing in which a plan is decided if the voters have a majority. */
     private static final int PLAN_TURNS = 12;
 
-    private static final int MOST_REPLICAS = 5;
+    private static final int MAX_REPLICAS = 5;
     private static final int SAFE_REPLICAS = 3;
 
     private final Cluster cluster;
@@ -78,9 +78,9 @@ final class RegionOperator {
     }
 
     /** Describes the changes that are not complete. */
-    List<String> unrest() {
+    List<String> pendingChanges() {
         return tasks.stream()
-                .map(task -> "still to do: " + task.step + ", last response " + task.lastAnswer())
+                .map(task -> "still to do: " + task.step + ", last response " + task.lastResult())
                 .toList();
     }
 
@@ -166,15 +166,15 @@ final class RegionOperator {
         abstract boolean turn(Ring ring, @Nullable Region region);
 
         void commit(PlanEdit edit) {
-            RunningNode desk = parties.operators.desk(random);
-            if (desk != null) {
-                parties.operators.commit(desk, List.of(edit));
+            RunningNode adminNode = parties.operators.adminNode(random);
+            if (adminNode != null) {
+                parties.operators.commit(adminNode, List.of(edit));
             }
         }
 
         @Nullable
-        PlanResult lastAnswer() {
-            return parties.operators.lastAnswer();
+        PlanResult lastResult() {
+            return parties.operators.lastResult();
         }
 
         final void abandonChangesOfN() {
@@ -210,16 +210,16 @@ final class RegionOperator {
             if (replicas == 0) {
                 boolean losesDisk = plan.victim() >= 0 && machinesIn(name).contains(plan.victim());
                 boolean losesMember = machinesIn(name).contains(plan.crippled());
-                int most = Math.max(
+                int max = Math.max(
                         SAFE_REPLICAS,
-                        Math.min(MOST_REPLICAS, ring.members().in(region.id()).size() + 1));
+                        Math.min(MAX_REPLICAS, ring.members().in(region.id()).size() + 1));
                 // Only a change that moves partitions can be cancelled half way.
                 if (plan.steps().stream().anyMatch(later -> later.action() == Action.REPLICAS_CANCELLATION)) {
-                    most = Math.max(
+                    max = Math.max(
                             SAFE_REPLICAS,
-                            Math.min(most, ring.members().activeIn(region.id()).size()));
+                            Math.min(max, ring.members().activeIn(region.id()).size()));
                 }
-                int[] choices = IntStream.rangeClosed(losesDisk || losesMember ? SAFE_REPLICAS : 1, most)
+                int[] choices = IntStream.rangeClosed(losesDisk || losesMember ? SAFE_REPLICAS : 1, max)
                         .filter(n -> n != region.replicas())
                         .toArray();
                 replicas = choices.length == 0 ? region.replicas() : choices[random.nextInt(choices.length)];
@@ -244,9 +244,9 @@ final class RegionOperator {
             if (region == null) {
                 return true;
             } else if (region.ownership().pending() > 0) {
-                RunningNode desk = parties.operators.desk(random);
-                if (desk != null) {
-                    parties.operators.cancel(desk);
+                RunningNode adminNode = parties.operators.adminNode(random);
+                if (adminNode != null) {
+                    parties.operators.cancel(adminNode);
                 }
                 return false;
             }
@@ -343,7 +343,7 @@ final class RegionOperator {
     private final class Loss extends Task {
         private boolean destroyed;
         private boolean recovers;
-        private @Nullable RunningNode recoveringDesk;
+        private @Nullable RunningNode recoveringNode;
         private int returnTurns;
         private int healedTurns;
 
@@ -405,18 +405,18 @@ final class RegionOperator {
             // A lost or restored disk elsewhere may have cost one more vote.
             boolean planFails = healed && plan.victim() >= 0 && ++healedTurns > PLAN_TURNS;
             recovers = 2 * (planFails ? lost + 1 : lost) >= voters.size();
-            RunningNode desk = recoveringDesk != null && cluster.running().contains(recoveringDesk)
-                    ? recoveringDesk
-                    : parties.operators.desk(random);
-            if (desk == null || desk.region().equals(name) || (recovers && !healed)) {
+            RunningNode adminNode = recoveringNode != null && cluster.running().contains(recoveringNode)
+                    ? recoveringNode
+                    : parties.operators.adminNode(random);
+            if (adminNode == null || adminNode.region().equals(name) || (recovers && !healed)) {
                 return;
             }
-            parties.oracles.onLossReported(desk, region);
+            parties.oracles.onLossReported(adminNode, region);
             if (recovers) {
-                recoveringDesk = desk;
-                parties.operators.recoverWithout(desk, name);
+                recoveringNode = adminNode;
+                parties.operators.recoverWithout(adminNode, name);
             } else {
-                parties.operators.commit(desk, List.of(new PlanEdit.RemoveRegion(name, true)));
+                parties.operators.commit(adminNode, List.of(new PlanEdit.RemoveRegion(name, true)));
             }
         }
     }

@@ -49,7 +49,7 @@ final class ResponseChecks {
     private void observeSoleOwners(Key key) {
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();
-            KeyRecord record = ring != null && ring.lookup(key).size() == 1 ? Replicas.held(node, key) : null;
+            KeyRecord record = ring != null && ring.lookup(key).size() == 1 ? Replicas.liveRecord(node, key) : null;
             if (record != null) {
                 oracle.see(key, record, node.machine());
             }
@@ -61,18 +61,18 @@ final class ResponseChecks {
         observeSoleOwners(write.key());
         LogicalWrite.Try one = oracle.send(write, now(), request.budgetMillis(), region);
         AckCheck.Before before = acks.before();
-        long began = now();
+        long startNanos = now();
         settings.onSent(write);
         return result -> {
-            oracle.answered(
+            oracle.onResponse(
                     write, one, result, achieved -> reads.reaches().of(region, Reaches.Named.of(request), achieved));
             settings.onResult(write, result);
             conditions.check(write, request, result, region);
             if (result instanceof WriteResult.Written written) {
                 counts.acked++;
-                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), began);
+                settings.checkQuorum(region, Reaches.Named.of(request), written.achieved(), startNanos);
                 if (written.view() != null) {
-                    reads.told(write.key(), written.context());
+                    reads.onContextReturned(write.key(), written.context());
                 }
                 acks.check(
                         write,
@@ -88,7 +88,7 @@ final class ResponseChecks {
 
     /** Returns the observer of a read that is about to be sent. It also receives the node's wall clock. */
     ObjLongConsumer<ReadResult> onRead(ReadRequest request, String region, Object where) {
-        long began = now();
+        long startNanos = now();
         CausalContext after = request.readAfter();
         int r = Objects.requireNonNullElse(request.r(), 0);
         return (result, wallMillis) -> {
@@ -102,9 +102,11 @@ final class ResponseChecks {
             }
             counts.read++;
             Reach reach = reads.reaches().of(region, request, result);
-            settings.checkQuorum(region, Reaches.Named.of(request), achieved, began);
+            settings.checkQuorum(region, Reaches.Named.of(request), achieved, startNanos);
             reads.check(
-                    new ReadCheck.Asked(request.key(), began, after, r, wallMillis, wallMillis, reach), result, where);
+                    new ReadCheck.Asked(request.key(), startNanos, after, r, wallMillis, wallMillis, reach),
+                    result,
+                    where);
         };
     }
 

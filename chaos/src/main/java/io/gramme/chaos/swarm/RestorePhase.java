@@ -111,9 +111,8 @@ final class RestorePhase {
         List<Key> awaited = keys.deleted().stream()
                 .filter(key -> awaitsDocuments || !RestoredKeys.isDocument(key))
                 .toList();
-        Duration patience = PURGES.plusMillis(awaitsDocuments ? PatchReceipts.KEEP_MILLIS : 0);
-        if (run.loop.runUntil(patience, POLL, () -> awaited.stream().allMatch(key -> isGone(key, forgets)))
-                && forgets) {
+        Duration timeout = PURGES.plusMillis(awaitsDocuments ? PatchReceipts.KEEP_MILLIS : 0);
+        if (run.loop.runUntil(timeout, POLL, () -> awaited.stream().allMatch(key -> isGone(key, forgets))) && forgets) {
             events.add("purges forgotten");
             run.watch.count(CoverageEvent.SNAPSHOT_OUTLIVED_LEDGER);
         }
@@ -136,7 +135,8 @@ final class RestorePhase {
         return members().stream()
                 .map(cluster::node)
                 .filter(node -> Replicas.owns(node, key))
-                .allMatch(node -> Replicas.held(node, key) == null && !(fromLedgers && Replicas.isInLedger(node, key)));
+                .allMatch(node ->
+                        Replicas.liveRecord(node, key) == null && !(fromLedgers && Replicas.isInLedger(node, key)));
     }
 
     private void restore() {
@@ -181,12 +181,12 @@ final class RestorePhase {
         List<Integer> candidates = new ArrayList<>(members());
         candidates.removeIf(
                 machine -> !snapshots.containsKey(cluster.node(machine).id()));
-        int wanted = any(List.of(1, 2, 2, candidates.size()));
+        int count = any(List.of(1, 2, 2, candidates.size()));
         if (ring.regions().isSeveral() && random.nextInt(3) == 0) {
             candidates.retainAll(cluster.shape()
                     .geography()
                     .machinesIn(cluster.node(any(members())).region()));
-            wanted = candidates.size();
+            count = candidates.size();
         }
         List<Integer> chosen = new ArrayList<>();
         // A node can find its flipped bits at any time, and then cannot distinguish a purged key from a lost one.
@@ -195,7 +195,7 @@ final class RestorePhase {
                 .filter(run.faults.disks()::isDamaged)
                 .map(this::indexOf)
                 .forEach(notIntact::set);
-        while (chosen.size() < wanted && !candidates.isEmpty()) {
+        while (chosen.size() < count && !candidates.isEmpty()) {
             int machine = candidates.remove(random.nextInt(candidates.size()));
             int index = indexOf(machine);
             if (IntStream.range(0, cluster.shape().partitions())

@@ -153,7 +153,7 @@ final class RestoredKeys {
         return result instanceof ReadResult.Found found
                 && found.achieved().owners() == 0
                 && cluster.running().stream()
-                        .map(node -> Replicas.held(node, key))
+                        .map(node -> Replicas.liveRecord(node, key))
                         .anyMatch(record -> record != null
                                 && record.context().covers(found.view().context())
                                 && !textOf(record).contains(OLD));
@@ -209,7 +209,7 @@ final class RestoredKeys {
     private void awaitCalls() {
         cluster.runUntil(
                 Duration.ofMillis(2L * Cluster.BUDGET_MILLIS),
-                () -> calls.stream().allMatch(Call::isOver));
+                () -> calls.stream().allMatch(Call::isDone));
         calls.clear();
     }
 }

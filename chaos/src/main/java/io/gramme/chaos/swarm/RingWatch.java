@@ -21,7 +21,7 @@ final class RingWatch {
     }
 
     /** Checks whether any node has a newer ring than at the last call. */
-    void look() {
+    void poll() {
         Ring before = last;
         for (RunningNode node : cluster.running()) {
             Ring ring = node.ring();

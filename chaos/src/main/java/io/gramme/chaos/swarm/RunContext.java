@@ -50,7 +50,7 @@ final class RunContext {
         this.simulation = new Simulation(plan.seed(), outputs.trace());
         this.loop = simulation.loop();
         this.oracle = new Oracle(
-                Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.hasOneTime()), loop::nowNanos);
+                Set.of(Cluster.LWW_BUCKET), new Oracle.Promises(plan.purges(), plan.clocksAgree()), loop::nowNanos);
         this.cluster = Cluster.founded(simulation, plan.shape(), founded, metrics);
         for (int i = 0; i < plan.spares(); i++) {
             cluster.addMachine(metrics);
@@ -75,7 +75,7 @@ final class RunContext {
                 cluster, plan, reaches, new DocumentClients.Observers(oracle::problem, watch, workload.open()::put));
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients());
         this.sdk = new SdkClients(
-                cluster, new SdkClients.Conditions(plan.hasStrongKeys(), plan.hasOneTime()), oracle::problem, watch);
+                cluster, new SdkClients.Conditions(plan.hasStrongKeys(), plan.clocksAgree()), oracle::problem, watch);
         this.regionOracles = new RegionOracles(
                 cluster,
                 reaches,

@@ -72,8 +72,8 @@ final class SafetyPhase {
                 run.sdk.turn(random);
             }
             if (++done % CHECK_EVERY == 0) {
-                run.rings.look();
-                run.collections.look();
+                run.rings.poll();
+                run.collections.poll();
                 checkReleases();
                 run.calls.check();
             }

@@ -145,7 +145,7 @@ final class SettingChanges {
 
     /** Timestamps decide between changes, and two clocks may drift apart by 0.2 %. */
     private boolean mayOverride(Change source, Change accepted) {
-        return !plan.hasOneTime() || source.nanos + CLOCK_ERROR_NANOS + accepted.nanos / 500 >= accepted.nanos;
+        return !plan.clocksAgree() || source.nanos + CLOCK_ERROR_NANOS + accepted.nanos / 500 >= accepted.nanos;
     }
 
     private boolean mustSurvive(Change change) {

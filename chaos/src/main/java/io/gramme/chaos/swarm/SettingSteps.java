@@ -27,7 +27,7 @@ final class SettingSteps {
      * Changes settings at the start, at random times, and at several nodes during cuts. It does so in three of five
      * seeds, and whenever a change of N is cancelled.
      */
-    static SwarmPlan sometimesBeside(SwarmPlan plan) {
+    static SwarmPlan maybeAddTo(SwarmPlan plan) {
         Randomness random = new SeededRandomness(plan.seed()).fork("setting steps");
         boolean cancels = plan.steps().stream().anyMatch(step -> step.action() == Action.REPLICAS_CANCELLATION);
         return (random.nextInt(5) < 3 || cancels) && !plan.steps().isEmpty()

@@ -26,7 +26,7 @@ final class StrongSteps {
     }
 
     /** In one of three seeds, adds a call on a strong key to every other plain operation. */
-    static SwarmPlan sometimesBeside(SwarmPlan plan) {
+    static SwarmPlan maybeAddTo(SwarmPlan plan) {
         StrongSteps added = new StrongSteps(plan);
         return added.random.nextInt(3) == 0 ? added.generate(50, 100) : plan;
     }

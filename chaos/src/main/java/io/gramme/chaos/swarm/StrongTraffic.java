@@ -72,7 +72,7 @@ final class StrongTraffic {
         if (enabled) {
             audit.awaitCalls();
             // After a clock step, a timestamp may be an hour ahead.
-            if (plan.purges() && plan.hasOneTime()) {
+            if (plan.purges() && plan.clocksAgree()) {
                 audit.awaitPurges();
             }
             audit.checkServed();
@@ -140,11 +140,11 @@ final class StrongTraffic {
         cluster.simulation().loop().schedule(ADVICE_NANOS, "operator", this::followAdvice);
         List<RunningNode> members =
                 cluster.running().stream().filter(RunningNode::serves).toList();
-        Node desk = members.isEmpty()
+        Node adminNode = members.isEmpty()
                 ? null
                 : members.get(random.nextInt(members.size())).node();
-        if (desk != null && SimHealth.advisesAcceptingALoss(desk)) {
-            desk.control().execute(() -> desk.moves().plans().recover(List.of(), result -> {}));
+        if (adminNode != null && SimHealth.advisesAcceptingALoss(adminNode)) {
+            adminNode.control().execute(() -> adminNode.moves().plans().recover(List.of(), result -> {}));
         }
     }
 

@@ -66,13 +66,13 @@ public record SwarmPlan(
         RegionLayout layout = bias.drawRegions(random.fork("regions")) ? RegionLayout.draw(seed) : null;
         int scaled = layout == null ? operations : (2 * operations + 4) / 5;
         SwarmPlan plan = new PlanGenerator(seed, scaled, workload, layout).plan();
-        plan = workload == Bias.STRONG ? StrongSteps.mostly(plan) : StrongSteps.sometimesBeside(plan);
+        plan = workload == Bias.STRONG ? StrongSteps.mostly(plan) : StrongSteps.maybeAddTo(plan);
         plan = layout == null ? plan : RegionSteps.add(plan, layout);
-        plan = workload == Bias.DOCUMENTS ? DocumentSteps.mostly(plan) : DocumentSteps.sometimesBeside(plan);
+        plan = workload == Bias.DOCUMENTS ? DocumentSteps.mostly(plan) : DocumentSteps.maybeAddTo(plan);
         if (plan.allowsConsumers()) {
-            plan = workload == Bias.FEED ? FeedSteps.always(plan) : FeedSteps.sometimesBeside(plan);
+            plan = workload == Bias.FEED ? FeedSteps.always(plan) : FeedSteps.maybeAddTo(plan);
         }
-        plan = SettingSteps.sometimesBeside(plan);
+        plan = SettingSteps.maybeAddTo(plan);
         return bias.drawStreams(random.fork("streams")) ? plan.overStreams() : plan;
     }
 
@@ -101,9 +101,9 @@ public record SwarmPlan(
 
     /** Returns a copy with only the clients' steps, on the newest release. */
     SwarmPlan withoutFaults() {
-        List<Step> calm = steps.stream().filter(step -> !disturbs(step)).toList();
-        ClusterShape upgraded = shape.speaking(FeatureLevel.NEWEST);
-        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, data, calm, streams, false);
+        List<Step> faultless = steps.stream().filter(step -> !disturbs(step)).toList();
+        ClusterShape upgraded = shape.withLevel(FeatureLevel.NEWEST);
+        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, data, faultless, streams, false);
     }
 
     /** Whether the run has no faults, ring changes or upgrades. */
@@ -177,7 +177,7 @@ public record SwarmPlan(
     }
 
     /** Whether the plan has no clock steps. */
-    boolean hasOneTime() {
+    boolean clocksAgree() {
         return steps.stream().noneMatch(step -> step.action() == Action.CLOCK_STEP);
     }
 

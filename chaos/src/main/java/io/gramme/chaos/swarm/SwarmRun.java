@@ -38,7 +38,7 @@ final class SwarmRun {
         LivenessCheck liveness = new LivenessCheck(run);
 
         safety.begin();
-        when(plan.data() == SwarmPlan.Data.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
+        runIf(plan.data() == SwarmPlan.Data.CROWDED, () -> run.workload.writeCrowd(run.simulation.fork("crowd")));
         safety.runSteps();
         if (!plan.isUndisturbed() || run.dead() >= 0 || plan.losesNodes()) {
             // Healing restarts machines, and the later phases add faults.
@@ -46,24 +46,24 @@ final class SwarmRun {
             run.workload.reads().reaches().onLocalFault();
         }
         boolean oneStaysDead = run.dead() >= 0;
-        when(oneStaysDead && plan.purges(), late::leaveHints);
+        runIf(oneStaysDead && plan.purges(), late::leaveHints);
         then(healing::heal);
-        when(oneStaysDead && plan.purges(), late::deleteAndPurge);
-        when(plan.rots(), late::rot);
+        runIf(oneStaysDead && plan.purges(), late::deleteAndPurge);
+        runIf(plan.rots(), late::rot);
         then(convergence::converge);
-        when(oneStaysDead, healing::revive);
-        when(oneStaysDead, convergence::converge);
+        runIf(oneStaysDead, healing::revive);
+        runIf(oneStaysDead, convergence::converge);
         then(this::checkStrongKeys);
         then(run.sdk::audit);
-        then(convergence::restDocuments);
+        then(convergence::idleDocuments);
         run.feeds.stop();
         then(run.settings::check);
         then(liveness::checkSessions);
         then(liveness::checkBuckets);
-        when(plan.restoresSeveral(), () -> new RestorePhase(run).run());
-        when(!plan.hasOneTime() && !plan.losesNodes(), late::expire);
+        runIf(plan.restoresSeveral(), () -> new RestorePhase(run).run());
+        runIf(!plan.clocksAgree() && !plan.losesNodes(), late::expire);
         checkDisks();
-        when(plan.losesNodes(), this::recover);
+        runIf(plan.losesNodes(), this::recover);
         then(run.collections::auditAll);
         run.strong.checkHistory();
         checkStops();
@@ -72,10 +72,10 @@ final class SwarmRun {
 
     /** Runs a stage unless an earlier one has found a violation. */
     private void then(Runnable stage) {
-        when(true, stage);
+        runIf(true, stage);
     }
 
-    private void when(boolean applies, Runnable stage) {
+    private void runIf(boolean applies, Runnable stage) {
         if (applies && oracle.isContent()) {
             stage.run();
         }

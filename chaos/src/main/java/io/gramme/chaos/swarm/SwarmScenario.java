@@ -19,7 +19,7 @@ public final class SwarmScenario implements HistoryScenario {
     /** The default scenario's name on the command line. */
     public static final String NAME = Bias.NONE.scenario();
 
-    private static final int MOST_SHRINKING_RUNS = 400;
+    private static final int MAX_SHRINKING_RUNS = 400;
     private static final List<CoverageEvent> RING_FIGURES = List.of(
             CoverageEvent.PLAN_DECIDED,
             CoverageEvent.PLAN_LOST,
@@ -62,7 +62,7 @@ public final class SwarmScenario implements HistoryScenario {
 
     @Override
     public List<String> shrink(long seed, int operations) {
-        Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).isGreen(), MOST_SHRINKING_RUNS);
+        Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).isGreen(), MAX_SHRINKING_RUNS);
         SwarmPlan smallest = shrinker.shrink(SwarmPlan.draw(seed, operations, bias));
         List<String> lines = new ArrayList<>();
         lines.add(smallest.shape() + ", " + smallest.steps().size() + " steps are left:");
@@ -89,7 +89,7 @@ public final class SwarmScenario implements HistoryScenario {
         try {
             problems.addAll(run.run());
         } catch (RuntimeException | AssertionError | StackOverflowError broken) {
-            problems.add(run.phase() + ": " + broken + " at " + place(broken));
+            problems.add(run.phase() + ": " + broken + " at " + location(broken));
         }
         if (!problems.isEmpty()) {
             problems.add("the plan was " + plan.summary());
@@ -122,7 +122,7 @@ public final class SwarmScenario implements HistoryScenario {
                 run.simulation().loop().nowNanos() / 1_000_000);
     }
 
-    private static String place(Throwable broken) {
+    private static String location(Throwable broken) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < Math.min(6, broken.getStackTrace().length); i++) {
             text.append(i == 0 ? "" : " < ").append(broken.getStackTrace()[i]);

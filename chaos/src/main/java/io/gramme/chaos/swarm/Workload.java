@@ -119,7 +119,7 @@ final class Workload {
     }
 
     /** One client operation with its client, transport and key. */
-    private record Turn(Step step, ClientMemory client, ClientTransport way, Key key, Randomness random) {
+    private record Turn(Step step, ClientMemory client, ClientTransport transport, Key key, Randomness random) {
         int machine() {
             return step.machine();
         }
@@ -127,9 +127,9 @@ final class Workload {
 
     void apply(Step step) {
         Randomness random = step.randomness();
-        int who = random.nextInt(CLIENTS);
-        ClientMemory client = clients.get(who);
-        Turn turn = new Turn(step, client, who % 2 == 0 ? direct : streams, keys.key(random), random);
+        int clientIndex = random.nextInt(CLIENTS);
+        ClientMemory client = clients.get(clientIndex);
+        Turn turn = new Turn(step, client, clientIndex % 2 == 0 ? direct : streams, keys.key(random), random);
         if (!cluster.machine(turn.machine()).isRunning()) {
             counts.skipped++;
             return;
@@ -143,7 +143,7 @@ final class Workload {
             case WRITE_ON_WRITE -> write(turn, client.ofWrite(turn.key), value(turn));
             case WRITE_ON_OLD -> write(turn, client.old(turn.key, random.nextInt(8)), value(turn));
             case READ_MODIFY_WRITE -> readModifyWrite(turn);
-            case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wall(turn)));
+            case DELETE -> write(turn, contextOfDelete(turn), Content.deletion(wallMillis(turn)));
             case WRITE_EXPIRING -> write(turn, client.ofRead(turn.key), expiringValue(turn));
             case WRITE_TWICE -> writeTwice(turn);
             case WRITE_IF_MATCH -> writeIfMatch(turn);
@@ -184,7 +184,7 @@ final class Workload {
         boolean expires = turn.random.nextInt(2) == 0;
         for (Key item : keys.queueItems()) {
             Content value = value(turn);
-            put(turn.machine(), item, expires ? value.expiringAt(wall(turn) + 100) : value);
+            put(turn.machine(), item, expires ? value.expiringAt(wallMillis(turn) + 100) : value);
         }
         SimLoop loop = cluster.simulation().loop();
         WalkQuery all = new WalkQuery.OfCollection(keys.queue(), false);
@@ -242,7 +242,7 @@ final class Workload {
     void replace(Step step, Key key) {
         Turn turn = new Turn(step, clients.get(0), direct, key, step.randomness());
         if (step.action() == Action.DELETE) {
-            afterRead(turn, context -> write(turn, context, Content.deletion(wall(turn))));
+            afterRead(turn, context -> write(turn, context, Content.deletion(wallMillis(turn))));
         } else {
             readModifyWrite(turn);
         }
@@ -256,14 +256,14 @@ final class Workload {
         Content value = value(turn, 256);
         long millis = 1L + turn.random.nextInt(20_000);
         long ttlMillis = millis % 4 == 0 ? 100 * millis : millis;
-        return value.expiringAt(wall(turn) + ttlMillis);
+        return value.expiringAt(wallMillis(turn) + ttlMillis);
     }
 
     private static @Nullable CausalContext contextOfDelete(Turn turn) {
         return turn.random.nextInt(4) == 0 ? turn.client.ofWrite(turn.key) : turn.client.ofRead(turn.key);
     }
 
-    private long wall(Turn turn) {
+    private long wallMillis(Turn turn) {
         return cluster.node(turn.machine()).wallMillis();
     }
 
@@ -272,15 +272,15 @@ final class Workload {
         return value(turn, 0);
     }
 
-    private Content value(Turn turn, int leastBytes) {
+    private Content value(Turn turn, int minBytes) {
         String text = "w" + oracle.nextNumber() + "-";
-        int most = turn.random.nextInt(LARGE_EVERY) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
-        String padded = text + "x".repeat(leastBytes + turn.random.nextInt(most));
-        return Content.value(ValueBytes.of(padded), "text/plain", wall(turn));
+        int max = turn.random.nextInt(LARGE_EVERY) == 0 ? 2 * WireLimits.MAX_FRAME_BYTES : plan.valueBytes();
+        String padded = text + "x".repeat(minBytes + turn.random.nextInt(max));
+        return Content.value(ValueBytes.of(padded), "text/plain", wallMillis(turn));
     }
 
-    private void read(Turn turn, @Nullable CausalContext told, boolean consistent, Consumer<ReadResult> then) {
-        CausalContext after = turn.way.carried(turn.key, told);
+    private void read(Turn turn, @Nullable CausalContext session, boolean consistent, Consumer<ReadResult> then) {
+        CausalContext after = turn.transport.carried(turn.key, session);
         int r = quorum(turn.random);
         int pr = turn.random.nextInt(5) == 0 ? Math.min(2, Math.max(r, 1)) : 0;
         ReadRequest request = new ReadRequest(
@@ -292,7 +292,7 @@ final class Workload {
                         after,
                         "read")
                 .withRegions(RegionQuorums.draw(cluster, turn.random));
-        send(turn.way, turn.machine(), request, turn.step, result -> {
+        send(turn.transport, turn.machine(), request, turn.step, result -> {
             CausalContext context = contextOf(result);
             if (context != null) {
                 turn.client.onRead(turn.key, context);
@@ -316,9 +316,9 @@ final class Workload {
     }
 
     private Call<ReadResult> send(
-            ClientTransport way, int machine, ReadRequest request, Object where, Consumer<ReadResult> then) {
+            ClientTransport transport, int machine, ReadRequest request, Object where, Consumer<ReadResult> then) {
         ObjLongConsumer<ReadResult> observer = responses.onRead(request, region(machine), where);
-        Call<ReadResult> call = way.read(machine, request, (result, wallMillis) -> {
+        Call<ReadResult> call = transport.read(machine, request, (result, wallMillis) -> {
             observer.accept(result, wallMillis);
             then.accept(result);
         });
@@ -339,8 +339,8 @@ final class Workload {
 
     private void afterRead(Turn turn, Consumer<@Nullable CausalContext> then) {
         read(turn, null, false, result -> {
-            boolean answered = result instanceof ReadResult.Found || result instanceof ReadResult.NotFound;
-            if (answered && cluster.machine(turn.machine()).isRunning()) {
+            boolean succeeded = result instanceof ReadResult.Found || result instanceof ReadResult.NotFound;
+            if (succeeded && cluster.machine(turn.machine()).isRunning()) {
                 then.accept(contextOf(result));
             }
         });
@@ -350,7 +350,7 @@ final class Workload {
         boolean named = content.tombstone() || turn.random.nextInt(2) == 0;
         RequestId id = named ? id(turn) : null;
         WriteRequest.Options options = options(turn, content.tombstone());
-        LogicalWrite write = oracle.begin(wish(turn, content, context, id, options));
+        LogicalWrite write = oracle.begin(writeSpec(turn, content, context, id, options));
         send(turn, write, turn.machine(), options, result -> {});
     }
 
@@ -381,8 +381,8 @@ final class Workload {
     }
 
     private void deleteForced(Turn turn) {
-        LogicalWrite delete =
-                oracle.begin(new LogicalWrite.WriteSpec(turn.key, Content.deletion(wall(turn)), null, id(turn), false));
+        LogicalWrite delete = oracle.begin(
+                new LogicalWrite.WriteSpec(turn.key, Content.deletion(wallMillis(turn)), null, id(turn), false));
         delete.force();
         send(turn, delete, turn.machine(), only(turn, Preconditions.NONE), result -> {});
     }
@@ -391,21 +391,22 @@ final class Workload {
         return new WriteRequest.Options(null, null, conditions, false, RegionQuorums.draw(cluster, turn.random));
     }
 
-    private static LogicalWrite.WriteSpec wish(
+    private static LogicalWrite.WriteSpec writeSpec(
             Turn turn,
             Content content,
             @Nullable CausalContext context,
             @Nullable RequestId id,
             WriteRequest.Options options) {
-        boolean judged = !options.preconditions().isEmpty();
-        return new LogicalWrite.WriteSpec(turn.key, content, turn.way.carried(turn.key, context), id, judged);
+        boolean conditional = !options.preconditions().isEmpty();
+        return new LogicalWrite.WriteSpec(
+                turn.key, content, turn.transport.carried(turn.key, context), id, conditional);
     }
 
     /** Sends the same write to a second node, as if the first response had been lost. */
     private void writeTwice(Turn turn) {
         RequestId id = id(turn);
         WriteRequest.Options options = options(turn, false);
-        LogicalWrite write = oracle.begin(wish(turn, value(turn), turn.client.ofRead(turn.key), id, options));
+        LogicalWrite write = oracle.begin(writeSpec(turn, value(turn), turn.client.ofRead(turn.key), id, options));
         int next = turn.random.nextInt(cluster.machines().size());
         boolean atOnce = turn.random.nextInt(2) == 0;
         send(turn, write, turn.machine(), options, result -> {
@@ -436,7 +437,7 @@ final class Workload {
                 budget(turn.random),
                 "write");
         Consumer<WriteResult> observer = responses.onWrite(write, request, region(machine));
-        Call<WriteResult> call = turn.way.write(machine, request, result -> {
+        Call<WriteResult> call = turn.transport.write(machine, request, result -> {
             observer.accept(result);
             if (result instanceof WriteResult.Written written) {
                 turn.client.onWritten(write.key(), written.context());
@@ -447,13 +448,13 @@ final class Workload {
     }
 
     private static RequestId id(Turn turn) {
-        return turn.way.named(new RequestId(turn.random.nextLong(), turn.random.nextLong()));
+        return turn.transport.named(new RequestId(turn.random.nextLong(), turn.random.nextLong()));
     }
 
     private WriteRequest.Options options(Turn turn, boolean deletes) {
         Randomness random = turn.random;
         // The HTTP API supports these options only for puts.
-        boolean whole = !deletes || turn.way == direct;
+        boolean whole = !deletes || turn.transport == direct;
         int w = quorum(random);
         boolean primary = random.nextInt(6) == 0;
         return new WriteRequest.Options(

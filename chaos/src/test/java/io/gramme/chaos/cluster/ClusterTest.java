@@ -27,7 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes serve in the simulated world, and every fault of it reaches them. */
+/** Checks that complete nodes serve requests in the simulator, and that each simulated fault affects them. */
 class ClusterTest {
     private static final BootstrappedDisks FOUNDED = new BootstrappedDisks();
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -57,7 +57,7 @@ class ClusterTest {
     }
 
     @Test
-    void emptyMachinesFoundAClusterThatServes() throws Exception {
+    void emptyMachinesBootstrapAServingCluster() throws Exception {
         Cluster cluster = Cluster.empty(new Simulation(1, Trace.hashOnly()), ClusterShape.of(5));
         cluster.startAll();
         assertThat(cluster.runUntil(MINUTE, cluster::allServe)).isTrue();
@@ -66,7 +66,7 @@ class ClusterTest {
     }
 
     @Test
-    void aReadyClusterServesAndIsSureOfItsDisksWithinFourVirtualSeconds() throws Exception {
+    void aBootstrappedClusterServesWithinFourVirtualSeconds() throws Exception {
         Cluster cluster =
                 Cluster.founded(new Simulation(2, Trace.hashOnly()), ClusterShape.of(5), FOUNDED, NodeMetrics.NONE);
         long before = cluster.simulation().loop().nowNanos();
@@ -75,9 +75,11 @@ class ClusterTest {
         assertThat(cluster.simulation().loop().nowNanos() - before).isLessThan(4_000_000_000L);
     }
 
-    /** Found by the simulator (swarm seed 51): only nodes that founded or joined in this very process compared anything. */
+    /**
+     * Regression (swarm seed 51): only nodes that had bootstrapped or joined in the current process ran anti-entropy.
+     */
     @Test
-    void nodesThatFindTheirRingOnTheirDisksCompareTheirPartitions() throws Exception {
+    void runsAntiEntropyAfterLoadingTheRingFromDisk() throws Exception {
         int[] exchanges = new int[1];
         NodeMetrics metrics = new NodeMetrics(
                 MembershipMetrics.NONE,
@@ -100,7 +102,7 @@ class ClusterTest {
     }
 
     @Test
-    void oneSeedGivesOneTrace() throws Exception {
+    void theSameSeedProducesTheSameTrace() throws Exception {
         String first = trace(7);
         assertThat(trace(7)).isEqualTo(first);
         assertThat(trace(8)).isNotEqualTo(first);
@@ -115,7 +117,7 @@ class ClusterTest {
     }
 
     @Test
-    void writesGoOnWithoutOneMachineAndSurviveAPowerCutOfAll() throws Exception {
+    void writesContinueWithOneMachineDownAndSurviveAFullPowerCut() throws Exception {
         Cluster cluster = three(3);
         cluster.machine(2).kill(Crash.syncedOnly());
         for (int i = 0; i < 20; i++) {
@@ -131,7 +133,7 @@ class ClusterTest {
     }
 
     @Test
-    void aMachineThatIsCutOffRefusesAndComesBack() throws Exception {
+    void anIsolatedMachineRejectsWritesAndRecoversAfterHealing() throws Exception {
         Cluster cluster = three(4);
         cluster.simulation().network().partition(List.of("n1"), List.of("n2", "n3"));
         WriteResult alone = cluster.await(cluster.write(0, key(1), "alone", null));
@@ -174,7 +176,7 @@ class ClusterTest {
     }
 
     @Test
-    void aSlowDiskIsNotADeadOne() throws Exception {
+    void aSlowDiskDoesNotStopTheNode() throws Exception {
         Cluster cluster = three(8);
         cluster.machine(2).disk(new DiskSpeed(Duration.ofMillis(300), 1));
         for (int i = 0; i < 5; i++) {
@@ -184,7 +186,7 @@ class ClusterTest {
     }
 
     @Test
-    void severalShardsServeFromDisksOfOne() throws Exception {
+    void severalShardsServeFromSingleShardDisks() throws Exception {
         ClusterShape shape = ClusterShape.of(3);
         Cluster cluster = Cluster.ready(new Simulation(9, Trace.hashOnly()), shape.withShards(2), FOUNDED);
         for (int i = 0; i < 20; i++) {
@@ -194,7 +196,7 @@ class ClusterTest {
     }
 
     @Test
-    void valuesBeyondAFramePassAlsoWhereConnectionsBreak() throws Exception {
+    void replicatesValuesLargerThanAFrameDespiteBrokenConnections() throws Exception {
         Cluster cluster = three(10);
         String large = "x".repeat(3 * WireLimits.MAX_FRAME_BYTES);
         put(cluster, 0, 1, large);

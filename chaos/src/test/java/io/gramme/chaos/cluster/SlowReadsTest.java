@@ -33,7 +33,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose records are not in the page cache leave the waiting to their reader threads. */
+/** Checks that reads of records outside the page cache wait on the reader threads. */
 class SlowReadsTest {
     private static final DiskSpeed COLD = DiskSpeed.FAST.withSlowReads(Duration.ofMillis(1), 100_000);
     private static final String VALUE = "v".repeat(9_000);

@@ -19,12 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node's list of slow requests says about a cluster in trouble. */
+/** Checks a node's list of slow requests in a degraded cluster. */
 class SlowRequestsTest {
     private static final WriteRequest.Options ALL_THREE = new WriteRequest.Options(3, null, Preconditions.NONE, false);
 
     @Test
-    void aReplicaWithASlowDiskIsNamed() throws Exception {
+    void identifiesTheReplicaWithASlowDisk() throws Exception {
         Cluster cluster =
                 Cluster.ready(new Simulation(8, Trace.hashOnly()), ClusterShape.of(3), new BootstrappedDisks());
         ClientTransport clients = new StreamClientTransport(cluster, () -> {}, () -> {});
@@ -40,7 +40,7 @@ class SlowRequestsTest {
         cluster.node(0)
                 .loops()
                 .get(0)
-                .execute(() -> cluster.node(0).node().requests().slow(heard -> slow.addAll(heard.what())));
+                .execute(() -> cluster.node(0).node().requests().slow(response -> slow.addAll(response.value())));
         cluster.run(Duration.ofMillis(10));
         assertThat(slow).hasSize(5);
         assertThat(slow.get(0).bottleneck().phase()).isEqualTo("write");

@@ -3,22 +3,22 @@ package io.gramme.chaos.linear;
 import io.gramme.history.Model;
 import org.jspecify.annotations.Nullable;
 
-/** A register that is written once: who comes later is told what is in it. */
+/** A write-once register: later operations return the decided value. */
 final class DecisionModel implements Model<DecisionModel.Decided, DecisionModel.Try> {
-    /** What was decided, {@code null} for nothing yet. */
+    /** The decided value, or {@code null} if there is none yet. */
     record Decided(@Nullable String value) {}
 
     /**
      * A proposal or a read.
      *
-     * @param own what was proposed, {@code null} for a read
-     * @param answered whether there is an answer
-     * @param answer what was said to be decided, {@code null} for nothing
+     * @param proposed the proposed value, or {@code null} for a read
+     * @param completed whether a response arrived
+     * @param result the value reported as decided, or {@code null} for none
      */
     record Try(
-            @Nullable String own,
-            boolean answered,
-            @Nullable String answer) {}
+            @Nullable String proposed,
+            boolean completed,
+            @Nullable String result) {}
 
     @Override
     public Decided initial() {
@@ -27,8 +27,8 @@ final class DecisionModel implements Model<DecisionModel.Decided, DecisionModel.
 
     @Override
     public @Nullable Decided after(Decided state, Try attempt) {
-        Decided next = state.value() == null ? new Decided(attempt.own()) : state;
-        boolean wrong = attempt.answered() && !next.equals(new Decided(attempt.answer()));
+        Decided next = state.value() == null ? new Decided(attempt.proposed()) : state;
+        boolean wrong = attempt.completed() && !next.equals(new Decided(attempt.result()));
         return wrong ? null : next;
     }
 }

@@ -37,7 +37,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Three machines, each an acceptor and a proposer, that decide epochs on a bad network and are killed at will. */
+/**
+ * Three machines, each an acceptor and a proposer, that decide epochs on an unreliable network and are killed at
+ * random.
+ */
 final class RingRegisterWorld {
     private static final List<String> MACHINES = List.of("n0", "n1", "n2");
     private static final int EPOCHS = 3;
@@ -57,7 +60,7 @@ final class RingRegisterWorld {
     private final Map<Integer, Operation<Try>> pending = new TreeMap<>();
     private int tries;
 
-    /** @param forgetful the broken rule: an acceptor starts without what it promised and accepted */
+    /** @param forgetful whether to inject a bug: an acceptor restarts without its promised and accepted state */
     RingRegisterWorld(long seed, boolean forgetful) {
         this.simulation = new Simulation(seed, Trace.hashOnly());
         this.random = simulation.fork("workload");
@@ -68,7 +71,7 @@ final class RingRegisterWorld {
         }
     }
 
-    /** Everything that was asked, with what was answered. */
+    /** All operations with their results. */
     List<Operation<Try>> run() throws IOException {
         for (int step = 0; step < STEPS; step++) {
             SimNode<Machine> machine = machines.get(random.nextInt(machines.size()));
@@ -90,7 +93,7 @@ final class RingRegisterWorld {
         return new RegisterId(7, 9, 1, epoch);
     }
 
-    /** One run of a machine. */
+    /** One process of a machine, from its start until it is killed. */
     private final class Machine {
         private final SimProcess process;
         private final SimExecutor loop;
@@ -116,11 +119,11 @@ final class RingRegisterWorld {
         }
 
         void attempt(int epoch) {
-            String own = random.nextInt(4) == 0 ? null : "value " + tries;
+            String proposed = random.nextInt(4) == 0 ? null : "value " + tries;
             loop.execute(() -> {
-                Attempt attempt = new Attempt(this, epoch, own);
+                Attempt attempt = new Attempt(this, epoch, proposed);
                 attempts.add(attempt);
-                attempt.carryOut(attempt.proposal.start(process.clock().monotonicMillis()));
+                attempt.execute(attempt.proposal.start(process.clock().monotonicMillis()));
             });
         }
 
@@ -130,7 +133,7 @@ final class RingRegisterWorld {
                 int acceptor = MACHINES.indexOf(from);
                 long now = process.clock().monotonicMillis();
                 attempts.forEach(attempt ->
-                        attempt.carryOut(attempt.proposal.onReply(acceptor, MessageCodec.decodeReply(body), now)));
+                        attempt.execute(attempt.proposal.onReply(acceptor, MessageCodec.decodeReply(body), now)));
                 return;
             }
             Acceptor.Step step = Acceptor.step(state, MessageCodec.decodeRequest(body), true);
@@ -138,8 +141,8 @@ final class RingRegisterWorld {
             for (AcceptorEffect effect : step.effects()) {
                 if (effect instanceof AcceptorEffect.Persist persist) {
                     cell.write(AcceptorStateCodec.encode(persist.state()), () -> {});
-                } else if (effect instanceof AcceptorEffect.Answer answer) {
-                    cell.afterWrites(() -> send(from, REPLY, MessageCodec.encode(answer.reply())));
+                } else if (effect instanceof AcceptorEffect.Answer reply) {
+                    cell.afterWrites(() -> send(from, REPLY, MessageCodec.encode(reply.reply())));
                 }
             }
         }
@@ -152,28 +155,28 @@ final class RingRegisterWorld {
         }
     }
 
-    /** One proposal or read, in the history as soon as it starts. */
+    /** One proposal or read, which is added to the history when it starts. */
     private final class Attempt {
         private final Machine machine;
         private final int epoch;
-        private final @Nullable String own;
+        private final @Nullable String proposed;
         private final int number = tries++;
         private final long start = simulation.loop().nowNanos();
         private final Proposal proposal;
 
-        Attempt(Machine machine, int epoch, @Nullable String own) {
+        Attempt(Machine machine, int epoch, @Nullable String proposed) {
             this.machine = machine;
             this.epoch = epoch;
-            this.own = own;
-            Value value = own == null ? null : Value.of(own.getBytes(StandardCharsets.UTF_8));
+            this.proposed = proposed;
+            Value value = proposed == null ? null : Value.of(proposed.getBytes(StandardCharsets.UTF_8));
             int node = MACHINES.indexOf(machine.process.machine());
             Randomness chance = machine.process.randomness();
             ProposalPlan plan =
                     new ProposalPlan(id(epoch), List.of(0, 1, 2), value, node, chance.nextLong(), 2_000, 250);
             this.proposal = new Proposal(
                     plan, chance::nextDouble, machine.process.clock().monotonicMillis());
-            if (own != null) {
-                pending.put(number, operation(epoch, new Try(own, false, null), Operation.PENDING));
+            if (proposed != null) {
+                pending.put(number, operation(epoch, new Try(proposed, false, null), Operation.PENDING));
             }
         }
 
@@ -181,7 +184,7 @@ final class RingRegisterWorld {
             return new Operation<>("epoch " + ofEpoch, machine.process.machine(), attempt, start, end);
         }
 
-        void carryOut(List<ProposalEffect> effects) {
+        void execute(List<ProposalEffect> effects) {
             for (ProposalEffect effect : effects) {
                 if (effect instanceof ProposalEffect.Send send) {
                     machine.send(MACHINES.get(send.acceptor()), REQUEST, MessageCodec.encode(send.request()));
@@ -189,7 +192,7 @@ final class RingRegisterWorld {
                     long wait = wake.atMillis() - machine.process.clock().monotonicMillis();
                     machine.timers.schedule(
                             Math.max(0, wait),
-                            () -> carryOut(
+                            () -> execute(
                                     proposal.onTimer(machine.process.clock().monotonicMillis())));
                 } else {
                     finish(((ProposalEffect.Finish) effect).outcome());
@@ -200,18 +203,18 @@ final class RingRegisterWorld {
         private void finish(Outcome outcome) {
             if (outcome instanceof Outcome.Decided decided) {
                 pending.remove(number);
-                answered(epoch, new Try(own, true, text(decided.value())));
+                onCompleted(epoch, new Try(proposed, true, text(decided.value())));
             } else if (outcome instanceof Outcome.Undecided) {
-                answered(epoch, new Try(null, true, null));
+                onCompleted(epoch, new Try(null, true, null));
             } else if (outcome instanceof Outcome.Superseded superseded) {
                 int newest = (int) superseded.newest().id().epoch();
-                answered(newest, new Try(null, true, text(superseded.newest().value())));
+                onCompleted(newest, new Try(null, true, text(superseded.newest().value())));
             } else if (!((Outcome.Unknown) outcome).mayTakeEffect()) {
                 pending.remove(number);
             }
         }
 
-        private void answered(int ofEpoch, Try attempt) {
+        private void onCompleted(int ofEpoch, Try attempt) {
             history.add(operation(ofEpoch, attempt, simulation.loop().nowNanos()));
         }
 

@@ -69,7 +69,7 @@ class CampaignIT {
         assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
         assertThat(result.hunt()).isEqualTo("a-hint-is-a-vote");
         assertThat(result.caught().seed()).isEqualTo(1);
-        assertThat(result.said()).startsWith("a-hint-is-a-vote: ");
+        assertThat(result.message()).startsWith("a-hint-is-a-vote: ");
         assertThat(MutationResult.ofLine(result.toLine()).toLine()).isEqualTo(result.toLine());
     }
 
@@ -102,7 +102,7 @@ class CampaignIT {
                 "-        open.set(0, items.size());",
                 "+        open.set(0, items.size() + 0);"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
-        assertThat(result.said()).contains("did not load [io.gramme.node.replication.purge.PurgeRound]");
+        assertThat(result.message()).contains("did not load [io.gramme.node.replication.purge.PurgeRound]");
     }
 
     @Test
@@ -114,7 +114,7 @@ class CampaignIT {
                 "-        count = 0;",
                 "+        count = none;"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
-        assertThat(result.said()).contains("does not compile");
+        assertThat(result.message()).contains("does not compile");
     }
 
     @Test
@@ -126,6 +126,6 @@ class CampaignIT {
                 " package io.gramme.node.replication.coordinator;",
                 "+// the same"));
         assertThat(result.state()).isEqualTo(MutationResult.State.BROKEN);
-        assertThat(result.said()).contains("also fails without the mutation");
+        assertThat(result.message()).contains("also fails without the mutation");
     }
 }

@@ -35,7 +35,7 @@ class MutationsTest {
         for (Mutation mutation : mutations()) {
             for (Detector detector : mutation.hunts()) {
                 if (detector.kind() == Detector.Kind.SCENARIO) {
-                    assertThat(scenarios).as(mutation.name()).containsKey(detector.what());
+                    assertThat(scenarios).as(mutation.name()).containsKey(detector.target());
                 } else {
                     assertThat(ROOT.resolve(detector.sourceOfTest()))
                             .as(mutation.name())

@@ -40,7 +40,7 @@ class ResultsTest {
     }
 
     @Test
-    void aVerdictIsOfOnePatchInOneCommit() throws Exception {
+    void aResultAppliesOnlyToItsPatchAndCommit() throws Exception {
         Mutation one = mutation("one", "new");
         open().put(row(one, MutationResult.State.SURVIVED));
         assertThat(open().isDone(one, "c1")).isTrue();
@@ -50,14 +50,14 @@ class ResultsTest {
     }
 
     @Test
-    void whatHasNoVerdictIsHuntedAgain() throws Exception {
+    void rerunsAnInconclusiveMutation() throws Exception {
         Mutation one = mutation("one", "new");
         open().put(row(one, MutationResult.State.BROKEN));
         assertThat(open().isDone(one, "c1")).isFalse();
     }
 
     @Test
-    void mutationsThatAreGoneAreForgotten() throws Exception {
+    void dropsResultsOfRemovedMutations() throws Exception {
         Mutation one = mutation("one", "new");
         Mutation other = mutation("other", "new");
         Results results = open();
@@ -69,7 +69,7 @@ class ResultsTest {
     }
 
     @Test
-    void theCommandLineMakesSense() {
+    void parsesAndValidatesOptions() {
         assertThat(MutationOptions.parse(List.of("--seeds", "5", "--results", "f", "--resume", "one", "two")))
                 .isEqualTo(new MutationOptions(5, "f", true, List.of("one", "two")));
         assertThatThrownBy(() -> MutationOptions.parse(List.of("--resume"))).hasMessageContaining("--results");

@@ -36,7 +36,7 @@ class UnifiedDiffTest {
     }
 
     @Test
-    void changesEveryFileAtEveryPlace() throws DoesNotApply {
+    void appliesEveryHunkToEveryFile() throws DoesNotApply {
         assertThat(UnifiedDiff.parse(PATCH).apply(file -> lines(1, 11)))
                 .containsOnlyKeys("x/File.java", "y/Other.java")
                 .containsEntry(

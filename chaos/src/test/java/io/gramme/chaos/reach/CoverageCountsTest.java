@@ -7,27 +7,27 @@ import org.junit.jupiter.api.Test;
 class CoverageCountsTest {
     private final CoverageCounts reached = new CoverageCounts();
 
-    private void happens(CoverageEvent event, int times) {
+    private void addEvents(CoverageEvent event, int times) {
         for (int i = 0; i < times; i++) {
             reached.count(event);
         }
     }
 
     @Test
-    void namesWhatHappenedTooSeldomInAThousandSeeds() {
+    void reportsEventsThatAreTooRareInAThousandSeeds() {
         for (CoverageEvent event : CoverageEvent.values()) {
-            happens(event, event == CoverageEvent.ALIAS_MADE ? 9 : 10);
+            addEvents(event, event == CoverageEvent.ALIAS_MADE ? 9 : 10);
         }
         assertThat(reached.missing(1_000))
                 .containsExactly("two attempts of one write were merged into one version:"
                         + " 9 times in 1000 seeds, at least 10 required");
-        happens(CoverageEvent.ALIAS_MADE, 1);
+        addEvents(CoverageEvent.ALIAS_MADE, 1);
         assertThat(reached.missing(1_999)).isEmpty();
         assertThat(reached.missing(2_000)).hasSize(CoverageEvent.values().length);
     }
 
     @Test
-    void asksNothingOfAShortRun() {
+    void requiresNoCoverageOfAShortRun() {
         assertThat(reached.missing(999)).isEmpty();
         assertThat(reached.lines()).hasSize(CoverageEvent.values().length);
     }

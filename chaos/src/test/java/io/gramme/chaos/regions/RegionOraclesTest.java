@@ -102,16 +102,16 @@ class RegionOraclesTest {
         Independence independence = new Independence(cluster, findings);
         cut();
         cluster.run(Duration.ofSeconds(30));
-        independence.look();
+        independence.checkDetectors();
         assertThat(problems).isEmpty();
 
         cluster.machine(1).endProcess();
         cluster.run(Duration.ofSeconds(30));
-        independence.look();
+        independence.checkDetectors();
         assertReportsOnly("n1 considers n2 dead");
 
         independence.onFaultIn("ap");
-        independence.look();
+        independence.checkDetectors();
         assertThat(problems).isEmpty();
     }
 
@@ -160,7 +160,7 @@ class RegionOraclesTest {
         LogicalWrite.Try attempt = oracle.send(write, now(), Cluster.BUDGET_MILLIS, "ap");
         write(
                 request,
-                result -> oracle.answered(
+                result -> oracle.onResponse(
                         write, attempt, result, achieved -> reaches.of("ap", Reaches.Named.of(request), achieved)));
         AchievedQuorum local = ((ReadResult.NotFound) cluster.await(cluster.read(2, KEY))).achieved();
         Consumer<AchievedQuorum> read = achieved -> check.check(
@@ -182,7 +182,7 @@ class RegionOraclesTest {
         cut();
         lag.onAcknowledged(cluster.node(0), KEY, write(request(RegionQuorum.LOCAL), result -> {}));
         cluster.run(Duration.ofSeconds(20));
-        lag.look();
+        lag.checkReports();
         assertThat(problems).isEmpty();
 
         lag.onComplete(cluster.node(0), "eu", now());

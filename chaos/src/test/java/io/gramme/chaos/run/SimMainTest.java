@@ -23,7 +23,7 @@ class SimMainTest {
     Path directory;
 
     @Test
-    void greenSeedsExitZeroAndFillTheResultFile() throws IOException {
+    void passingSeedsExitZeroAndFillTheResultFile() throws IOException {
         Path results = directory.resolve("sub/results.txt");
         int exit = SimMain.run(swarm("--seeds", "3..5", "--operations", "20", "--results", results.toString()), out);
         assertThat(exit).isZero();
@@ -54,7 +54,7 @@ class SimMainTest {
     }
 
     @Test
-    void aRunThatWasEndedGoesOnWhereItStopped() throws IOException {
+    void resumesAnInterruptedRun() throws IOException {
         Path results = directory.resolve("results.txt");
         String file = results.toString();
         SimMain.run(swarm("--seeds", "1..6", "--operations", "20", "--results", file), out);
@@ -68,7 +68,7 @@ class SimMainTest {
     }
 
     @Test
-    void aFileOfAnotherRunIsNotGoneOnWith() throws IOException {
+    void refusesToResumeFromTheFileOfAnotherRun() throws IOException {
         String file = directory.resolve("results.txt").toString();
         SimMain.run(swarm("--seeds", "1..2", "--operations", "20", "--results", file), out);
         assertThat(SimMain.run(swarm("--seeds", "1..2", "--operations", "21", "--results", file, "--resume"), out))
@@ -100,7 +100,7 @@ class SimMainTest {
     }
 
     @Test
-    void redSeedsAreCountedWithTheCommandThatRepeatsThem() throws Exception {
+    void reportsFailingSeedsWithTheCommandToReproduceThem() throws Exception {
         SimOptions options = SimOptions.parse(List.of("--seeds", "1..4", "--operations", "7"), "picky");
         assertThat(new SimRunner(new Picky(), options, out).run()).isEqualTo(2);
         assertThat(text())
@@ -109,7 +109,7 @@ class SimMainTest {
                 .doesNotContain("--seed 4");
     }
 
-    /** Finds fault with one seed and breaks at another. */
+    /** Reports a violation for seed 2 and throws for seed 3. */
     private static final class Picky implements Scenario {
         @Override
         public String name() {

@@ -53,7 +53,7 @@ class SimNodeTest {
     }
 
     @Test
-    void aKilledProcessNeverRunsAgainAndItsDiskKeepsWhatWasForced() throws IOException {
+    void aKilledProcessNeverRunsAgainAndItsDiskKeepsSyncedData() throws IOException {
         node.start();
         simulation.loop().runFor(Duration.ofMillis(2500));
         assertThat(ran).hasSize(2);
@@ -116,7 +116,7 @@ class SimNodeTest {
     }
 
     @Test
-    void everyStartHasRandomnessOfItsOwn() throws IOException {
+    void everyStartHasIndependentRandomness() throws IOException {
         node.start();
         long first = node.process().draw;
         node.kill(Crash.everything());
@@ -126,7 +126,7 @@ class SimNodeTest {
     }
 
     @Test
-    void anOldDiskCanBePutBack() throws IOException {
+    void anOldDiskCanBeRestored() throws IOException {
         node.start();
         SimFiles old = node.disk().image(Crash.everything());
         node.kill(Crash.everything());
@@ -140,7 +140,7 @@ class SimNodeTest {
     }
 
     @Test
-    void aSlowDiskTakesItsThreadsTime() throws IOException {
+    void aSlowDiskBlocksOnlyTheCallingThread() throws IOException {
         node.disk(new DiskSpeed(Duration.ofMillis(100), 0));
         node.start();
         simulation.loop().runFor(Duration.ofMillis(500)); // the start itself waited for the disk
@@ -158,7 +158,7 @@ class SimNodeTest {
     }
 
     @Test
-    void whatIsForcedIsDurableWhenTheForceIsDone() throws IOException {
+    void dataIsDurableOnlyWhenTheFsyncCompletes() throws IOException {
         node.start();
         simulation.loop().runFor(Duration.ofMillis(500));
         Program program = node.process();

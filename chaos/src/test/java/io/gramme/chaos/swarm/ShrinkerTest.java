@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A red plan is shrunk to what it takes. */
+/** Checks that a failing plan is shrunk to the steps that cause the failure. */
 class ShrinkerTest {
     private static boolean has(SwarmPlan plan, int number) {
         return plan.steps().stream().anyMatch(step -> step.number() == number);
     }
 
     @Test
-    void twoStepsThatAreRedTogetherAreAllThatIsLeft() {
+    void shrinksToTheTwoStepsThatFailTogether() {
         SwarmPlan plan = SwarmPlan.drawLong(1, 2);
         Shrinker shrinker = new Shrinker(candidate -> has(candidate, 17) && has(candidate, 211), 400);
         assertThat(shrinker.shrink(plan).steps().stream().map(Step::number).toList())
@@ -20,7 +20,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void thereIsAnEndToTheRuns() {
+    void limitsTheNumberOfRuns() {
         int[] runs = new int[1];
         Shrinker shrinker = new Shrinker(
                 candidate -> {
@@ -34,7 +34,7 @@ class ShrinkerTest {
     }
 
     @Test
-    void aSeedDrawsOnePlanWithItsStepsInOrder() {
+    void aSeedDeterminesAPlanWithSortedSteps() {
         SwarmPlan plan = SwarmPlan.draw(9, 200);
         assertThat(SwarmPlan.draw(9, 200)).isEqualTo(plan);
         assertThat(plan.steps()).isSorted();

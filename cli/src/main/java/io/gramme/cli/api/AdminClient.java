@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses) {
     /** The header that names the responding node. Releases without admin forwarding do not send it. */
-    static final String ANSWERED_BY = "Gramme-Node";
+    static final String NODE_HEADER = "Gramme-Node";
 
     private static final Duration HINTS_TIMEOUT = Duration.ofSeconds(1);
     private static final String OLDER_RELEASE = "older-release";
@@ -77,9 +77,9 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     private static AdminClient of(CliContext tool, NodeHttp http, @Nullable String node, List<URI> bases) {
-        URI given = tool.target().admin();
-        if (given != null) {
-            AdminClient first = new AdminClient(http, given, List.of(given));
+        URI configured = tool.target().admin();
+        if (configured != null) {
+            AdminClient first = new AdminClient(http, configured, List.of(configured));
             return node == null ? first : first.to(first.lookUp(node));
         }
         CliResponse ring = http.send(bases, CliRequest.get("/v1/ring")).orFail();
@@ -108,7 +108,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
 
     /** The member that sent a response, or else the first live one. */
     private static Member responder(List<Member> members, CliResponse response) {
-        String name = response.header(ANSWERED_BY);
+        String name = response.header(NODE_HEADER);
         Member firstAlive = null;
         for (Member member : members) {
             if (name == null
@@ -126,10 +126,10 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
 
     private static List<URI> adminAddresses(List<Member> members, Member first, URI source) {
         Set<URI> addresses = new LinkedHashSet<>();
-        addresses.add(TargetCluster.learnt(first.admin(), source));
+        addresses.add(TargetCluster.parseAdvertised(first.admin(), source));
         for (Member member : members) {
             if (member.isAlive()) {
-                addresses.add(TargetCluster.learnt(member.admin(), source));
+                addresses.add(TargetCluster.parseAdvertised(member.admin(), source));
             }
         }
         return List.copyOf(addresses);
@@ -166,7 +166,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         String id = member.id();
         CliResponse response = sendToAnyAddress(CliRequest.get("/version?" + NodeHttp.NODE + id));
         String problem = response.problem();
-        boolean forwards = response.header(ANSWERED_BY) != null && !problem.equals(OLDER_RELEASE);
+        boolean forwards = response.header(NODE_HEADER) != null && !problem.equals(OLDER_RELEASE);
         if (forwards && !problem.equals(UNREACHABLE)) {
             if (problem.equals("no-such-member")) {
                 throw new CommandFailure(
@@ -176,7 +176,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             }
             return new AdminClient(http, URI.create(response.from() + "?" + NodeHttp.NODE + id), clusterAddresses);
         }
-        URI direct = TargetCluster.learnt(member.admin(), address);
+        URI direct = TargetCluster.parseAdvertised(member.admin(), address);
         String name = member.name();
         String respondingNode = nameAt(direct);
         if (respondingNode.equals(name)) {
@@ -245,7 +245,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
 
     /** The name of the responding node, or its address if the response has no name. */
     public static String responderName(CliResponse response) {
-        String name = response.header(ANSWERED_BY);
+        String name = response.header(NODE_HEADER);
         return name == null ? response.from().getAuthority() : name;
     }
 
@@ -282,7 +282,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             }
         }
         List<Member> targets = queried.stream().map(Member::of).toList();
-        List<Long> counts = ConcurrentQueries.ask(targets, HINTS_TIMEOUT, this::hintsOf, member -> -1L);
+        List<Long> counts = ConcurrentQueries.queryAll(targets, HINTS_TIMEOUT, this::hintsOf, member -> -1L);
         for (int i = 0; i < counts.size(); i++) {
             queried.get(i).put("hints", counts.get(i));
         }
@@ -302,7 +302,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     public static long hintsAt(NodeHttp http, URI admin) {
         try {
             CliResponse response = http.send(admin, CliRequest.get("/v1/admin/hints"));
-            return response.isGood() ? response.json().path("pending").asLong() : -1;
+            return response.isSuccess() ? response.json().path("pending").asLong() : -1;
         } catch (CommandFailure unavailable) {
             return -1;
         }

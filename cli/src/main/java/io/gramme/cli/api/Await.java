@@ -14,16 +14,16 @@ public final class Await {
     /**
      * Blocks until {@code missing} returns an empty string.
      *
-     * @param what the start of the failure message
+     * @param description the start of the failure message
      * @param missing describes the unmet condition; returns an empty string once it is met
      * @throws CommandFailure with the given exit code, on timeout
      */
-    public static void until(String what, int exitCode, Duration patience, Supplier<String> missing) {
-        long end = System.nanoTime() + patience.toNanos();
+    public static void until(String description, int exitCode, Duration timeout, Supplier<String> missing) {
+        long end = System.nanoTime() + timeout.toNanos();
         String last = missing.get();
         while (!last.isEmpty()) {
             if (System.nanoTime() > end) {
-                throw new CommandFailure(exitCode, what + " after " + CliContext.text(patience) + ": " + last);
+                throw new CommandFailure(exitCode, description + " after " + CliContext.text(timeout) + ": " + last);
             }
             pause();
             last = missing.get();

@@ -167,8 +167,8 @@ public final class CliContext {
     }
 
     /** The value of {@code --timeout}, or the given default. */
-    public Duration timeoutOr(Duration usual) {
-        return timeout == null ? usual : Duration.ofMillis(Units.millis(timeout));
+    public Duration timeoutOr(Duration defaultTimeout) {
+        return timeout == null ? defaultTimeout : Duration.ofMillis(Units.millis(timeout));
     }
 
     /** Formats a duration in the syntax of {@code --timeout}. */
@@ -198,7 +198,7 @@ public final class CliContext {
     }
 
     /** An HTTP client with the deadline of {@code --timeout}, or the given default. */
-    public NodeHttp http(Duration usual) {
-        return new NodeHttp(timeoutOr(usual), target().credentials(), order);
+    public NodeHttp http(Duration defaultTimeout) {
+        return new NodeHttp(timeoutOr(defaultTimeout), target().credentials(), order);
     }
 }

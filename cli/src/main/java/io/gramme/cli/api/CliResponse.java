@@ -33,7 +33,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
         return headers.get(name);
     }
 
-    public boolean isGood() {
+    public boolean isSuccess() {
         return status < 400;
     }
 
@@ -62,7 +62,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** The problem type of an error response, or an empty string. */
     public String problem() {
-        if (isGood()) {
+        if (isSuccess()) {
             return "";
         }
         try {
@@ -84,13 +84,15 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** Whether the node rejected a request that another node can serve. */
     boolean isNotServing() {
-        return !isGood() && RetryRules.isNotServing(problem());
+        return !isSuccess() && RetryRules.isNotServing(problem());
     }
 
     /** The pause that the node asks for before a retry, or the given default. */
-    public Duration retryAfter(Duration usual) {
+    public Duration retryAfter(Duration fallback) {
         String seconds = header("Retry-After");
-        return seconds != null && seconds.matches("[0-9]{1,3}") ? Duration.ofSeconds(Long.parseLong(seconds)) : usual;
+        return seconds != null && seconds.matches("[0-9]{1,3}")
+                ? Duration.ofSeconds(Long.parseLong(seconds))
+                : fallback;
     }
 
     RawAnswer raw() {
@@ -99,7 +101,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
 
     /** Returns this response if it is successful; otherwise throws its failure. */
     public CliResponse orFail() {
-        if (!isGood()) {
+        if (!isSuccess()) {
             throw failure();
         }
         return this;
@@ -126,7 +128,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
             code = problem.path("code").asText();
             message.append(problem.path("detail").asText(problem.path("title").asText()));
             if (message.isEmpty()) {
-                message.append(usual(status));
+                message.append(defaultMessage(status));
             }
             for (JsonNode node : problem.path("failed")) {
                 message.append("\n  ")
@@ -139,7 +141,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
                 message.append("\nthe write may have been applied: outcome ").append(outcome);
             }
         } catch (IOException | IllegalArgumentException notProblem) {
-            message.append(usual(status));
+            message.append(defaultMessage(status));
         }
         String name = type.isEmpty() ? "" : type + ": ";
         String kind = status == UNAUTHORIZED ? "unauthorized" : type;
@@ -166,7 +168,7 @@ public record CliResponse(URI from, int status, Map<String, String> headers, byt
     }
 
     /** The default message for an error response that has no detail. */
-    private static String usual(int status) {
+    private static String defaultMessage(int status) {
         return switch (status) {
             case UNAUTHORIZED ->
                 "authentication failed: the access token is missing or unknown, or a client certificate is required";

@@ -49,7 +49,7 @@ final class CommandRegion {
         }
         String endpoint = NodeHttp.trimmed(base);
         CliResponse response = byEndpoint.containsKey(endpoint) ? null : ring.get();
-        if (response != null && response.isGood()) {
+        if (response != null && response.isSuccess()) {
             byEndpoint.put(endpoint, response.json().path("region").asText(own));
         }
         return own.equals(byEndpoint.get(endpoint));
@@ -65,7 +65,7 @@ final class CommandRegion {
 
     /** Returns the region of a ring response, if it is one of several and accepts requests. */
     private static @Nullable String ofRing(CliResponse response) {
-        if (!response.isGood() || response.body().length == 0) {
+        if (!response.isSuccess() || response.body().length == 0) {
             return null;
         }
         JsonNode ring = response.json();

@@ -20,7 +20,8 @@ public final class ConcurrentQueries {
      * @param onTimeout supplies the result for an element that times out
      * @return the results, in the order of {@code all}
      */
-    public static <T, A> List<A> ask(List<T> all, Duration timeout, Function<T, A> query, Function<T, A> onTimeout) {
+    public static <T, A> List<A> queryAll(
+            List<T> all, Duration timeout, Function<T, A> query, Function<T, A> onTimeout) {
         ExecutorService executor = Executors.newFixedThreadPool(MAX_THREADS, task -> {
             Thread thread = new Thread(task, "query");
             thread.setDaemon(true);

@@ -16,18 +16,18 @@ public final class ConfirmationPrompt {
     /**
      * Returns normally if the action is confirmed.
      *
-     * @param what the warning that describes the action
+     * @param warning the warning that describes the action
      * @param question the prompt, such as {@code raise it now?}
-     * @param wish the action as an infinitive, for the error message
+     * @param action the action as an infinitive, for the error message
      * @throws CommandFailure if the operator declines, or if there is no terminal and {@code --yes} was not given
      */
-    public static void get(CliContext tool, String what, String question, String wish) {
+    public static void get(CliContext tool, String warning, String question, String action) {
         if (tool.yes) {
             return;
         }
-        tool.console().warn(what);
+        tool.console().warn(warning);
         if (!Boolean.getBoolean("gramme.inTerminal") || !isYes(tool, question)) {
-            throw new CommandFailure(ExitCodes.USAGE, "nothing was changed; " + wish + ", confirm with --yes", null);
+            throw new CommandFailure(ExitCodes.USAGE, "nothing was changed; " + action + ", confirm with --yes", null);
         }
     }
 

@@ -95,7 +95,7 @@ public final class Metrics {
     }
 
     /** All metrics in input order, with histograms last. */
-    public List<DisplayedMetric> shown() {
+    public List<DisplayedMetric> displayed() {
         Map<String, Histogram> histograms = new LinkedHashMap<>();
         List<DisplayedMetric> all = new ArrayList<>();
         for (Sample sample : samples) {
@@ -107,7 +107,7 @@ public final class Metrics {
                 add(histograms, base, sample);
             }
         }
-        histograms.forEach((key, histogram) -> all.add(shown(key, histogram)));
+        histograms.forEach((key, histogram) -> all.add(displayed(key, histogram)));
         return all;
     }
 
@@ -135,7 +135,7 @@ public final class Metrics {
         }
     }
 
-    private static DisplayedMetric shown(String key, Histogram histogram) {
+    private static DisplayedMetric displayed(String key, Histogram histogram) {
         int brace = key.indexOf('{');
         String name = key.substring(0, brace);
         String labels = key.substring(brace + 1);

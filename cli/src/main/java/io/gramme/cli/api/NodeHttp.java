@@ -47,7 +47,7 @@ public final class NodeHttp {
     private static final Duration MARGIN = Duration.ofSeconds(3);
 
     /** Extra time for creating the SDK client, which is slow on a busy machine. */
-    private static final Duration MAKING = Duration.ofSeconds(10);
+    private static final Duration CLIENT_STARTUP = Duration.ofSeconds(10);
 
     private static final int CONNECT_MILLIS = 2000;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
@@ -138,8 +138,8 @@ public final class NodeHttp {
      *
      * @param base the node's address or, with {@code ?node=}, the address of a node that forwards to it
      */
-    public CliResponse send(URI base, CliRequest ask) {
-        return send(List.of(base), ask);
+    public CliResponse send(URI base, CliRequest request) {
+        return send(List.of(base), request);
     }
 
     /**
@@ -148,27 +148,27 @@ public final class NodeHttp {
      * @throws CommandFailure {@code UNAVAILABLE} if no node is reachable, or {@code TIMEOUT} if a node received the
      *     request and did not respond
      */
-    public CliResponse send(List<URI> bases, CliRequest ask) {
-        if (!ask.isSafe() && bases.size() > 1) {
+    public CliResponse send(List<URI> bases, CliRequest request) {
+        if (!request.isSafe() && bases.size() > 1) {
             probe(bases);
         }
         StringJoiner unreachable = new StringJoiner(", ");
         CommandFailure firstFailure = null;
         CliResponse firstRejection = null;
         for (URI base : order.sorted(bases)) {
-            if (!order.region().allows(base, ask, () -> ring(base))) {
+            if (!order.region().allows(base, request, () -> ring(base))) {
                 unreachable.add(
                         trimmed(base) + " (not in the region " + order.region().chosen() + ", or down)");
                 continue;
             }
             try {
-                CliResponse answer = ask.isPatch() ? patched(base, ask) : sent(base, ask);
+                CliResponse response = request.isPatch() ? sendPatch(base, request) : sendOnce(base, request);
                 order.responded(base);
-                if (!answer.isNotServing()) {
-                    order.region().onServed(ask, answer);
-                    return answer;
+                if (!response.isNotServing()) {
+                    order.region().onServed(request, response);
+                    return response;
                 }
-                firstRejection = firstRejection == null ? answer : firstRejection;
+                firstRejection = firstRejection == null ? response : firstRejection;
             } catch (IOException fault) {
                 if (fault instanceof SocketTimeoutException) {
                     order.timedOut(base);
@@ -176,7 +176,7 @@ public final class NodeHttp {
                 if (isUnreachable(fault)) {
                     unreachable.add(trimmed(base));
                 } else {
-                    CommandFailure failure = failureBeforeNextAttempt(base, ask, fault);
+                    CommandFailure failure = failureBeforeNextAttempt(base, request, fault);
                     firstFailure = firstFailure == null ? failure : firstFailure;
                 }
             }
@@ -189,7 +189,7 @@ public final class NodeHttp {
 
     private @Nullable CliResponse ring(URI base) {
         try {
-            return answer(base, opened(base, CliRequest.get(CommandRegion.RING), PROBE_TIMEOUT));
+            return response(base, open(base, CliRequest.get(CommandRegion.RING), PROBE_TIMEOUT));
         } catch (IOException unavailable) {
             return null;
         }
@@ -203,7 +203,7 @@ public final class NodeHttp {
     String region(List<URI> bases) {
         for (URI base : order.sorted(bases)) {
             CliResponse ring = bases.size() == 1 || order.region().chosen() != null ? null : ring(base);
-            if (ring != null && ring.isGood() && CommandRegion.isServing(ring.json())) {
+            if (ring != null && ring.isSuccess() && CommandRegion.isServing(ring.json())) {
                 order.region().onServed(CliRequest.get(CommandRegion.RING), ring);
                 break;
             }
@@ -231,7 +231,7 @@ public final class NodeHttp {
         for (URI base : order.sorted(bases)) {
             try {
                 if (!order.hasResponded(base)) {
-                    answer(base, opened(base, PROBE, PROBE_TIMEOUT));
+                    response(base, open(base, PROBE, PROBE_TIMEOUT));
                     order.responded(base);
                 }
                 return;
@@ -255,7 +255,7 @@ public final class NodeHttp {
     }
 
     /** Returns the failure if the request may be sent to another node, and otherwise throws it. */
-    private CommandFailure failureBeforeNextAttempt(URI base, CliRequest ask, IOException fault) {
+    private CommandFailure failureBeforeNextAttempt(URI base, CliRequest request, IOException fault) {
         if (fault instanceof SSLException tls && TlsFailures.isBeforeTheRequest(tls)) {
             return TlsFailures.failure(base, tls);
         }
@@ -264,41 +264,41 @@ public final class NodeHttp {
                         ExitCodes.TIMEOUT,
                         trimmed(base) + " did not respond within " + CliContext.text(timeout.plus(MARGIN)))
                 : new CommandFailure(
-                        ask.isSafe() ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
+                        request.isSafe() ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
                         trimmed(base) + " dropped the connection: " + fault.getMessage());
-        if (!ask.isSafe()) {
+        if (!request.isSafe()) {
             throw failure;
         }
         return failure;
     }
 
-    private CliResponse sent(URI base, CliRequest ask) throws IOException {
-        CliResponse answer = answer(base, opened(base, ask, timeout.plus(MARGIN)));
-        boolean lacksDetail = answer.status() == HttpURLConnection.HTTP_UNAUTHORIZED && answer.body().length == 0;
-        return lacksDetail && !ask.isSafe() ? withDetail(base, ask, answer) : answer;
+    private CliResponse sendOnce(URI base, CliRequest request) throws IOException {
+        CliResponse response = response(base, open(base, request, timeout.plus(MARGIN)));
+        boolean lacksDetail = response.status() == HttpURLConnection.HTTP_UNAUTHORIZED && response.body().length == 0;
+        return lacksDetail && !request.isSafe() ? withDetail(base, request, response) : response;
     }
 
     /**
      * {@code HttpURLConnection} discards the body of a 401 response to a streamed request. Nodes authenticate before
      * they route, so a GET of the same path is rejected for the same reason.
      */
-    private CliResponse withDetail(URI base, CliRequest ask, CliResponse unauthorized) {
+    private CliResponse withDetail(URI base, CliRequest request, CliResponse unauthorized) {
         try {
-            CliResponse again = sent(base, CliRequest.get(ask.path()));
+            CliResponse again = sendOnce(base, CliRequest.get(request.path()));
             return again.status() == unauthorized.status() ? again : unauthorized;
         } catch (IOException failed) {
             return unauthorized;
         }
     }
 
-    private HttpURLConnection opened(URI base, CliRequest ask, Duration readTimeout) throws IOException {
+    private HttpURLConnection open(URI base, CliRequest request, Duration readTimeout) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
-                URI.create(trimmed(base) + path(base, ask)).toURL().openConnection();
+                URI.create(trimmed(base) + path(base, request)).toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(Math.toIntExact(Math.min(readTimeout.toMillis(), Integer.MAX_VALUE)));
         connection.setInstanceFollowRedirects(false);
         connection.setUseCaches(false);
-        connection.setRequestMethod(ask.method());
+        connection.setRequestMethod(request.method());
         // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
         connection.setRequestProperty("Accept", "*/*");
         connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.text());
@@ -308,9 +308,9 @@ public final class NodeHttp {
         if (connection instanceof HttpsURLConnection secured) {
             secured.setSSLSocketFactory(sockets());
         }
-        ask.headers().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
-        byte[] body = ask.body();
-        if (body != null || !ask.isSafe()) {
+        request.headers().forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
+        byte[] body = request.body();
+        if (body != null || !request.isSafe()) {
             body = body == null ? NOTHING : body;
             connection.setDoOutput(true);
             // Streaming a body, even an empty one, stops HttpURLConnection from silently retrying the request.
@@ -344,7 +344,7 @@ public final class NodeHttp {
         return known;
     }
 
-    private static CliResponse answer(URI base, HttpURLConnection connection) throws IOException {
+    private static CliResponse response(URI base, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
             throw new IOException("the response is not HTTP");
@@ -365,25 +365,25 @@ public final class NodeHttp {
     }
 
     /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
-    private CliResponse patched(URI base, CliRequest ask) throws IOException {
-        byte[] body = ask.body();
+    private CliResponse sendPatch(URI base, CliRequest patch) throws IOException {
+        byte[] body = patch.body();
         Map<String, String> headers = new TreeMap<>();
-        ask.headers().forEach((name, value) -> headers.put(name, headerValue(name, value)));
+        patch.headers().forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {
             headers.put("Authorization", "Bearer " + credentials.token());
         }
-        RawRequest request = new RawRequest(ask.method(), path(base, ask), headers, body == null ? NOTHING : body);
+        RawRequest request = new RawRequest(patch.method(), path(base, patch), headers, body == null ? NOTHING : body);
         Sdk.silence();
         try (GrammeClient client = Sdk.with(GrammeClient.builder().endpoint(trimmed(base)), credentials)
                 .build()) {
-            RawAnswer answer = client.exchange(
+            RawAnswer response = client.exchange(
                             URI.create(trimmed(base)),
                             request,
-                            timeout.plus(MARGIN).plus(MAKING))
+                            timeout.plus(MARGIN).plus(CLIENT_STARTUP))
                     .join();
             Map<String, String> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            found.putAll(answer.headers());
-            return new CliResponse(base, answer.status(), found, answer.body());
+            found.putAll(response.headers());
+            return new CliResponse(base, response.status(), found, response.body());
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof GrammeException known) {
                 TlsFault fault = TlsFault.of(known).orElse(TlsFault.OTHER);
@@ -403,9 +403,9 @@ public final class NodeHttp {
     }
 
     /** Appends the target node to the path, unless the path already names one, as a task's address does. */
-    private static String path(URI base, CliRequest ask) {
+    private static String path(URI base, CliRequest request) {
         String node = base.getRawQuery();
-        String path = ask.path();
+        String path = request.path();
         int mark = path.indexOf('?');
         if (node == null || (mark >= 0 && path.indexOf(NODE, mark) >= 0)) {
             return path;

@@ -18,7 +18,7 @@ public final class NodeTask {
     private final String location;
     private final long startNanos = System.nanoTime();
     private long lastResponseNanos = startNanos;
-    private String shownDetail = "";
+    private String lastDetail = "";
 
     private NodeTask(CliContext tool, AdminClient admin, String location) {
         this.tool = tool;
@@ -73,8 +73,8 @@ public final class NodeTask {
     }
 
     private void showDetail(String detail) {
-        if (!detail.isEmpty() && !detail.equals(shownDetail)) {
-            shownDetail = detail;
+        if (!detail.isEmpty() && !detail.equals(lastDetail)) {
+            lastDetail = detail;
             tool.console().note(detail);
         }
     }
@@ -83,7 +83,7 @@ public final class NodeTask {
     private Task poll(Task last) {
         try {
             CliResponse response = admin.get(location);
-            if (response.isGood()) {
+            if (response.isSuccess()) {
                 lastResponseNanos = System.nanoTime();
                 return Task.of(last.node(), response.json());
             } else if (response.status() == ExitCodes.HTTP_NOT_FOUND) {

@@ -26,11 +26,11 @@ public final class Profiles {
     private static final String USERS_HOME = "~/";
 
     private final Path file;
-    private final Properties kept;
+    private final Properties properties;
 
-    private Profiles(Path file, Properties kept) {
+    private Profiles(Path file, Properties properties) {
         this.file = file;
-        this.kept = kept;
+        this.properties = properties;
     }
 
     public static Profiles open() {
@@ -40,7 +40,7 @@ public final class Profiles {
 
     public Set<String> names() {
         Set<String> names = new TreeSet<>();
-        kept.stringPropertyNames().forEach(key -> {
+        properties.stringPropertyNames().forEach(key -> {
             int dot = key.lastIndexOf('.');
             if (dot > 0) {
                 names.add(key.substring(0, dot));
@@ -50,26 +50,27 @@ public final class Profiles {
     }
 
     public @Nullable String current() {
-        return kept.getProperty(CURRENT);
+        return properties.getProperty(CURRENT);
     }
 
     /** @param name the profile, or {@code null} for no profile, in which case the result is {@code null} */
     public @Nullable String setting(@Nullable String name, String setting) {
-        String value = name == null ? null : kept.getProperty(name + "." + setting);
-        return value != null && FILES.contains(setting) ? found(value).toString() : value;
+        String value = name == null ? null : properties.getProperty(name + "." + setting);
+        return value != null && FILES.contains(setting) ? resolve(value).toString() : value;
     }
 
     /** Resolves a stored path. A relative path is tried against the CLI directory first. */
-    private static Path found(String value) {
+    private static Path resolve(String value) {
         if (value.startsWith(USERS_HOME)) {
             return CliDirectory.home().resolve(value.substring(USERS_HOME.length()));
         }
-        Path beside = CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
-        return Files.exists(beside) ? beside : Path.of(value);
+        Path inCliDirectory =
+                CliDirectory.directory().toAbsolutePath().normalize().resolve(value);
+        return Files.exists(inCliDirectory) ? inCliDirectory : Path.of(value);
     }
 
     /** Converts a path for storage. A path inside the CLI directory becomes relative, so the directory can move. */
-    private static String lasting(String value) {
+    private static String toStoredPath(String value) {
         if (value.startsWith(USERS_HOME)) {
             return value;
         }
@@ -79,8 +80,8 @@ public final class Profiles {
     }
 
     /** The requested profile, or else the active one. */
-    public Optional<String> chosen(@Nullable String asked) {
-        String name = asked == null ? current() : asked;
+    public Optional<String> chosen(@Nullable String requested) {
+        String name = requested == null ? current() : requested;
         if (name != null && !names().contains(name)) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "there is no profile " + name, "gramme profile set " + name + " endpoints=URL");
@@ -90,28 +91,28 @@ public final class Profiles {
 
     public void set(String name, String setting, String value) {
         if (value.isEmpty()) {
-            kept.remove(name + "." + setting);
+            properties.remove(name + "." + setting);
         } else {
-            kept.setProperty(name + "." + setting, FILES.contains(setting) ? lasting(value) : value);
+            properties.setProperty(name + "." + setting, FILES.contains(setting) ? toStoredPath(value) : value);
         }
     }
 
     public void use(@Nullable String name) {
         if (name == null) {
-            kept.remove(CURRENT);
+            properties.remove(CURRENT);
         } else {
-            kept.setProperty(CURRENT, name);
+            properties.setProperty(CURRENT, name);
         }
     }
 
     public void delete(String name) {
-        SETTINGS.forEach(setting -> kept.remove(name + "." + setting));
+        SETTINGS.forEach(setting -> properties.remove(name + "." + setting));
         if (name.equals(current())) {
             use(null);
         }
     }
 
     public void save() {
-        CliDirectory.write(file, kept, "Gramme's profiles: gramme profile list|use|set|delete");
+        CliDirectory.write(file, properties, "Gramme's profiles: gramme profile list|use|set|delete");
     }
 }

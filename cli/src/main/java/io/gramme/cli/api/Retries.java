@@ -95,12 +95,12 @@ public final class Retries {
 
     /** Waits before returning to an endpoint. Returns false at once if a rate limit outlasts the command's timeout. */
     private boolean pause() {
-        Duration asked =
+        Duration retryAfter =
                 response != null && response.isRateLimited() ? response.retryAfter(Duration.ZERO) : Duration.ZERO;
-        if (asked.compareTo(http.timeout()) > 0) {
+        if (retryAfter.compareTo(http.timeout()) > 0) {
             return false;
         }
-        Await.pause(PAUSE.plus(asked));
+        Await.pause(PAUSE.plus(retryAfter));
         return true;
     }
 

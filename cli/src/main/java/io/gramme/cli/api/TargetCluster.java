@@ -42,10 +42,10 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         }
         // A CA or client certificate implies TLS.
         String scheme = credentials.areForTls() ? HTTPS : HTTP;
-        String given = CliDirectory.first(
+        String explicit = CliDirectory.first(
                 String.join(",", tool.endpoints), tool.profile == null ? System.getenv("GRAMME_ENDPOINTS") : null);
         String stored = profiles.setting(profile.orElse(null), "endpoints");
-        String endpoints = CliDirectory.first(given, stored);
+        String endpoints = CliDirectory.first(explicit, stored);
         List<URI> bases = endpoints == null ? local() : bases(endpoints, scheme);
         // The profile's admin address must not redirect a command that names other nodes.
         String storedAdmin = profiles.setting(profile.orElse(null), "admin");
@@ -84,8 +84,8 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         }
     }
 
-    private static @Nullable Path file(@Nullable String option, String variable, @Nullable String kept) {
-        String name = CliDirectory.first(option, System.getenv(variable), kept);
+    private static @Nullable Path file(@Nullable String option, String variable, @Nullable String stored) {
+        String name = CliDirectory.first(option, System.getenv(variable), stored);
         return name == null ? null : Path.of(name);
     }
 
@@ -113,7 +113,7 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
     }
 
     /** Parses an address that a node advertised, using the scheme with which that node was reached. */
-    public static URI learnt(String address, URI by) {
+    public static URI parseAdvertised(String address, URI by) {
         return base(address, by.getScheme(), DATA_PORT);
     }
 
@@ -122,7 +122,7 @@ public record TargetCluster(List<URI> bases, @Nullable URI admin, Credentials cr
         return ring.path("members")
                 .valueStream()
                 .filter(member -> member.path("state").asText().equals("alive"))
-                .map(member -> learnt(member.path("data").asText(), by))
+                .map(member -> parseAdvertised(member.path("data").asText(), by))
                 .toList();
     }
 

@@ -39,9 +39,9 @@ import picocli.CommandLine.Option;
             "Uses its own bucket with siblings=lww; the keys expire after an hour."
         })
 public final class BenchCommand implements Callable<Integer> {
-    private static final String OWN_BUCKET = "gramme-bench";
-    private static final int MOST_VALUE = 1 << 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final String DEFAULT_BUCKET = "gramme-bench";
+    private static final int MAX_VALUE_BYTES = 1 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final CliContext tool;
 
@@ -85,7 +85,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--bucket",
             paramLabel = "BUCKET",
             description = "Bucket to use (default: gramme-bench). A bucket that is in use requires --yes.")
-    String bucket = OWN_BUCKET;
+    String bucket = DEFAULT_BUCKET;
 
     @Option(
             names = "--seed",
@@ -104,7 +104,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         boolean sane = rate > 0 && rate <= 1e6 && seconds > 0 && reads >= 0 && reads <= 100;
-        if (!sane || keys < 1 || size < 0 || size > MOST_VALUE || outstanding < 1) {
+        if (!sane || keys < 1 || size < 0 || size > MAX_VALUE_BYTES || outstanding < 1) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--rate must be above 0 and at most 1000000, --seconds, --keys and --outstanding above 0,"
@@ -112,7 +112,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
         prepare();
         GrammeClient.Builder builder = Sdk.builder(tool)
-                .requestTimeout(tool.timeoutOr(PATIENCE))
+                .requestTimeout(tool.timeoutOr(TIMEOUT))
                 .maxPending(outstanding + 1)
                 .maxInFlightPerNode(outstanding);
         try (GrammeClient client = builder.build()) {
@@ -133,7 +133,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** Sets last writer wins, because blind writes would otherwise accumulate siblings. */
     private void prepare() {
-        if (!bucket.equals(OWN_BUCKET) && !tool.yes && isUsedByOthers()) {
+        if (!bucket.equals(DEFAULT_BUCKET) && !tool.yes && isUsedByOthers()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     "bucket " + bucket + " has keys or settings; the benchmark would replace its settings with"

@@ -16,13 +16,13 @@ import java.util.concurrent.locks.LockSupport;
  * counts towards their latency.
  */
 final class BenchRun {
-    private static final long LAST_ANSWERS_SECONDS = 30;
+    private static final long DRAIN_SECONDS = 30;
 
     private final AsyncBucket<String, byte[]> bucket;
     private final BenchSchedule schedule;
     private final byte[] value;
     private final int outstanding;
-    private final Semaphore room;
+    private final Semaphore permits;
     final BenchMeter reads = new BenchMeter();
     final BenchMeter writes = new BenchMeter();
 
@@ -31,13 +31,13 @@ final class BenchRun {
         this.schedule = schedule;
         this.value = value;
         this.outstanding = outstanding;
-        this.room = new Semaphore(outstanding);
+        this.permits = new Semaphore(outstanding);
     }
 
     /** Writes every key once, as fast as {@code outstanding} allows. */
     void load(int keys, ProgressBar bar) throws InterruptedException {
         for (int k = 0; k < keys; k++) {
-            room.acquire();
+            permits.acquire();
             put(k, System.nanoTime(), new BenchMeter());
             bar.show(k, keys);
         }
@@ -57,7 +57,7 @@ final class BenchRun {
             for (long ahead = due - System.nanoTime(); ahead > 0; ahead = due - System.nanoTime()) {
                 LockSupport.parkNanos(ahead);
             }
-            room.acquire();
+            permits.acquire();
             if (schedule.isRead(i)) {
                 get(schedule.key(i), due);
             } else {
@@ -70,8 +70,8 @@ final class BenchRun {
     }
 
     private void drain() throws InterruptedException {
-        if (room.tryAcquire(outstanding, LAST_ANSWERS_SECONDS, TimeUnit.SECONDS)) {
-            room.release(outstanding);
+        if (permits.tryAcquire(outstanding, DRAIN_SECONDS, TimeUnit.SECONDS)) {
+            permits.release(outstanding);
         }
     }
 
@@ -87,14 +87,14 @@ final class BenchRun {
         return "key-" + key;
     }
 
-    private void record(CompletableFuture<?> answer, BenchMeter meter, long due) {
-        answer.whenComplete((done, failure) -> {
+    private void record(CompletableFuture<?> response, BenchMeter meter, long due) {
+        response.whenComplete((done, failure) -> {
             if (failure == null) {
                 meter.onDone(due, System.nanoTime());
             } else {
                 meter.onFailed(kind(failure));
             }
-            room.release();
+            permits.release();
         });
     }
 

@@ -6,7 +6,7 @@ package io.gramme.cli.bench;
  */
 public final class BenchSchedule {
     private final double rate;
-    private final int readsOfHundred;
+    private final int readPercent;
     private final int keys;
     private final long seed;
 
@@ -14,12 +14,12 @@ public final class BenchSchedule {
      * Creates a schedule.
      *
      * @param rate operations per second, above 0
-     * @param readsOfHundred the percentage of reads, 0 to 100
+     * @param readPercent the percentage of reads, 0 to 100
      * @param keys the number of distinct keys, at least 1
      */
-    public BenchSchedule(double rate, int readsOfHundred, int keys, long seed) {
+    public BenchSchedule(double rate, int readPercent, int keys, long seed) {
         this.rate = rate;
-        this.readsOfHundred = readsOfHundred;
+        this.readPercent = readPercent;
         this.keys = keys;
         this.seed = seed;
     }
@@ -30,7 +30,7 @@ public final class BenchSchedule {
     }
 
     public boolean isRead(long i) {
-        return Long.remainderUnsigned(mixed(2 * i), 100) < readsOfHundred;
+        return Long.remainderUnsigned(mixed(2 * i), 100) < readPercent;
     }
 
     public int key(long i) {

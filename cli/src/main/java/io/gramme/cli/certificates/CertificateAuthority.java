@@ -24,13 +24,13 @@ public final class CertificateAuthority {
     private static final int SERIAL_BITS = 127;
     private static final int MARK_BYTES = 3;
     /** Strict parsers reject longer names. Truncation is safe: hosts are matched against alternative names only. */
-    private static final int LONGEST_COMMON_NAME = 64;
+    private static final int MAX_COMMON_NAME = 64;
     /** Certificates are backdated, because other machines' clocks may be behind. */
-    private static final Duration EARLIER = Duration.ofDays(1);
+    private static final Duration BACKDATE = Duration.ofDays(1);
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final IssuedCertificate own;
+    private final IssuedCertificate root;
     private final Instant now;
 
     /**
@@ -38,8 +38,8 @@ public final class CertificateAuthority {
      *
      * @param now the time from which the validity of issued certificates is computed
      */
-    public CertificateAuthority(IssuedCertificate own, Instant now) {
-        this.own = own;
+    public CertificateAuthority(IssuedCertificate root, Instant now) {
+        this.root = root;
         this.now = now;
     }
 
@@ -52,18 +52,18 @@ public final class CertificateAuthority {
      *
      * @param name the display name; a random suffix distinguishes CAs with the same name
      */
-    public static CertificateAuthority make(String name, int days, Instant now) {
+    public static CertificateAuthority create(String name, int days, Instant now) {
         byte[] mark = new byte[MARK_BYTES];
         RANDOM.nextBytes(mark);
-        KeyPair pair = Keys.make();
+        KeyPair pair = Keys.generate();
         String marked = name + " " + HexFormat.of().formatHex(mark);
         Subject itself = new Subject(named(marked), Kind.AUTHORITY, null, pair.getPublic());
         X509Certificate certificate = sign(itself, null, pair.getPrivate(), days, now);
         return new CertificateAuthority(new IssuedCertificate(certificate, pair.getPrivate()), now);
     }
 
-    public IssuedCertificate own() {
-        return own;
+    public IssuedCertificate root() {
+        return root;
     }
 
     /**
@@ -78,16 +78,16 @@ public final class CertificateAuthority {
     }
 
     private IssuedCertificate issue(X500Name name, Kind kind, @Nullable GeneralNames hosts, int days) {
-        KeyPair pair = Keys.make();
+        KeyPair pair = Keys.generate();
         Subject subject = new Subject(name, kind, hosts, pair.getPublic());
-        return new IssuedCertificate(sign(subject, own.certificate(), own.key(), days, now), pair.getPrivate());
+        return new IssuedCertificate(sign(subject, root.certificate(), root.key(), days, now), pair.getPrivate());
     }
 
     /** Reissues a certificate, which may be the CA's own, with a new validity period and the same key. */
     public X509Certificate renew(X509Certificate old, int days) {
         Subject subject = new Subject(nameOf(old), Kind.of(old), Extensions.hosts(old), old.getPublicKey());
-        X509Certificate issuer = old.equals(own.certificate()) ? null : own.certificate();
-        return sign(subject, issuer, own.key(), days, now);
+        X509Certificate issuer = old.equals(root.certificate()) ? null : root.certificate();
+        return sign(subject, issuer, root.key(), days, now);
     }
 
     /** Reissues a certificate with a new validity period and a new key. */
@@ -100,7 +100,7 @@ public final class CertificateAuthority {
         Duration whole = Duration.between(
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
-        return (int) Math.max(1, whole.minus(EARLIER).toDays());
+        return (int) Math.max(1, whole.minus(BACKDATE).toDays());
     }
 
     /** @param issuer {@code null} for a self-signed certificate */
@@ -115,7 +115,7 @@ public final class CertificateAuthority {
                 issuer == null ? subject.name() : nameOf(issuer),
                 // The serial number is positive and has a fixed length.
                 new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1),
-                Date.from(now.minus(EARLIER)),
+                Date.from(now.minus(BACKDATE)),
                 Date.from(end),
                 subject.name(),
                 SubjectPublicKeyInfo.getInstance(subject.key().getEncoded()));
@@ -134,7 +134,7 @@ public final class CertificateAuthority {
     }
 
     private static X500Name named(String name) {
-        String common = name.length() > LONGEST_COMMON_NAME ? name.substring(0, LONGEST_COMMON_NAME) : name;
+        String common = name.length() > MAX_COMMON_NAME ? name.substring(0, MAX_COMMON_NAME) : name;
         return new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, common).build();
     }
 }

@@ -19,7 +19,7 @@ public final class CertificateText {
     public static Map<String, String> of(X509Certificate certificate) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("subject", certificate.getSubjectX500Principal().getName());
-        all.put("for", Kind.of(certificate).word());
+        all.put("for", Kind.of(certificate).label());
         all.put("hosts", hosts(certificate));
         all.put("issuer", certificate.getIssuerX500Principal().getName());
         all.put("validFrom", certificate.getNotBefore().toInstant().toString());

@@ -23,7 +23,7 @@ public final class Keys {
 
     private Keys() {}
 
-    static KeyPair make() {
+    static KeyPair generate() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(CURVE));
@@ -34,7 +34,7 @@ public final class Keys {
     }
 
     /** Whether the two keys form a pair. */
-    public static boolean belongTogether(PrivateKey key, PublicKey candidate) {
+    public static boolean isPair(PrivateKey key, PublicKey candidate) {
         try {
             Signature signature = Signature.getInstance(Signing.algorithm(key));
             signature.initSign(key);

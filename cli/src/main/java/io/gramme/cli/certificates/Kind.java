@@ -13,16 +13,16 @@ public enum Kind {
 
     static final String SERVER_USE = "1.3.6.1.5.5.7.3.1";
 
-    private final String word;
+    private final String label;
     private final int days;
 
-    Kind(String word, int days) {
-        this.word = word;
+    Kind(String label, int days) {
+        this.label = label;
         this.days = days;
     }
 
-    public String word() {
-        return word;
+    public String label() {
+        return label;
     }
 
     /** The default validity period, in days. */

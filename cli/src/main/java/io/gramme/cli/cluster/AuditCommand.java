@@ -61,14 +61,14 @@ public final class AuditCommand implements Callable<Integer> {
     static String lines(List<JsonNode> events) {
         StringBuilder lines = new StringBuilder();
         for (JsonNode event : events) {
-            String why = event.path("why").asText();
+            String reason = event.path("why").asText();
             String line = event.path("at").asText()
                     + "  " + event.path("node").asText()
                     + "  " + event.path("who").asText()
                     + " from " + event.path("from").asText()
                     + ": " + event.path("what").asText()
                     + ": " + event.path("outcome").asText()
-                    + (why.isEmpty() ? "" : ", " + why);
+                    + (reason.isEmpty() ? "" : ", " + reason);
             // Events can contain text from unauthenticated requests, so mask control characters.
             lines.append(line.replaceAll("\\p{Cntrl}", "?")).append('\n');
         }

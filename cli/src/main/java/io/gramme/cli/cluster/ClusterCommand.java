@@ -103,7 +103,7 @@ public final class ClusterCommand {
 
     private void adviseUpgrade(AdminClient admin, int level) {
         CliResponse response = admin.get(FeatureLevel.ROUTE);
-        if (response.isGood() && FeatureLevel.of(response.json()).possible() > level) {
+        if (response.isSuccess() && FeatureLevel.of(response.json()).possible() > level) {
             tool.console().next("gramme cluster upgrade, once you no longer need to roll back to the older release");
         }
     }
@@ -244,7 +244,7 @@ public final class ClusterCommand {
             response.orFail();
         }
         tool.console().document(document, () -> document.path("status").asText() + "\n");
-        return response.isGood() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+        return response.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
     @Command(name = "members", description = "Lists the nodes with their addresses and states.")

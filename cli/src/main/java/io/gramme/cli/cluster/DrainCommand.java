@@ -32,7 +32,7 @@ final class DrainCommand implements Callable<Integer> {
 
     /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
     static CommandLine drain(CliContext tool) {
-        return line(
+        return subcommand(
                 tool,
                 "drain",
                 "Stops a node from serving clients and hands off the data it holds for others. It remains"
@@ -41,10 +41,10 @@ final class DrainCommand implements Callable<Integer> {
 
     /** {@code node undrain}. */
     static CommandLine undrain(CliContext tool) {
-        return line(tool, "undrain", "Lets a drained node serve clients again.");
+        return subcommand(tool, "undrain", "Lets a drained node serve clients again.");
     }
 
-    private static CommandLine line(CliContext tool, String action, String description) {
+    private static CommandLine subcommand(CliContext tool, String action, String description) {
         CommandLine line = new CommandLine(new DrainCommand(tool, action));
         line.getCommandSpec().name(action).usageMessage().description(description);
         return line;

@@ -36,25 +36,26 @@ final class EventsCommand implements Callable<Integer> {
     public Integer call() {
         AdminClient admin = AdminClient.of(tool, node);
         long after = 0;
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (true) {
             JsonNode document = admin.fetch("/v1/admin/events" + (after == 0 ? "" : "?after=" + after));
             for (JsonNode event : document.path("events")) {
                 after = event.path("sequence").asLong();
                 if (!alarms || event.path("alarm").asBoolean()) {
-                    tool.console().document(event, () -> line(event));
+                    tool.console().document(event, () -> format(event));
                 }
             }
-            boolean timeIsUp = tool.timeout != null
-                    && System.nanoTime() - begun > tool.timeoutOr(Duration.ZERO).toNanos();
-            if (!follow || timeIsUp) {
+            boolean timedOut = tool.timeout != null
+                    && System.nanoTime() - startNanos
+                            > tool.timeoutOr(Duration.ZERO).toNanos();
+            if (!follow || timedOut) {
                 return ExitCodes.OK;
             }
             Await.pause();
         }
     }
 
-    private static String line(JsonNode event) {
+    private static String format(JsonNode event) {
         String mark = event.path("alarm").asBoolean() ? "  ALARM  " : "  ";
         return event.path("at").asText() + mark + event.path("text").asText() + "\n";
     }

@@ -51,7 +51,7 @@ public final class NodeCommand {
         document.put("version", version.path("version").asText());
         document.put("java", version.path("java").asText());
         CliResponse ready = admin.get("/health/ready");
-        document.put("ready", ready.isGood());
+        document.put("ready", ready.isSuccess());
         Metrics metrics = admin.metrics();
         put(document, "keys", metrics, "gramme_storage_keys");
         if (metrics.has(STORAGE)) {
@@ -64,7 +64,7 @@ public final class NodeCommand {
         put(document, "inFlight", metrics, "gramme_inflight");
         put(document, "uptimeSeconds", metrics, "jvm_uptime_seconds");
         tool.console().document(document, () -> Json.outline(document));
-        return ready.isGood() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
+        return ready.isSuccess() ? ExitCodes.OK : ExitCodes.UNHEALTHY;
     }
 
     private static void put(ObjectNode document, String field, Metrics metrics, String name) {
@@ -87,10 +87,10 @@ public final class NodeCommand {
         ObjectNode document = AdminClient.documentWithResponder(response);
         ArrayNode all = document.putArray("metrics");
         TextTable table = new TextTable("METRIC", "LABELS", "VALUE");
-        for (Metrics.DisplayedMetric shown : metrics.shown()) {
-            if (match == null || shown.name().contains(match)) {
-                all.add(shown.document());
-                table.row(shown.name(), shown.labels().isEmpty() ? "-" : shown.labels(), shown.text());
+        for (Metrics.DisplayedMetric metric : metrics.displayed()) {
+            if (match == null || metric.name().contains(match)) {
+                all.add(metric.document());
+                table.row(metric.name(), metric.labels().isEmpty() ? "-" : metric.labels(), metric.text());
             }
         }
         tool.console().document(document, table::text);

@@ -94,7 +94,7 @@ public final class PlanCommand {
      *
      * @param edits the number of edits in the body; a plan with more also has earlier ones, which need confirmation
      */
-    int carryOut(String kind, ObjectNode body, int edits) {
+    int execute(String kind, ObjectNode body, int edits) {
         AdminClient admin = connect();
         CliResponse staged = send(admin, kind, body);
         ObjectNode plan = (ObjectNode) staged.json();

@@ -104,6 +104,6 @@ final class PlanRegionCommand {
     }
 
     private int run(String kind, ObjectNode body, int edits, boolean commit) {
-        return commit ? plan.carryOut("region/" + kind, body, edits) : plan.stage("region/" + kind, body);
+        return commit ? plan.execute("region/" + kind, body, edits) : plan.stage("region/" + kind, body);
     }
 }

@@ -14,8 +14,8 @@ final class RegionLossPrompt {
     private RegionLossPrompt() {}
 
     /** @throws CommandFailure if the cluster has no such region, or the operator does not confirm */
-    static void confirm(CliContext tool, String given) {
-        String name = RegionNames.checked(given);
+    static void confirm(CliContext tool, String regionName) {
+        String name = RegionNames.checked(regionName);
         AdminClient node = AdminClient.of(tool);
         List<RegionStatus> regions =
                 RegionStatus.listOf(orFail(node.get(RegionStatus.ROUTE)).json());

@@ -143,7 +143,7 @@ final class RestartCommand implements Callable<Integer> {
         table.row(
                 node.name(),
                 responds ? node.version() : "-",
-                responds ? Math.round(node.uptimeSeconds()) + " s" : node.trouble(),
+                responds ? Math.round(node.uptimeSeconds()) + " s" : node.problem(),
                 action);
     }
 }

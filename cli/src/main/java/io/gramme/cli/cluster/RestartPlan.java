@@ -51,7 +51,7 @@ record RestartPlan(List<RestartStatus> due, List<RestartStatus> skipped) {
         Optional<RestartStatus> unavailable = all.stream()
                 .filter(node -> !node.name().equals(next) && !node.isServing())
                 .findFirst();
-        return unavailable.map(node -> node.name() + " " + node.trouble()).orElse("");
+        return unavailable.map(node -> node.name() + " " + node.problem()).orElse("");
     }
 
     /** Whether the node still runs the same process as the given number of seconds ago. */
@@ -63,7 +63,7 @@ record RestartPlan(List<RestartStatus> due, List<RestartStatus> skipped) {
     static String missing(List<RestartStatus> all, String restarted) {
         return all.stream()
                 .filter(node -> node.name().equals(restarted) && !node.isServing())
-                .map(node -> restarted + " " + node.trouble())
+                .map(node -> restarted + " " + node.problem())
                 .findFirst()
                 .orElseGet(() -> blocker(all, restarted));
     }

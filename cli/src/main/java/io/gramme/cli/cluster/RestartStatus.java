@@ -5,16 +5,16 @@ import io.gramme.cli.api.Member;
 /**
  * The status of one member, as observed by a rolling restart.
  *
- * @param trouble the reason why it is not serving, as a phrase that follows its name; empty if it is serving
+ * @param problem the reason why it is not serving, as a phrase that follows its name; empty if it is serving
  * @param version its release; empty if it does not respond
  * @param uptimeSeconds the uptime of its process, or -1 if it does not respond
  */
-record RestartStatus(Member member, String trouble, String version, double uptimeSeconds) {
+record RestartStatus(Member member, String problem, String version, double uptimeSeconds) {
     String name() {
         return member.name();
     }
 
     boolean isServing() {
-        return trouble.isEmpty();
+        return problem.isEmpty();
     }
 }

@@ -51,7 +51,7 @@ final class RestartStatusPoller {
         try {
             AdminClient node = admin.to(member);
             CliResponse ready = node.get("/health/ready");
-            String notReady = ready.isGood() ? "" : "is waiting for: " + AdminClient.waitingFor(ready);
+            String notReady = ready.isSuccess() ? "" : "is waiting for: " + AdminClient.waitingFor(ready);
             String version = node.fetch("/version").path("version").asText();
             double uptimeSeconds = node.metrics().sum("jvm_uptime_seconds");
             return new RestartStatus(member, member.isAlive() ? notReady : notAlive, version, uptimeSeconds);

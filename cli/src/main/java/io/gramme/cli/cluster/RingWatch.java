@@ -41,7 +41,7 @@ final class RingWatch {
             servingEndpoints = ring.regions().stream()
                     .filter(Region::isServing)
                     .flatMap(region -> region.endpoints().stream())
-                    .map(endpoint -> TargetCluster.learnt(
+                    .map(endpoint -> TargetCluster.parseAdvertised(
                             URI.create(endpoint).getAuthority(), tool.bases().get(0)))
                     .toList();
         }

@@ -67,26 +67,26 @@ final class TokenCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ObjectNode wish = Json.object().put("name", name);
-        allow.forEach(wish.putArray("allow")::add);
+        ObjectNode body = Json.object().put("name", name);
+        allow.forEach(body.putArray("allow")::add);
         if (!buckets.isEmpty()) {
-            buckets.forEach(wish.putArray("buckets")::add);
+            buckets.forEach(body.putArray("buckets")::add);
         }
-        put(wish, "expires", expires);
-        put(wish, "requests", requests);
-        put(wish, "bytes", bytes);
-        JsonNode made = TokenCommand.send(tool, CliRequest.json("POST", TokenCommand.ALL, wish));
-        tool.console().document(made, () -> made.path("token").asText() + "\n");
+        put(body, "expires", expires);
+        put(body, "requests", requests);
+        put(body, "bytes", bytes);
+        JsonNode created = TokenCommand.send(tool, CliRequest.json("POST", TokenCommand.ALL, body));
+        tool.console().document(created, () -> created.path("token").asText() + "\n");
         if (tool.console().isTable()) {
             tool.console().note("store this token now; it cannot be shown again");
         }
-        TokenCommand.warn(tool, made);
+        TokenCommand.warn(tool, created);
         return ExitCodes.OK;
     }
 
-    private static void put(ObjectNode wish, String field, @Nullable String value) {
+    private static void put(ObjectNode body, String field, @Nullable String value) {
         if (value != null) {
-            wish.put(field, value);
+            body.put(field, value);
         }
     }
 }

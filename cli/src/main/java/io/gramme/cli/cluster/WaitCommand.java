@@ -52,7 +52,7 @@ final class WaitCommand implements Runnable {
     private final CliContext tool;
     private final MoveProgress progress = new MoveProgress();
     private long startNanos;
-    private long shownNanos;
+    private long lastProgressNanos;
 
     @Option(
             names = "--for",
@@ -85,7 +85,7 @@ final class WaitCommand implements Runnable {
     private void await(Duration defaultTimeout, String epoch) {
         NodeHttp http = new NodeHttp(Duration.ofSeconds(2), tool.target().credentials());
         startNanos = System.nanoTime();
-        shownNanos = startNanos;
+        lastProgressNanos = startNanos;
         RingWatch rings = new RingWatch(tool, http);
         try (ProgressBar bar = new ProgressBar(tool.console(), "moves", "partitions")) {
             Await.until(
@@ -106,7 +106,7 @@ final class WaitCommand implements Runnable {
     /** Shows the progress of moves if it is due, and returns {@code missing}. */
     private String showProgress(String missing, NodeHttp http, ProgressBar bar) {
         Duration interval = bar.isVisible() ? REDRAW_INTERVAL : LOG_INTERVAL;
-        if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - shownNanos > interval.toNanos()) {
+        if (goal != Goal.ready && !missing.isEmpty() && System.nanoTime() - lastProgressNanos > interval.toNanos()) {
             String copied = goal == Goal.caughtUp ? "" : progress(http);
             String line = copied.isEmpty() ? missing : missing + ": " + copied;
             if (bar.isVisible()) {
@@ -114,7 +114,7 @@ final class WaitCommand implements Runnable {
             } else {
                 tool.console().note(line);
             }
-            shownNanos = System.nanoTime();
+            lastProgressNanos = System.nanoTime();
         }
         return missing;
     }
@@ -192,7 +192,7 @@ final class WaitCommand implements Runnable {
         for (Member member : members) {
             String name = member.name();
             CliResponse response = admin.to(member).get("/health/ready");
-            if (!response.isGood()) {
+            if (!response.isSuccess()) {
                 return name + " is waiting for: " + AdminClient.waitingFor(response);
             }
         }
@@ -206,9 +206,9 @@ final class WaitCommand implements Runnable {
             if (member.isDraining()) {
                 return name + " is waiting for: gramme node undrain";
             }
-            CliResponse response =
-                    http.send(TargetCluster.learnt(member.data(), tool.bases().get(0)), CliRequest.get("/v1/ring"));
-            if (!response.isGood()) {
+            CliResponse response = http.send(
+                    TargetCluster.parseAdvertised(member.data(), tool.bases().get(0)), CliRequest.get("/v1/ring"));
+            if (!response.isSuccess()) {
                 return name + " is not serving yet: " + response.failure().getMessage();
             }
         }

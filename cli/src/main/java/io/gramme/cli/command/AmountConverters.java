@@ -8,8 +8,8 @@ import picocli.CommandLine.TypeConversionException;
 public final class AmountConverters {
     private AmountConverters() {}
 
-    private static TypeConversionException wrong(String text, String what, IllegalArgumentException why) {
-        return new TypeConversionException("'" + text + "' is not a valid " + what + ": " + why.getMessage());
+    private static TypeConversionException invalid(String text, String expected, IllegalArgumentException cause) {
+        return new TypeConversionException("'" + text + "' is not a valid " + expected + ": " + cause.getMessage());
     }
 
     /** A duration, normalized so that older nodes can parse it too: {@code 2 H} becomes {@code 2h}. */
@@ -18,8 +18,8 @@ public final class AmountConverters {
         public String convert(String text) {
             try {
                 return Units.time(Units.millis(text));
-            } catch (IllegalArgumentException why) {
-                throw wrong(text, "duration, such as 500ms, 2s or 1m", why);
+            } catch (IllegalArgumentException cause) {
+                throw invalid(text, "duration, such as 500ms, 2s or 1m", cause);
             }
         }
     }
@@ -30,8 +30,8 @@ public final class AmountConverters {
         public Double convert(String text) {
             try {
                 return Units.millis(text.matches("[0-9.]+") ? text + "s" : text) / 1000.0;
-            } catch (IllegalArgumentException why) {
-                throw wrong(text, "duration, such as 30 or 5m", why);
+            } catch (IllegalArgumentException cause) {
+                throw invalid(text, "duration, such as 30 or 5m", cause);
             }
         }
     }
@@ -42,8 +42,8 @@ public final class AmountConverters {
         public Integer convert(String text) {
             try {
                 return (int) Math.min(Integer.MAX_VALUE, Units.bytes(text));
-            } catch (IllegalArgumentException why) {
-                throw wrong(text, "size, such as 1000 or 64KiB", why);
+            } catch (IllegalArgumentException cause) {
+                throw invalid(text, "size, such as 1000 or 64KiB", cause);
             }
         }
     }

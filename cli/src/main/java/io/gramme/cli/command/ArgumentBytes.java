@@ -33,7 +33,7 @@ public final class ArgumentBytes {
      *
      * @throws CommandFailure if the operating system does not expose them
      */
-    public static String[] words(String... arguments) {
+    public static String[] decodeArguments(String... arguments) {
         for (String argument : arguments) {
             if (argument.indexOf(UNREADABLE) >= 0) {
                 return fromSystem(arguments, Path.of("/proc/self/cmdline"));

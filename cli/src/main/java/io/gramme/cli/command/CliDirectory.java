@@ -19,8 +19,8 @@ public final class CliDirectory {
     private CliDirectory() {}
 
     public static Path directory() {
-        String given = System.getProperty("gramme.dir", System.getenv("GRAMME_DIR"));
-        return given == null || given.isBlank() ? home().resolve(".gramme") : Path.of(given);
+        String configured = System.getProperty("gramme.dir", System.getenv("GRAMME_DIR"));
+        return configured == null || configured.isBlank() ? home().resolve(".gramme") : Path.of(configured);
     }
 
     /** The user's home directory. */
@@ -49,13 +49,13 @@ public final class CliDirectory {
     /** Reads a properties file; empty if the file does not exist. */
     public static Optional<Properties> read(Path file) {
         try {
-            Properties kept = new Properties();
-            kept.load(new StringReader(text(file)));
-            return Optional.of(kept);
+            Properties properties = new Properties();
+            properties.load(new StringReader(text(file)));
+            return Optional.of(properties);
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException broken) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), broken));
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), broken));
         } catch (IllegalArgumentException broken) {
             throw new CommandFailure(ExitCodes.ERROR, file + " is not a valid properties file: " + broken.getMessage());
         }
@@ -72,19 +72,19 @@ public final class CliDirectory {
     }
 
     /** Writes a properties file atomically, in case the process is killed. Creates its directory if needed. */
-    public static void write(Path file, Properties kept, String comment) {
+    public static void write(Path file, Properties properties, String comment) {
         try {
-            Path folder = file.getParent();
-            if (folder != null) {
-                Files.createDirectories(folder);
+            Path dir = file.getParent();
+            if (dir != null) {
+                Files.createDirectories(dir);
             }
             Path whole = file.resolveSibling(file.getFileName() + ".new");
             try (OutputStream out = Files.newOutputStream(whole)) {
-                kept.store(out, comment);
+                properties.store(out, comment);
             }
             Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), failed));
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), failed));
         }
     }
 

@@ -13,23 +13,23 @@ public final class PrivateFiles {
     private PrivateFiles() {}
 
     /** Creates a directory and any missing parents. An existing directory keeps its permissions. */
-    public static void makeFolder(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, only("rwx------"));
+    public static void createDirectory(Path dir) throws IOException {
+        if (!Files.isDirectory(dir)) {
+            Files.createDirectories(dir, only("rwx------"));
         }
     }
 
     /** Whether only the owner can access a directory; true if the file system has no POSIX permissions. */
-    public static boolean isPrivate(Path folder) throws IOException {
+    public static boolean isPrivate(Path dir) throws IOException {
         return only("rwx------").length == 0
-                || PosixFilePermissions.toString(Files.getPosixFilePermissions(folder))
+                || PosixFilePermissions.toString(Files.getPosixFilePermissions(dir))
                         .endsWith("------");
     }
 
     /** Restricts a directory to its owner, and returns whether that was permitted. */
-    public static boolean tryRestrict(Path folder) {
+    public static boolean tryRestrict(Path dir) {
         try {
-            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwx------"));
             return true;
         } catch (IOException notOwner) {
             return false;

@@ -7,9 +7,9 @@ public final class RegionNames {
     private RegionNames() {}
 
     /** Returns a region name in lower case, or fails if it is invalid. */
-    public static String checked(String given) {
+    public static String checked(String name) {
         try {
-            return Region.parseName(given);
+            return Region.parseName(name);
         } catch (IllegalArgumentException invalid) {
             throw new CommandFailure(ExitCodes.USAGE, String.valueOf(invalid.getMessage()));
         }

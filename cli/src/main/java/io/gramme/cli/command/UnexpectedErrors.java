@@ -15,14 +15,14 @@ public final class UnexpectedErrors {
         if (thrown instanceof CommandFailure known) {
             return known;
         }
-        if (thrown instanceof GrammeException answered) {
-            return new CommandFailure(code(answered), String.valueOf(answered.getMessage()));
+        if (thrown instanceof GrammeException failure) {
+            return new CommandFailure(code(failure), String.valueOf(failure.getMessage()));
         }
         if (thrown instanceof UncheckedIOException wrapped) {
-            return new CommandFailure(ExitCodes.ERROR, words(Objects.requireNonNull(wrapped.getCause())));
+            return new CommandFailure(ExitCodes.ERROR, describe(Objects.requireNonNull(wrapped.getCause())));
         }
         if (thrown instanceof IOException fault) {
-            return new CommandFailure(ExitCodes.ERROR, words(fault));
+            return new CommandFailure(ExitCodes.ERROR, describe(fault));
         }
         CommandFailure bug = new CommandFailure(
                 ExitCodes.ERROR,
@@ -32,13 +32,13 @@ public final class UnexpectedErrors {
         return bug;
     }
 
-    private static int code(GrammeException answered) {
-        int status = answered.failure().status();
+    private static int code(GrammeException failure) {
+        int status = failure.failure().status();
         return status == 0 ? ExitCodes.UNAVAILABLE : ExitCodes.ofStatus(status);
     }
 
     /** Describes an I/O error with its cause and remedy, because the exception's message is often only a path. */
-    static String words(IOException fault) {
-        return FileErrors.words(fault);
+    static String describe(IOException fault) {
+        return FileErrors.describe(fault);
     }
 }

@@ -40,36 +40,36 @@ final class Bounds {
     boolean base64;
 
     /** The decoded bounds that were given, by parameter name. */
-    Map<String, String> given() {
-        Map<String, String> given = new LinkedHashMap<>();
-        put(given, "prefix", prefix);
-        put(given, "from", from);
-        put(given, "to", to);
-        if (base64 && given.isEmpty()) {
+    Map<String, String> parameters() {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        put(parameters, "prefix", prefix);
+        put(parameters, "from", from);
+        put(parameters, "to", to);
+        if (base64 && parameters.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "--base64 has no effect without --prefix, --from or --to");
         }
-        return given;
+        return parameters;
     }
 
-    private void put(Map<String, String> given, String name, @Nullable String value) {
+    private void put(Map<String, String> parameters, String name, @Nullable String value) {
         if (value != null) {
-            given.put(name, base64 ? ArgumentBytes.fromBase64("--" + name, value) : value);
+            parameters.put(name, base64 ? ArgumentBytes.fromBase64("--" + name, value) : value);
         }
     }
 
     /** Starts a query with these bounds. */
     QueryStringBuilder query() {
         QueryStringBuilder query = new QueryStringBuilder();
-        given().forEach(query::add);
+        parameters().forEach(query::add);
         return query;
     }
 
     /** The options that repeat these bounds in a suggested command, each with a space before it. */
     String arguments() {
-        Map<String, String> given = given();
-        boolean binary = !given.values().stream().allMatch(ArgumentBytes::isPrintable);
+        Map<String, String> parameters = parameters();
+        boolean binary = !parameters.values().stream().allMatch(ArgumentBytes::isPrintable);
         StringBuilder text = new StringBuilder(binary ? " --base64" : "");
-        given.forEach((name, value) ->
+        parameters.forEach((name, value) ->
                 text.append(ShellQuoting.option("--" + name, binary ? ArgumentBytes.toBase64(value) : value)));
         return text.toString();
     }

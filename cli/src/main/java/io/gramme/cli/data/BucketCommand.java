@@ -52,7 +52,7 @@ public final class BucketCommand {
 
     @Command(name = "list", description = "Lists the buckets that have settings.")
     int list() {
-        JsonNode document = answer(CliRequest.get(ALL)).json();
+        JsonNode document = execute(CliRequest.get(ALL)).json();
         tool.console().document(document, () -> {
             TextTable table = new TextTable(
                     "BUCKET",
@@ -73,20 +73,20 @@ public final class BucketCommand {
             document.path("buckets")
                     .forEach(bucket -> table.row(
                             name(bucket),
-                            shown(bucket, "r"),
-                            shown(bucket, "w"),
-                            shown(bucket, "pr"),
-                            shown(bucket, "pw"),
-                            shown(bucket, "sloppy"),
-                            shown(bucket, "siblings"),
-                            shown(bucket, "ttl"),
-                            shown(bucket, "requireContext"),
-                            shown(bucket, "maxValueBytes"),
-                            shown(bucket, "availability"),
-                            shown(bucket, "latency"),
-                            shown(bucket, "expiryEvents"),
-                            shown(bucket, BucketRegionOptions.READ),
-                            shown(bucket, BucketRegionOptions.WRITE)));
+                            formatSetting(bucket, "r"),
+                            formatSetting(bucket, "w"),
+                            formatSetting(bucket, "pr"),
+                            formatSetting(bucket, "pw"),
+                            formatSetting(bucket, "sloppy"),
+                            formatSetting(bucket, "siblings"),
+                            formatSetting(bucket, "ttl"),
+                            formatSetting(bucket, "requireContext"),
+                            formatSetting(bucket, "maxValueBytes"),
+                            formatSetting(bucket, "availability"),
+                            formatSetting(bucket, "latency"),
+                            formatSetting(bucket, "expiryEvents"),
+                            formatSetting(bucket, BucketRegionOptions.READ),
+                            formatSetting(bucket, BucketRegionOptions.WRITE)));
             return table.text();
         });
         if (document.path("buckets").isEmpty()) {
@@ -97,7 +97,7 @@ public final class BucketCommand {
 
     @Command(name = "show", description = "Shows the settings of a bucket.")
     int show(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
-        show(answer(CliRequest.get(path(bucket))).json());
+        show(execute(CliRequest.get(path(bucket))).json());
         return ExitCodes.OK;
     }
 
@@ -108,7 +108,7 @@ public final class BucketCommand {
                     List<String> settings,
             @Mixin BucketRegionOptions regions) {
         ObjectNode document = regions.addTo(document(settings));
-        for (JsonNode known : answer(CliRequest.get(ALL)).json().path("buckets")) {
+        for (JsonNode known : execute(CliRequest.get(ALL)).json().path("buckets")) {
             if (name(known).equals(bucket)) {
                 throw new CommandFailure(
                         ExitCodes.CONFLICT,
@@ -117,10 +117,10 @@ public final class BucketCommand {
             }
         }
         // A PUT would also reset the settings that another client has set since, or beyond a network partition.
-        CliResponse answer = change(bucket, document);
-        tool.console().note((answer.status() == CREATED ? "created " : "changed ") + bucket);
-        show(answer.json());
-        warnOfPending(answer);
+        CliResponse response = change(bucket, document);
+        tool.console().note((response.status() == CREATED ? "created " : "changed ") + bucket);
+        show(response.json());
+        warnOfPending(response);
         return ExitCodes.OK;
     }
 
@@ -134,9 +134,9 @@ public final class BucketCommand {
         if (document.isEmpty()) {
             throw new CommandFailure(ExitCodes.USAGE, "no setting is given; add NAME=VALUE, such as r=1");
         }
-        CliResponse answer = change(bucket, document);
-        show(answer.json());
-        warnOfPending(answer);
+        CliResponse response = change(bucket, document);
+        show(response.json());
+        warnOfPending(response);
         return ExitCodes.OK;
     }
 
@@ -144,14 +144,14 @@ public final class BucketCommand {
             name = "delete",
             description = "Resets all settings of a bucket except siblings. Does not delete any keys.")
     int delete(@Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket) {
-        CliResponse answer = answer(new CliRequest("DELETE", path(bucket), Map.of(), null));
+        CliResponse response = execute(new CliRequest("DELETE", path(bucket), Map.of(), null));
         tool.console().done("reset the settings of " + bucket + "; its keys are unchanged");
-        warnOfPending(answer);
+        warnOfPending(response);
         return ExitCodes.OK;
     }
 
-    private CliResponse answer(CliRequest ask) {
-        return tool.http().send(tool.bases(), ask).orFail();
+    private CliResponse execute(CliRequest request) {
+        return tool.http().send(tool.bases(), request).orFail();
     }
 
     private CliResponse change(String bucket, ObjectNode settings) {
@@ -163,8 +163,8 @@ public final class BucketCommand {
     }
 
     /** Warns about the nodes that still use the old settings. */
-    private void warnOfPending(CliResponse answer) {
-        String pending = answer.header(PENDING_NODES);
+    private void warnOfPending(CliResponse response) {
+        String pending = response.header(PENDING_NODES);
         if (pending != null) {
             tool.console()
                     .warn("not yet applied on " + pending + " (unreachable); a stopped node applies the change when it"
@@ -181,7 +181,7 @@ public final class BucketCommand {
             TextTable table = new TextTable("SETTING", "VALUE");
             bucket.properties().stream()
                     .filter(setting -> !setting.getKey().equals("pendingNodes"))
-                    .forEach(setting -> table.row(setting.getKey(), shown(bucket, setting.getKey())));
+                    .forEach(setting -> table.row(setting.getKey(), formatSetting(bucket, setting.getKey())));
             return table.text();
         });
         if (tool.console().isTable()) {
@@ -193,7 +193,7 @@ public final class BucketCommand {
         return bucket.path("bucket").asText(bucket.path("bucketBase64").asText());
     }
 
-    private static String shown(JsonNode bucket, String setting) {
+    private static String formatSetting(JsonNode bucket, String setting) {
         JsonNode value = bucket.path(setting);
         if (value.isNull() || value.isMissingNode()) {
             return DEFAULT;
@@ -229,7 +229,7 @@ public final class BucketCommand {
         JsonNodeFactory json = JsonNodeFactory.instance;
         try {
             return switch (name) {
-                case "sloppy", "requireContext", "expiryEvents" -> json.booleanNode(Units.truth(value));
+                case "sloppy", "requireContext", "expiryEvents" -> json.booleanNode(Units.parseBoolean(value));
                 case "siblings", BucketRegionOptions.READ, BucketRegionOptions.WRITE ->
                     json.textNode(value.toLowerCase(Locale.ROOT));
                 case "ttl" -> json.textNode(Units.time(Units.millis(value)));

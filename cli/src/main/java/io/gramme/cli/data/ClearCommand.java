@@ -43,7 +43,7 @@ public final class ClearCommand implements Callable<Integer> {
             paramLabel = "CURSOR",
             description = "Skips the part that an interrupted clear completed, given the cursor that it printed.")
     @Nullable
-    String givenCursor;
+    String startCursor;
 
     @Option(names = "--r", paramLabel = "N", description = "Number of replica responses to wait for.")
     @Nullable
@@ -69,7 +69,7 @@ public final class ClearCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Selection selection = Selection.of(target, bounds);
-        bounds.given().forEach(ClearCommand::requireNotEmpty);
+        bounds.parameters().forEach(ClearCommand::requireNotEmpty);
         Steps steps = new Steps(tool);
         ConfirmationPrompt.get(
                 tool,
@@ -80,16 +80,16 @@ public final class ClearCommand implements Callable<Integer> {
             clear(selection, steps);
         } catch (CommandFailure failure) {
             tool.console().fail(failure);
-            if (!Objects.equals(cursor, givenCursor) || Steps.isTransient(failure)) {
+            if (!Objects.equals(cursor, startCursor) || Steps.isTransient(failure)) {
                 reportIncomplete();
             }
             return failure.exitCode();
         }
-        boolean atLeast = steps.hasRetried() || hasUnconfirmed;
-        String text = "cleared " + selection + bounds.arguments() + (atLeast ? ": at least " : ": ") + deleted.get()
-                + " deleted\n";
+        boolean isLowerBound = steps.hasRetried() || hasUnconfirmed;
+        String text = "cleared " + selection + bounds.arguments() + (isLowerBound ? ": at least " : ": ")
+                + deleted.get() + " deleted\n";
         ObjectNode document = selection.document().put("deleted", deleted.get());
-        tool.console().document(atLeast ? document.put("atLeast", true) : document, () -> text);
+        tool.console().document(isLowerBound ? document.put("atLeast", true) : document, () -> text);
         return ExitCodes.OK;
     }
 
@@ -103,7 +103,7 @@ public final class ClearCommand implements Callable<Integer> {
     }
 
     private void clear(Selection selection, Steps steps) {
-        cursor = givenCursor;
+        cursor = startCursor;
         ProgressBar bar = new ProgressBar(tool.console(), "clear " + selection, "keys");
         ShutdownHook interrupted = new ShutdownHook("report-clear", () -> {
             bar.close();

@@ -29,7 +29,7 @@ public final class CompletedPrefix {
     }
 
     /** Registers a piece as in flight. Numbers and end offsets must increase. */
-    public synchronized void onBegun(long number, long end) {
+    public synchronized void onStarted(long number, long end) {
         ends.put(number, end);
     }
 

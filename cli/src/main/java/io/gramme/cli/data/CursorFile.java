@@ -48,7 +48,7 @@ final class CursorFile {
             file.checkWritable();
             return file;
         } catch (IOException failed) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(name.toString(), failed));
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(name.toString(), failed));
         }
     }
 
@@ -132,7 +132,7 @@ final class CursorFile {
             replace(cursor);
         } catch (IOException failed) {
             throw new CommandFailure(
-                    ExitCodes.ERROR, "cannot save the cursor: " + FileErrors.words(name.toString(), failed));
+                    ExitCodes.ERROR, "cannot save the cursor: " + FileErrors.describe(name.toString(), failed));
         }
         if (saved == null) {
             syncDirectory();

@@ -61,10 +61,10 @@ public final class DeleteCommand implements Runnable {
             StrongWrite.report(tool, "deleted " + name, conditions.send(tool, name, delete));
             return;
         }
-        CliRequest ask = new CliRequest("DELETE", name.valuePath() + query, write.headers(tool), null);
+        CliRequest request = new CliRequest("DELETE", name.valuePath() + query, write.headers(tool), null);
         WriteOptions.report(
                 tool,
                 "deleted " + name,
-                name.checked(tool.http().send(tool.bases(), ask)).orFail());
+                name.checked(tool.http().send(tool.bases(), request)).orFail());
     }
 }

@@ -41,17 +41,17 @@ public final class ExplainCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = strong.name(sort.name(key));
-        AdminClient peek = AdminClient.of(tool);
+        AdminClient admin = AdminClient.of(tool);
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("sort", name.sort())
                 .add("strong", name.strong() ? "true" : null)
                 .add("timeout", tool.timeout);
-        CliRequest ask = CliRequest.get("/v1/admin/explain/" + name.path() + query);
+        CliRequest request = CliRequest.get("/v1/admin/explain/" + name.path() + query);
         if (name.strong()) {
             // An older node would only report an unknown parameter.
-            StrongSupport.requireLevel(peek.cluster());
+            StrongSupport.requireLevel(admin.cluster());
         }
-        JsonNode account = name.checked(peek.send(ask)).orFail().json();
+        JsonNode account = name.checked(admin.send(request)).orFail().json();
         tool.console().document(account, () -> heading(account) + (name.strong() ? votes(account) : text(account)));
         // The owners of a healthy strong key may differ, because a change needs only a majority.
         if (!name.strong() && account.path("agreement").asText().equals("different")) {
@@ -181,10 +181,10 @@ public final class ExplainCommand implements Runnable {
         return "partition " + account.path("partition").asText() + "  hash "
                 + account.path("hash").asText() + "  epoch "
                 + account.path("epoch").asText() + "  owners hold "
-                + said(account.path("agreement").asText()) + "\n";
+                + describeAgreement(account.path("agreement").asText()) + "\n";
     }
 
-    private static String said(String agreement) {
+    private static String describeAgreement(String agreement) {
         return switch (agreement) {
             case "same" -> "the same versions";
             case "different" -> "different versions";

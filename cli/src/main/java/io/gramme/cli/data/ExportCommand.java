@@ -89,26 +89,26 @@ public final class ExportCommand implements Callable<Integer> {
             inspectBucket();
             return finished(export(tool.console().out(), null));
         }
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null && !Files.isDirectory(folder)) {
+        Path dir = file.toAbsolutePath().getParent();
+        if (dir != null && !Files.isDirectory(dir)) {
             throw new NoSuchFileException(file.toString());
         }
         ResumeCheckpoint progress = progress(file);
-        Properties kept = kept(progress, file);
-        if (kept == null && Files.exists(file) && !tool.yes) {
+        Properties saved = loadCheckpoint(progress, file);
+        if (saved == null && Files.exists(file) && !tool.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         inspectBucket();
-        if (kept != null && Boolean.parseBoolean(kept.getProperty("withItems")) != withItems) {
+        if (saved != null && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
             tool.console()
                     .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
                             + " items");
-            kept = null;
+            saved = null;
         }
-        Begun begun = new Begun(progress, kept, withItems);
-        begun.cut(file);
+        Begun state = new Begun(progress, saved, withItems);
+        state.truncate(file);
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-            Done done = export(out, begun);
+            Done done = export(out, state);
             progress.end();
             return finished(done);
         }
@@ -124,13 +124,13 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     /** The checkpoint of an earlier run, or {@code null} if there is none or the file no longer matches it. */
-    private static @Nullable Properties kept(ResumeCheckpoint progress, Path file) throws IOException {
-        Properties kept = Files.exists(file) ? progress.kept() : null;
-        if (kept == null) {
+    private static @Nullable Properties loadCheckpoint(ResumeCheckpoint progress, Path file) throws IOException {
+        Properties saved = Files.exists(file) ? progress.load() : null;
+        if (saved == null) {
             return null;
         }
-        long length = Long.parseLong(kept.getProperty("bytes", "0"));
-        return ResumeCheckpoint.end(file, length).equals(kept.getProperty("end")) ? kept : null;
+        long length = Long.parseLong(saved.getProperty("bytes", "0"));
+        return ResumeCheckpoint.end(file, length).equals(saved.getProperty("end")) ? saved : null;
     }
 
     /** An export resumes only for the same file, cluster, bucket, prefix and {@code --strong}. */
@@ -177,35 +177,35 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** The resume state of an export: the valid length of the file and the cursor to continue from. */
     private record Begun(
-            ResumeCheckpoint progress, @Nullable Properties kept, boolean withItems) {
+            ResumeCheckpoint progress, @Nullable Properties saved, boolean withItems) {
         Done done() {
-            return kept == null
+            return saved == null
                     ? NOTHING
                     : new Done(
-                            Long.parseLong(kept.getProperty("keys", "0")),
-                            Long.parseLong(kept.getProperty("items", "0")),
-                            Long.parseLong(kept.getProperty("strongKeys", "0")),
-                            Boolean.parseBoolean(kept.getProperty("full")));
+                            Long.parseLong(saved.getProperty("keys", "0")),
+                            Long.parseLong(saved.getProperty("items", "0")),
+                            Long.parseLong(saved.getProperty("strongKeys", "0")),
+                            Boolean.parseBoolean(saved.getProperty("full")));
         }
 
         /** The cursor to resume a list from; {@code null} if the export was not interrupted in that list. */
         @Nullable
         String cursor(Listing.Scope scope) {
-            return kept == null ? null : kept.getProperty(cursorName(scope));
+            return saved == null ? null : saved.getProperty(cursorName(scope));
         }
 
         private static String cursorName(Listing.Scope scope) {
             return scope == Listing.Scope.STRONG ? "strongCursor" : "cursor";
         }
 
-        void cut(Path file) throws IOException {
-            long length = kept == null ? 0 : Long.parseLong(kept.getProperty("bytes", "0"));
+        void truncate(Path file) throws IOException {
+            long length = saved == null ? 0 : Long.parseLong(saved.getProperty("bytes", "0"));
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 channel.truncate(length);
             }
         }
 
-        void keep(Path file, Done done, Listing.Scope scope, String cursor) throws IOException {
+        void save(Path file, Done done, Listing.Scope scope, String cursor) throws IOException {
             long length = Files.size(file);
             Properties now = new Properties();
             now.setProperty(cursorName(scope), cursor);
@@ -216,30 +216,30 @@ public final class ExportCommand implements Callable<Integer> {
             now.setProperty("full", Boolean.toString(done.full()));
             now.setProperty("bytes", Long.toString(length));
             now.setProperty("end", ResumeCheckpoint.end(file, length));
-            progress.keep(now);
+            progress.save(now);
         }
     }
 
     /** Writes the plain keys and items, and then the strong keys. */
-    private Done export(OutputStream out, @Nullable Begun begun) throws IOException {
-        Done done = begun == null ? NOTHING : begun.done();
+    private Done export(OutputStream out, @Nullable Begun state) throws IOException {
+        Done done = state == null ? NOTHING : state.done();
         if (done.total() > 0) {
             tool.console().note("resuming after " + text(done));
         }
-        boolean plainDone = begun != null && begun.cursor(Listing.Scope.STRONG) != null;
+        boolean plainDone = state != null && state.cursor(Listing.Scope.STRONG) != null;
         try (ProgressBar bar = new ProgressBar(tool.console(), "export " + bucket, "keys")) {
             if (!onlyStrong && !plainDone) {
-                done = pages(withItems ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN, done, out, begun, bar);
+                done = pages(withItems ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN, done, out, state, bar);
             }
-            return noItems ? done : pages(Listing.Scope.STRONG, done, out, begun, bar);
+            return noItems ? done : pages(Listing.Scope.STRONG, done, out, state, bar);
         }
     }
 
-    private Done pages(Listing.Scope scope, Done before, OutputStream out, @Nullable Begun begun, ProgressBar bar)
+    private Done pages(Listing.Scope scope, Done before, OutputStream out, @Nullable Begun state, ProgressBar bar)
             throws IOException {
         Listing listing = new Listing(tool, bucket, prefix, true, scope);
         Done done = before;
-        String cursor = begun == null ? null : begun.cursor(scope);
+        String cursor = state == null ? null : state.cursor(scope);
         do {
             Listing.Page page =
                     onlyStrong ? listing.page(Listing.PAGE, cursor) : listing.pageIfSupported(Listing.PAGE, cursor);
@@ -254,8 +254,8 @@ public final class ExportCommand implements Callable<Integer> {
             done = done.after(page);
             cursor = page.cursor();
             bar.show(done.total(), 0);
-            if (begun != null && cursor != null && file != null) {
-                begun.keep(file, done, scope, cursor);
+            if (state != null && cursor != null && file != null) {
+                state.save(file, done, scope, cursor);
             }
         } while (cursor != null);
         return done;

@@ -82,21 +82,21 @@ public final class GetCommand implements Callable<Integer> {
             headers.put("Accept", SIBLINGS);
         }
         if (tool.verbose) {
-            headers.put(Timing.ASKS, "1");
+            headers.put(Timing.REQUEST_HEADER, "1");
         }
-        CliRequest ask = new CliRequest("GET", name.valuePath() + query, headers, null);
+        CliRequest request = new CliRequest("GET", name.valuePath() + query, headers, null);
         if (name.strong()) {
-            return showStrong(Retries.strongRead(tool, ask));
+            return showStrong(Retries.strongRead(tool, request));
         }
-        CliResponse answer = name.checked(tool.http().send(tool.bases(), ask));
-        tool.console().detail("context " + answer.header("Gramme-Context"));
-        tool.console().detail("replies " + answer.header("Gramme-Replies") + RegionsOption.suffix(answer));
-        Timing.tell(tool.console(), answer);
-        return show(name, answer.orFail());
+        CliResponse response = name.checked(tool.http().send(tool.bases(), request));
+        tool.console().detail("context " + response.header("Gramme-Context"));
+        tool.console().detail("replies " + response.header("Gramme-Replies") + RegionsOption.suffix(response));
+        Timing.print(tool.console(), response);
+        return show(name, response.orFail());
     }
 
     private int showStrong(CliResponse response) {
-        Timing.tell(tool.console(), response);
+        Timing.print(tool.console(), response);
         response.orFail();
         tool.console().detail("ETag " + response.header("ETag"));
         tool.console().detail("version " + response.header("Gramme-Version"));
@@ -115,14 +115,14 @@ public final class GetCommand implements Callable<Integer> {
                 .put("version", response.header("Gramme-Version"));
     }
 
-    private int show(KeyName name, CliResponse answer) {
-        if (tool.console().isTable() && answer.status() != SEVERAL) {
-            tool.console().raw(answer.body());
+    private int show(KeyName name, CliResponse response) {
+        if (tool.console().isTable() && response.status() != SEVERAL) {
+            tool.console().raw(response.body());
             return ExitCodes.OK;
         }
-        JsonNode document = answer.storedJson();
+        JsonNode document = response.storedJson();
         if (document instanceof ObjectNode object) {
-            RegionsOption.addTo(object, answer);
+            RegionsOption.addTo(object, response);
         }
         tool.console().document(document, () -> table(document));
         if (document.path("siblings").size() < 2) {

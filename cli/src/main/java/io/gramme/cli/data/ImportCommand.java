@@ -101,8 +101,8 @@ public final class ImportCommand implements Callable<Integer> {
         }
     }
 
-    private static void rejectBoth(boolean given, String options) {
-        if (given) {
+    private static void rejectBoth(boolean bothSet, String options) {
+        if (bothSet) {
             throw new CommandFailure(ExitCodes.USAGE, options + " contradict each other; pass only one of them");
         }
     }
@@ -126,11 +126,11 @@ public final class ImportCommand implements Callable<Integer> {
 
     private int imported(InputStream in, long total, @Nullable ResumeCheckpoint progress, JsonNode ring)
             throws IOException {
-        Properties kept = progress == null ? null : progress.kept();
-        Properties begun = kept == null ? new Properties() : kept;
-        String name = begun.getProperty("run", UUID.randomUUID().toString());
-        long from = Long.parseLong(begun.getProperty("bytes", "0"));
-        long before = Long.parseLong(begun.getProperty("lines", "0"));
+        Properties saved = progress == null ? null : progress.load();
+        Properties resumed = saved == null ? new Properties() : saved;
+        String name = resumed.getProperty("run", UUID.randomUUID().toString());
+        long from = Long.parseLong(resumed.getProperty("bytes", "0"));
+        long before = Long.parseLong(resumed.getProperty("lines", "0"));
         if (before > 0) {
             tool.console().note("resuming after line " + before);
         }
@@ -142,26 +142,26 @@ public final class ImportCommand implements Callable<Integer> {
                 ProgressBar bar = new ProgressBar(tool.console(), "import", "bytes")) {
             ImportWrites writes = new ImportWrites(client, tool, settings, ring);
             long done = new ImportRun(writes, settings, tool.console())
-                    .run(lines, total, bar, (bytes, number) -> keep(progress, name, bytes, number));
+                    .run(lines, total, bar, (bytes, number) -> saveCheckpoint(progress, name, bytes, number));
             if (progress != null) {
                 progress.end();
             }
-            say(writes, done);
+            printSummary(writes, done);
             return ExitCodes.OK;
         }
     }
 
-    private static void keep(@Nullable ResumeCheckpoint progress, String run, long bytes, long lines) {
+    private static void saveCheckpoint(@Nullable ResumeCheckpoint progress, String run, long bytes, long lines) {
         if (progress != null && lines > 0) {
             Properties now = new Properties();
             now.setProperty("run", run);
             now.setProperty("bytes", Long.toString(bytes));
             now.setProperty("lines", Long.toString(lines));
-            progress.keep(now);
+            progress.save(now);
         }
     }
 
-    private void say(ImportWrites writes, long lines) {
+    private void printSummary(ImportWrites writes, long lines) {
         ObjectNode document = Json.object()
                 .put("lines", lines)
                 .put("written", writes.written.get())

@@ -156,17 +156,17 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
                 return;
             }
             String typed = field.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
-            List<String> near = resembled(typed, lower.keySet());
-            if (!near.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
+            List<String> similar = similarNames(typed, lower.keySet());
+            if (!similar.isEmpty() && !ImportValue.OTHER_NAMES.contains(typed)) {
                 throw new IllegalArgumentException(
-                        field + " is not a known field; did you mean: " + lower.get(near.get(0)));
+                        field + " is not a known field; did you mean: " + lower.get(similar.get(0)));
             }
             unknown.accept(field);
         });
     }
 
     /** The known fields that a field may be a mistake for. All names are in lower case. */
-    private static List<String> resembled(String typed, Set<String> names) {
+    private static List<String> similarNames(String typed, Set<String> names) {
         if (typed.endsWith("type") || typed.equals("mime")) {
             return List.of("contenttype");
         }

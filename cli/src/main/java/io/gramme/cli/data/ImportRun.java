@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * can later resume after the last contiguous stored line.
  */
 final class ImportRun {
-    private static final long KEEP_EVERY_LINES = 500;
+    private static final long CHECKPOINT_LINES = 500;
 
     /**
      * The options of an import.
@@ -47,13 +47,13 @@ final class ImportRun {
          * @param bytes the offset up to which all lines are complete
          * @param lines the number of lines before that offset
          */
-        void keep(long bytes, long lines);
+        void onCheckpoint(long bytes, long lines);
     }
 
     private final ImportWrites writes;
     private final Settings settings;
     private final Console console;
-    private final Semaphore room;
+    private final Semaphore permits;
     private final Set<String> unknown = new ConcurrentSkipListSet<>();
     private final AtomicReference<@Nullable CommandFailure> failed = new AtomicReference<>();
     private volatile boolean storedImplicitItems;
@@ -62,7 +62,7 @@ final class ImportRun {
         this.writes = writes;
         this.settings = settings;
         this.console = console;
-        this.room = new Semaphore(settings.outstanding());
+        this.permits = new Semaphore(settings.outstanding());
     }
 
     /**
@@ -72,28 +72,29 @@ final class ImportRun {
      * @param total the size of the input in bytes, or 0 if unknown
      * @return the number of non-blank lines
      */
-    long run(LineInput in, long total, ProgressBar bar, CheckpointListener keeper) throws IOException {
+    long run(LineInput in, long total, ProgressBar bar, CheckpointListener listener) throws IOException {
         CompletedPrefix acknowledged = new CompletedPrefix(in.offset(), in.number());
         long lines = 0;
         try {
             String line = next(in);
             while (line != null && failed.get() == null) {
-                room.acquire();
-                acknowledged.onBegun(in.number(), in.offset());
+                permits.acquire();
+                acknowledged.onStarted(in.number(), in.offset());
                 if (line.isBlank()) {
                     acknowledged.onDone(in.number());
-                    room.release();
+                    permits.release();
                 } else {
                     lines++;
                     send(line, in.number(), acknowledged);
                 }
                 bar.show(acknowledged.offset(), total);
-                if (in.number() % KEEP_EVERY_LINES == 0) {
-                    keeper.keep(acknowledged.offset(), acknowledged.number());
+                if (in.number() % CHECKPOINT_LINES == 0) {
+                    listener.onCheckpoint(acknowledged.offset(), acknowledged.number());
                 }
                 line = next(in);
             }
-            if (!room.tryAcquire(settings.outstanding(), writes.longestWrite().toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!permits.tryAcquire(
+                    settings.outstanding(), writes.longestWrite().toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new CommandFailure(ExitCodes.TIMEOUT, "timed out waiting for the responses to the last writes");
             }
         } catch (InterruptedException stop) {
@@ -104,7 +105,7 @@ final class ImportRun {
                 console.note("lines with a sort field were stored as items of collections; to store plain keys, remove"
                         + " that field");
             }
-            keeper.keep(acknowledged.offset(), acknowledged.number());
+            listener.onCheckpoint(acknowledged.offset(), acknowledged.number());
         }
         CommandFailure first = failed.get();
         if (first != null) {
@@ -126,8 +127,8 @@ final class ImportRun {
     private void send(String text, long number, CompletedPrefix acknowledged) {
         CompletableFuture<Void> all;
         try {
-            ImportLine line =
-                    ImportLine.read(text, settings.bucket(), this::leftOut).converted(settings.conversion());
+            ImportLine line = ImportLine.read(text, settings.bucket(), this::onIgnoredField)
+                    .converted(settings.conversion());
             all = writes.write(line, text);
             if (line.implicitItem()) {
                 all = all.thenRun(() -> storedImplicitItems = true);
@@ -142,7 +143,7 @@ final class ImportRun {
             } else {
                 failed.compareAndSet(null, of(number, failure));
             }
-            room.release();
+            permits.release();
         });
     }
 
@@ -154,7 +155,7 @@ final class ImportRun {
                 : new CommandFailure(ExitCodes.ERROR, "line " + number + ": " + cause);
     }
 
-    private void leftOut(String field) {
+    private void onIgnoredField(String field) {
         if (unknown.add(field)) {
             console.warn("ignoring the unknown field " + field);
         }

@@ -52,21 +52,22 @@ record ImportValue(
 
     /** @throws IllegalArgumentException if the JSON does not describe a valid value */
     static ImportValue of(JsonNode sibling) {
-        long given = Stream.of("value", "text", "base64").filter(sibling::has).count();
-        if (given != 1) {
-            String called = OTHER_NAMES.stream()
+        long valueFields =
+                Stream.of("value", "text", "base64").filter(sibling::has).count();
+        if (valueFields != 1) {
+            String hint = OTHER_NAMES.stream()
                     .filter(sibling::has)
                     .findFirst()
                     .map(name -> ", not " + name)
                     .orElse("");
             throw new IllegalArgumentException(
-                    given == 0
-                            ? "missing value: a line needs value, text or base64" + called
+                    valueFields == 0
+                            ? "missing value: a line needs value, text or base64" + hint
                             : "only one of value, text and base64 is allowed");
         }
         boolean typed = sibling.has("contentType");
-        String usual = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT : null;
-        String type = typed ? ImportLine.string(sibling, "contentType") : usual;
+        String defaultType = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT : null;
+        String type = typed ? ImportLine.string(sibling, "contentType") : defaultType;
         if (sibling.has("ttl") && sibling.has("expires")) {
             throw new IllegalArgumentException("only one of ttl and expires is allowed");
         }
@@ -132,7 +133,7 @@ record ImportValue(
      *
      * @param spaced whether equivalent JSON with different formatting also matches
      */
-    boolean isHeldBy(JsonNode sibling, boolean spaced) {
+    boolean matches(JsonNode sibling, boolean spaced) {
         String type = sibling.path("contentType").asText("");
         Map<String, String> stored = new LinkedHashMap<>();
         sibling.path("metadata")

@@ -56,7 +56,7 @@ final class ImportWrites {
             "import into a new bucket and set siblings=merge afterwards, which keeps all values readable";
 
     /** The default timeout of one request. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Duration timeout;
     private final GrammeClient client;
@@ -69,7 +69,7 @@ final class ImportWrites {
     private final Map<String, CompletableFuture<Optional<String>>> bucketSettings = new ConcurrentHashMap<>();
 
     private final Set<String> warnedBuckets = ConcurrentHashMap.newKeySet();
-    private final AtomicLong turn = new AtomicLong();
+    private final AtomicLong nextNode = new AtomicLong();
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
     final AtomicLong expired = new AtomicLong();
@@ -78,7 +78,7 @@ final class ImportWrites {
         this.client = client;
         this.settings = settings;
         this.console = tool.console();
-        this.timeout = tool.timeoutOr(PATIENCE);
+        this.timeout = tool.timeoutOr(DEFAULT_TIMEOUT);
         this.nodes = alive(tool, ring);
         String token = tool.target().token();
         if (token != null) {
@@ -88,7 +88,7 @@ final class ImportWrites {
 
     /** The maximum duration of one write, including retries and the pauses between them. */
     Duration longestWrite() {
-        return timeout.plus(PATIENCE).multipliedBy(2L * TRIES);
+        return timeout.plus(DEFAULT_TIMEOUT).multipliedBy(2L * TRIES);
     }
 
     private static List<URI> alive(CliContext tool, JsonNode ring) {
@@ -167,19 +167,19 @@ final class ImportWrites {
     private CompletableFuture<Void> store(ImportLine line, List<Sent> live) {
         return put(line, live.get(0), true).thenCompose(first -> {
             if (first.status() != PRECONDITION) {
-                return rest(line, live.subList(1, live.size()));
+                return writeSiblings(line, live.subList(1, live.size()));
             }
             if (settings.skipExisting()) {
                 skipped.incrementAndGet();
                 return CompletableFuture.completedFuture(null);
             }
-            return read(line.name()).thenCompose(held -> complete(line, live, held));
+            return read(line.name()).thenCompose(existing -> complete(line, live, existing));
         });
     }
 
     /** Writes the values that an existing key does not have yet. */
-    private CompletableFuture<Void> complete(ImportLine line, List<Sent> wanted, List<JsonNode> held) {
-        List<Sent> inexact = without(held, wanted, (value, sibling) -> value.isHeldBy(sibling, false));
+    private CompletableFuture<Void> complete(ImportLine line, List<Sent> desired, List<JsonNode> existing) {
+        List<Sent> inexact = without(existing, desired, (value, sibling) -> value.matches(sibling, false));
         CompletableFuture<Boolean> inMergeBucket =
                 inexact.isEmpty() || line.name().strong()
                         ? CompletableFuture.completedFuture(false)
@@ -187,10 +187,12 @@ final class ImportWrites {
         return inMergeBucket.thenCompose(document -> {
             // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
             List<Sent> missing = without(
-                    held, inexact, document ? ImportValue::isSameDocument : (value, one) -> value.isHeldBy(one, true));
-            skipped.addAndGet(wanted.size() - missing.size());
+                    existing,
+                    inexact,
+                    document ? ImportValue::isSameDocument : (value, one) -> value.matches(one, true));
+            skipped.addAndGet(desired.size() - missing.size());
             boolean holdsOneValue = document || line.name().strong();
-            return holdsOneValue && !missing.isEmpty() ? replace(line, missing.get(0)) : rest(line, missing);
+            return holdsOneValue && !missing.isEmpty() ? replace(line, missing.get(0)) : writeSiblings(line, missing);
         });
     }
 
@@ -201,7 +203,8 @@ final class ImportWrites {
                     (line.name().strong() ? "the strong key" : "the document") + " already has a different value",
                     "pass --replace to overwrite such keys, or --skip-existing to keep them");
         }
-        return rest(line, List.of(new Sent(sent.value(), UUID.randomUUID().toString())));
+        return writeSiblings(
+                line, List.of(new Sent(sent.value(), UUID.randomUUID().toString())));
     }
 
     /** Reads the key's siblings. */
@@ -210,27 +213,27 @@ final class ImportWrites {
         headers.put("Accept", GetCommand.SIBLINGS);
         RawRequest read = RawRequest.of("GET", name.valuePath(), headers);
         return attempt(name, read, 1).thenApply(answer -> {
-            List<JsonNode> held = new ArrayList<>();
+            List<JsonNode> existing = new ArrayList<>();
             if (answer.status() <= SEVERAL) {
-                json(answer).path("siblings").forEach(held::add);
+                json(answer).path("siblings").forEach(existing::add);
             }
-            return held;
+            return existing;
         });
     }
 
-    /** Returns the wanted values that are not stored, and removes the matches from {@code held}. */
+    /** Returns the wanted values that are not stored, and removes the matches from {@code existing}. */
     private static List<Sent> without(
-            List<JsonNode> held, List<Sent> wanted, BiPredicate<ImportValue, JsonNode> matches) {
+            List<JsonNode> existing, List<Sent> desired, BiPredicate<ImportValue, JsonNode> matches) {
         List<Sent> missing = new ArrayList<>();
-        for (Sent one : wanted) {
-            JsonNode same = held.stream()
+        for (Sent one : desired) {
+            JsonNode same = existing.stream()
                     .filter(sibling -> matches.test(one.value(), sibling))
                     .findFirst()
                     .orElse(null);
             if (same == null) {
                 missing.add(one);
             } else {
-                held.remove(same);
+                existing.remove(same);
             }
         }
         return missing;
@@ -246,7 +249,7 @@ final class ImportWrites {
     }
 
     /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
-    private CompletableFuture<Void> rest(ImportLine line, List<Sent> values) {
+    private CompletableFuture<Void> writeSiblings(ImportLine line, List<Sent> values) {
         CompletableFuture<Void> before = CompletableFuture.completedFuture(null);
         for (Sent one : values) {
             before = before.thenCompose(done -> put(line, one, false)).thenAccept(answer -> {});
@@ -281,24 +284,24 @@ final class ImportWrites {
     }
 
     private CompletableFuture<RawAnswer> attempt(KeyName name, RawRequest request, int number) {
-        URI node = nodes.get((int) (turn.getAndIncrement() % nodes.size()));
+        URI node = nodes.get((int) (nextNode.getAndIncrement() % nodes.size()));
         return client.exchange(node, request, timeout)
                 .handle((answer, failure) -> {
-                    boolean mayPass = failure != null || RetryRules.isRetryable(answer);
-                    return mayPass && number < TRIES
-                            ? later(name, request, number)
-                            : given(name, node, request, answer, failure);
+                    boolean retryable = failure != null || RetryRules.isRetryable(answer);
+                    return retryable && number < TRIES
+                            ? retryLater(name, request, number)
+                            : finalResult(name, node, request, answer, failure);
                 })
                 .thenCompose(next -> next);
     }
 
-    private CompletableFuture<RawAnswer> later(KeyName name, RawRequest request, int number) {
+    private CompletableFuture<RawAnswer> retryLater(KeyName name, RawRequest request, int number) {
         Executor after = CompletableFuture.delayedExecutor(FIRST_PAUSE_MILLIS << number, TimeUnit.MILLISECONDS);
         return CompletableFuture.supplyAsync(() -> attempt(name, request, number + 1), after)
                 .thenCompose(next -> next);
     }
 
-    private static CompletableFuture<RawAnswer> given(
+    private static CompletableFuture<RawAnswer> finalResult(
             KeyName name, URI node, RawRequest request, @Nullable RawAnswer answer, @Nullable Throwable failure) {
         if (answer == null) {
             return CompletableFuture.failedFuture(new CommandFailure(ExitCodes.UNAVAILABLE, String.valueOf(failure)));

@@ -35,7 +35,7 @@ public final class ListCommand implements Callable<Integer> {
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys (default: 100).")
     @Nullable
-    Integer givenLimit;
+    Integer limitOption;
 
     @Option(names = "--all", description = "Lists all keys, without a limit.")
     boolean all;
@@ -61,7 +61,7 @@ public final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long limit = Listing.limit(givenLimit, all);
+        long limit = Listing.limit(limitOption, all);
         Listing listing = new Listing(tool, bucket, prefix, values, scope());
         ObjectNode whole = Json.object().put("bucket", bucket);
         ArrayNode keys = whole.putArray("keys");
@@ -85,7 +85,7 @@ public final class ListCommand implements Callable<Integer> {
                     .next("gramme list " + ShellQuoting.quoted(bucket) + same + (values ? " --values" : "")
                             + (items ? " --items" : "") + (strong ? " --strong" : "") + " --cursor " + next);
         } else if (keys.isEmpty() && full && cursor == null) {
-            sayEmpty();
+            reportEmpty();
         }
         return full ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
@@ -98,7 +98,7 @@ public final class ListCommand implements Callable<Integer> {
         return strong ? Listing.Scope.STRONG : items ? Listing.Scope.PLAIN_AND_ITEMS : Listing.Scope.PLAIN;
     }
 
-    private void sayEmpty() {
+    private void reportEmpty() {
         tool.console()
                 .note("bucket " + bucket + " has no " + (strong ? "strong keys" : "keys")
                         + (prefix == null ? "" : " with this prefix"));

@@ -51,18 +51,18 @@ final class Listing {
     }
 
     /** The total number of entries that {@code --limit} and {@code --all} request. */
-    static long limit(@Nullable Integer given, boolean all) {
-        if (given == null) {
+    static long limit(@Nullable Integer requested, boolean all) {
+        if (requested == null) {
             return all ? Long.MAX_VALUE : DEFAULT_LIMIT;
         }
         if (all) {
             throw new CommandFailure(
-                    ExitCodes.USAGE, "--all would ignore --limit " + given + "; pass only one of them");
+                    ExitCodes.USAGE, "--all would ignore --limit " + requested + "; pass only one of them");
         }
-        if (given < 1) {
+        if (requested < 1) {
             throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1; use --all for no limit");
         }
-        return given;
+        return requested;
     }
 
     /**
@@ -110,10 +110,10 @@ final class Listing {
         return tool.http(TIMEOUT).send(tool.bases(), CliRequest.get(path + query));
     }
 
-    private static Page parse(CliResponse answer) {
-        ObjectNode document = (ObjectNode) answer.orFail().storedJson();
+    private static Page parse(CliResponse response) {
+        ObjectNode document = (ObjectNode) response.orFail().storedJson();
         String next = document.path("cursor").asText("");
-        boolean full = !"partial".equals(answer.header("Gramme-Coverage"));
+        boolean full = !"partial".equals(response.header("Gramme-Coverage"));
         return new Page(document, next.isEmpty() ? null : next, full);
     }
 

@@ -34,9 +34,10 @@ public final class LocateCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = strong.name(sort.name(key));
-        CliRequest ask = CliRequest.get("/v1/locate/" + name.path()
+        CliRequest request = CliRequest.get("/v1/locate/" + name.path()
                 + new QueryStringBuilder().add("sort", name.sort()).add("strong", name.strong() ? "true" : null));
-        CliResponse response = name.checked(tool.http().send(tool.bases(), ask)).orFail();
+        CliResponse response =
+                name.checked(tool.http().send(tool.bases(), request)).orFail();
         JsonNode where = response.json();
         // Older nodes ignore the parameter and locate the plain key.
         if (name.sort() != null && !JsonNames.has(where, "sort")) {

@@ -201,7 +201,7 @@ public final class PatchCommand implements Runnable {
                         source, TextDecoding.of(from == null ? System.in.readAllBytes() : Files.readAllBytes(from)));
             } catch (IOException unreadable) {
                 throw new CommandFailure(
-                        ExitCodes.ERROR, "cannot read the patch: " + FileErrors.words(source, unreadable));
+                        ExitCodes.ERROR, "cannot read the patch: " + FileErrors.describe(source, unreadable));
             }
         }
     }

@@ -58,7 +58,7 @@ final class PatchWrite {
         }
         tool.console().detail("durable on " + response.header("Gramme-Durable") + RegionsOption.suffix(response));
         tool.console().detail("context " + response.header("Gramme-Context"));
-        Timing.tell(tool.console(), response);
+        Timing.print(tool.console(), response);
         return new Applied(response, readable);
     }
 

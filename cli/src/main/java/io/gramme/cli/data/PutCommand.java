@@ -92,7 +92,7 @@ public final class PutCommand implements Runnable {
         checkOptions();
         byte[] body = body();
         if (replace) {
-            write.context = write.seen(tool, name);
+            write.context = write.readContext(tool, name);
         }
         Map<String, String> headers = name.strong() ? new LinkedHashMap<>() : write.headers(tool);
         String kind = type == null && file == null && !"-".equals(value) ? "text/plain; charset=utf-8" : type;
@@ -108,13 +108,13 @@ public final class PutCommand implements Runnable {
                 .add("regions", write.regions.value)
                 .add("ttl", ttl)
                 .add("timeout", tool.timeout);
-        CliRequest ask = new CliRequest("PUT", name.valuePath() + query, headers, body);
+        CliRequest request = new CliRequest("PUT", name.valuePath() + query, headers, body);
         if (name.strong()) {
-            StrongWrite.report(tool, "stored " + name, conditions.send(tool, name, ask));
+            StrongWrite.report(tool, "stored " + name, conditions.send(tool, name, request));
             return;
         }
         WriteOptions.report(
-                tool, "stored " + name, name.checked(send(ask, body)).orFail());
+                tool, "stored " + name, name.checked(send(request, body)).orFail());
     }
 
     /** A value is stored byte for byte, but a document must be UTF-8, so one that was saved as UTF-16 is converted. */
@@ -159,7 +159,8 @@ public final class PutCommand implements Runnable {
             return "-".equals(value) ? System.in.readAllBytes() : ArgumentBytes.bytes(String.valueOf(value));
         } catch (IOException unreadable) {
             String from = file == null ? "stdin" : file.toString();
-            throw new CommandFailure(ExitCodes.ERROR, "cannot read the value: " + FileErrors.words(from, unreadable));
+            throw new CommandFailure(
+                    ExitCodes.ERROR, "cannot read the value: " + FileErrors.describe(from, unreadable));
         }
     }
 }

@@ -44,7 +44,7 @@ public final class RangeCommand implements Runnable {
 
     @Option(names = "--limit", paramLabel = "N", description = "Maximum number of items (default: 100).")
     @Nullable
-    Integer givenLimit;
+    Integer limitOption;
 
     @Option(names = "--all", description = "Reads all selected items, without a limit.")
     boolean all;
@@ -72,7 +72,7 @@ public final class RangeCommand implements Runnable {
     @Override
     public void run() {
         KeyName name = KeyName.of(key);
-        long limit = Listing.limit(givenLimit, all);
+        long limit = Listing.limit(limitOption, all);
         boolean inParts = tool.console().isTable() || tool.format == Console.Format.ndjson;
         ObjectNode document = Json.object();
         JsonNames.put(document, "bucket", name.bucket());
@@ -98,7 +98,7 @@ public final class RangeCommand implements Runnable {
         if (next != null) {
             tool.console().next(continuation(name, next));
         } else if (count == 0 && cursor == null) {
-            String where = bounds.given().isEmpty() ? "" : " in this range";
+            String where = bounds.parameters().isEmpty() ? "" : " in this range";
             tool.console().note("collection " + name + " has no items" + where);
         }
     }
@@ -119,7 +119,7 @@ public final class RangeCommand implements Runnable {
     private String continuation(KeyName name, String next) {
         return "gramme range " + name.arguments() + bounds.arguments()
                 + (reverse ? " --reverse" : "")
-                + (givenLimit == null ? "" : " --limit " + givenLimit)
+                + (limitOption == null ? "" : " --limit " + limitOption)
                 + (keysOnly ? " --keys-only" : "")
                 + (r == null ? "" : " --r " + r)
                 + ShellQuoting.option("--cursor", next);

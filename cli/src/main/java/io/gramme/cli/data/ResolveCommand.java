@@ -107,9 +107,10 @@ public final class ResolveCommand implements Callable<Integer> {
         KeyName name = sort.name(key);
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
         CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS), null);
-        CliResponse answer = name.checked(tool.http().send(tool.bases(), read)).orFail();
+        CliResponse response =
+                name.checked(tool.http().send(tool.bases(), read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
-                        answer.storedJson().path("siblings").spliterator(), false)
+                        response.storedJson().path("siblings").spliterator(), false)
                 .toList();
         if (siblings.size() < 2) {
             tool.console().done(name + " has only one value; nothing to resolve");
@@ -121,15 +122,15 @@ public final class ResolveCommand implements Callable<Integer> {
                     tied + " siblings were written in the same second, so the newest cannot be determined",
                     name.arguments() + " --pick TAG");
         }
-        Chosen chosen = chosen(name, siblings, answer.header(TTL));
+        Chosen chosen = chosen(name, siblings, response.header(TTL));
         if (chosen == null) {
-            JsonNode document = answer.storedJson();
+            JsonNode document = response.storedJson();
             tool.console().document(document, () -> GetCommand.table(document));
             return unresolved(
                     "choose which of the " + siblings.size() + " siblings to keep",
                     name.arguments() + " --pick TAG, or --union, --newest, --editor");
         }
-        put(name, chosen, answer, siblings.size());
+        put(name, chosen, response, siblings.size());
         return ExitCodes.OK;
     }
 
@@ -224,7 +225,7 @@ public final class ResolveCommand implements Callable<Integer> {
         return headers;
     }
 
-    private static JsonNode parsed(String json, String what) {
+    private static JsonNode parsed(String json, String subject) {
         try {
             JsonNode value = Json.readWhole(json);
             if (!value.isMissingNode()) {
@@ -234,7 +235,7 @@ public final class ResolveCommand implements Callable<Integer> {
             // Reported below, without the parser's own message.
         }
         throw new CommandFailure(
-                ExitCodes.ERROR, "nothing was written: " + what + " is not valid JSON: " + JsonSyntax.explain(json));
+                ExitCodes.ERROR, "nothing was written: " + subject + " is not valid JSON: " + JsonSyntax.explain(json));
     }
 
     private static Chosen edited(List<JsonNode> siblings, @Nullable String ttl) {
@@ -347,9 +348,9 @@ public final class ResolveCommand implements Callable<Integer> {
                 .add("regions", regions.value)
                 .add("ttl", chosen.ttl())
                 .add("timeout", tool.timeout);
-        CliResponse answer = tool.http()
+        CliResponse response = tool.http()
                 .send(tool.bases(), new CliRequest("PUT", name.valuePath() + query, headers, chosen.value()))
                 .orFail();
-        WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", answer);
+        WriteOptions.report(tool, "resolved " + name + ": " + siblings + " siblings became one", response);
     }
 }

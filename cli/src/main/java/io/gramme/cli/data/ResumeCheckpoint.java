@@ -27,7 +27,7 @@ final class ResumeCheckpoint {
 
     private final Console console;
     private final Path file;
-    private boolean told;
+    private boolean warned;
 
     /** @param work the parameters that identify the job; runs with equal parameters share a checkpoint */
     ResumeCheckpoint(Console console, String command, String... work) {
@@ -39,7 +39,7 @@ final class ResumeCheckpoint {
 
     /** The checkpoint of an interrupted run, or {@code null} if there is none or it is unreadable. */
     @Nullable
-    Properties kept() {
+    Properties load() {
         try {
             return CliDirectory.read(file).orElse(null);
         } catch (CommandFailure unreadable) {
@@ -48,14 +48,14 @@ final class ResumeCheckpoint {
     }
 
     /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */
-    void keep(Properties now) {
+    void save(Properties now) {
         try {
             CliDirectory.write(file, now, "Checkpoint of gramme export or import; the same command resumes from here.");
-        } catch (CommandFailure noPlace) {
-            if (!told) {
-                told = true;
+        } catch (CommandFailure unwritable) {
+            if (!warned) {
+                warned = true;
                 console.warn(
-                        "cannot save a checkpoint, so an interrupted run will start over: " + noPlace.getMessage());
+                        "cannot save a checkpoint, so an interrupted run will start over: " + unwritable.getMessage());
             }
         }
     }

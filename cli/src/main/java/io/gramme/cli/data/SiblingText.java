@@ -59,8 +59,8 @@ record SiblingText(String type, String text, Charset charset, boolean bom) {
 
     /** Returns the text to edit: compact JSON is indented, and the last line is terminated. */
     String editable() {
-        String shown = isCompactJson() ? layout(text, true) : text;
-        return shown.endsWith("\n") ? shown : shown + lineEnding();
+        String formatted = isCompactJson() ? layout(text, true) : text;
+        return formatted.endsWith("\n") ? formatted : formatted + lineEnding();
     }
 
     /** Reverts the changes of {@link #editable} in the text that the user saved. */

@@ -47,8 +47,8 @@ final class Steps {
         this.node = response.from();
         this.cluster = ring.path("cluster").asText();
         // Other endpoints may be in other regions.
-        Stream<URI> given = ring.path("regions").size() > 1 ? Stream.empty() : tool.bases().stream();
-        Stream.concat(given, TargetCluster.liveMembers(ring, node).stream())
+        Stream<URI> configured = ring.path("regions").size() > 1 ? Stream.empty() : tool.bases().stream();
+        Stream.concat(configured, TargetCluster.liveMembers(ring, node).stream())
                 .filter(address -> !address.equals(response.from()))
                 .distinct()
                 .limit(MAX_OTHER_NODES)
@@ -127,7 +127,8 @@ final class Steps {
     private boolean servesThisCluster(URI candidate) {
         try {
             CliResponse response = tool.http().send(candidate, RING);
-            return response.isGood() && response.json().path("cluster").asText().equals(cluster);
+            return response.isSuccess()
+                    && response.json().path("cluster").asText().equals(cluster);
         } catch (CommandFailure unreachable) {
             return false;
         }

@@ -17,21 +17,21 @@ final class StrongOption {
     }
 
     /** Rejects an option that has no meaning for a strong key. */
-    void reject(String option, boolean given, String reason) {
-        if (enabled && given) {
+    void reject(String option, boolean isSet, String reason) {
+        if (enabled && isSet) {
             throw new CommandFailure(
                     ExitCodes.USAGE, option + " does not apply to strong keys, because " + reason + "; remove it");
         }
     }
 
     /** Rejects the options that set a quorum. */
-    void rejectQuorum(String option, boolean given) {
-        reject(option, given, "they always use a majority of the owners");
+    void rejectQuorum(String option, boolean isSet) {
+        reject(option, isSet, "they always use a majority of the owners");
     }
 
     /** Rejects an option that only strong keys support. */
-    void requireFor(String option, boolean given) {
-        if (given && !enabled) {
+    void requireFor(String option, boolean isSet) {
+        if (isSet && !enabled) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     option + " applies only to strong keys",

@@ -56,11 +56,11 @@ final class StrongWrite {
             headers.put("Gramme-Fence", fence.toString());
         }
         if (tool.verbose) {
-            headers.put(Timing.ASKS, "1");
+            headers.put(Timing.REQUEST_HEADER, "1");
         }
         String check = "gramme get " + name.arguments() + " --settle";
         CliResponse response = Retries.strongChange(tool, change.withHeaders(headers), check);
-        Timing.tell(tool.console(), response);
+        Timing.print(tool.console(), response);
         return response.orFail();
     }
 

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
 public final class TailCommand implements Runnable {
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final Duration POLL = Duration.ofMillis(250);
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
     private static final String UPGRADE = "upgrade all nodes, then run gramme cluster upgrade";
 
     /** The values of {@code --from}. */
@@ -150,8 +150,8 @@ public final class TailCommand implements Runnable {
 
     private void print(Changes<?, ?> feed, TailOutput output) {
         FeedWarnings warnings = new FeedWarnings(tool.console());
-        Duration limit = tool.timeoutOr(FOR_EVER);
-        long begun = System.nanoTime();
+        Duration limit = tool.timeoutOr(FOREVER);
+        long startNanos = System.nanoTime();
         do {
             ChangePage<?, ?> page = feed.poll(POLL).orElse(null);
             if (page != null) {
@@ -162,7 +162,7 @@ public final class TailCommand implements Runnable {
             }
             output.saveIfDue(System.nanoTime());
         } while (!feed.isFinished()
-                && Duration.ofNanos(System.nanoTime() - begun).compareTo(limit) < 0);
+                && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(limit) < 0);
         if (noFollow && !feed.isFinished()) {
             throw new CommandFailure(
                     ExitCodes.TIMEOUT,

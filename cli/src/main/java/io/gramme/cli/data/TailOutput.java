@@ -85,8 +85,8 @@ final class TailOutput implements AutoCloseable {
             out.println(start);
         }
         for (int i = 0; i < siblings.size(); i++) {
-            String which = siblings.size() == 1 ? "" : " (sibling " + (i + 1) + " of " + siblings.size() + ")";
-            out.println(start + which + "  " + PrintableName.escapeControls(GetCommand.value(siblings.get(i))));
+            String suffix = siblings.size() == 1 ? "" : " (sibling " + (i + 1) + " of " + siblings.size() + ")";
+            out.println(start + suffix + "  " + PrintableName.escapeControls(GetCommand.value(siblings.get(i))));
         }
     }
 

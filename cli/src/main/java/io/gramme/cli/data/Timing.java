@@ -8,15 +8,15 @@ import java.util.List;
 /** Displays the {@code Server-Timing} header of a response, which shows where the request spent its time. */
 final class Timing {
     /** The request header that enables the breakdown. */
-    static final String ASKS = "Gramme-Timing";
+    static final String REQUEST_HEADER = "Gramme-Timing";
 
     private static final String TRACE = "traceparent;";
 
     private Timing() {}
 
     /** Prints one line per phase in verbose mode. */
-    static void tell(Console console, CliResponse answer) {
-        String timing = answer.header("Server-Timing");
+    static void print(Console console, CliResponse response) {
+        String timing = response.header("Server-Timing");
         if (timing != null) {
             lines(timing).forEach(console::detail);
         }

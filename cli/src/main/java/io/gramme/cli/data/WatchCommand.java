@@ -34,8 +34,8 @@ public final class WatchCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS = 20;
     private static final int UNCHANGED = 304;
     private static final long QUICK_MILLIS = 500;
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
-    private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(WAIT_SECONDS + 10);
 
     private final CliContext tool;
 
@@ -61,62 +61,62 @@ public final class WatchCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCodes.USAGE, "--count is " + count + "; it must be at least 1");
         }
         KeyName name = strong.name(sort.name(key));
-        NodeHttp http = new NodeHttp(PATIENCE, tool.target().credentials());
-        Duration given = tool.timeoutOr(FOR_EVER);
-        long begun = System.nanoTime();
+        NodeHttp http = new NodeHttp(POLL_TIMEOUT, tool.target().credentials());
+        Duration timeout = tool.timeoutOr(FOREVER);
+        long startNanos = System.nanoTime();
         String seen = null;
-        int shown = 0;
+        int printed = 0;
         while (true) {
-            long asked = System.nanoTime();
-            Duration left = given.minusNanos(asked - begun);
+            long sentNanos = System.nanoTime();
+            Duration left = timeout.minusNanos(sentNanos - startNanos);
             if (left.isNegative() || left.isZero()) {
                 return ExitCodes.OK;
             }
-            CliResponse answer = ask(http, name, seen, left);
-            if (answer.status() == UNCHANGED) {
+            CliResponse response = poll(http, name, seen, left);
+            if (response.status() == UNCHANGED) {
                 // Avoid a busy loop if the node responds immediately instead of holding the request.
-                if (Duration.ofNanos(System.nanoTime() - asked).toMillis() < QUICK_MILLIS) {
+                if (Duration.ofNanos(System.nanoTime() - sentNanos).toMillis() < QUICK_MILLIS) {
                     Await.pause();
                 }
                 continue;
             }
-            String state = state(answer);
+            String state = state(response);
             if (!state.equals(seen)) {
                 seen = state;
-                show(name, answer);
-                shown++;
+                show(name, response);
+                printed++;
             } else {
                 Await.pause();
             }
-            if (shown >= count) {
+            if (printed >= count) {
                 return ExitCodes.OK;
             }
         }
     }
 
-    private CliResponse ask(NodeHttp http, KeyName name, @Nullable String seen, Duration left) {
+    private CliResponse poll(NodeHttp http, KeyName name, @Nullable String seen, Duration left) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Accept", GetCommand.SIBLINGS);
         if (seen != null) {
             headers.put("If-None-Match", seen);
             headers.put("Prefer", "wait=" + Math.min(WAIT_SECONDS, left.toSeconds() + 1));
         }
-        CliResponse answer =
+        CliResponse response =
                 name.checked(http.send(tool.bases(), new CliRequest("GET", name.valuePath(), headers, null)));
-        return answer.status() == ExitCodes.HTTP_NOT_FOUND ? answer : answer.orFail();
+        return response.status() == ExitCodes.HTTP_NOT_FOUND ? response : response.orFail();
     }
 
     /** Identifies a state by its ETag or, for an absent key, by the context of the deletion. */
-    private static String state(CliResponse answer) {
-        String tag = answer.header("ETag");
-        return tag == null ? "\"gone-" + answer.header("Gramme-Context") + "\"" : tag;
+    private static String state(CliResponse response) {
+        String tag = response.header("ETag");
+        return tag == null ? "\"gone-" + response.header("Gramme-Context") + "\"" : tag;
     }
 
-    private void show(KeyName name, CliResponse answer) {
-        boolean gone = answer.status() == ExitCodes.HTTP_NOT_FOUND;
+    private void show(KeyName name, CliResponse response) {
+        boolean gone = response.status() == ExitCodes.HTTP_NOT_FOUND;
         ObjectNode document = gone
                 ? Json.object()
-                : name.strong() ? GetCommand.strongDocument(answer) : (ObjectNode) answer.storedJson();
+                : name.strong() ? GetCommand.strongDocument(response) : (ObjectNode) response.storedJson();
         document.put("found", !gone);
         if (!tool.console().isTable()) {
             tool.console().event(document);

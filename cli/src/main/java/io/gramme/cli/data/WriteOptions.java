@@ -49,7 +49,7 @@ final class WriteOptions {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("Idempotency-Key", UUID.randomUUID().toString());
         if (tool.verbose) {
-            headers.put(Timing.ASKS, "1");
+            headers.put(Timing.REQUEST_HEADER, "1");
         }
         if (context != null) {
             headers.put("Gramme-Context", context);
@@ -59,36 +59,36 @@ final class WriteOptions {
 
     /** Reads the key and returns its current context, or {@code null} if there is nothing to replace. */
     @Nullable
-    String seen(CliContext tool, KeyName name) {
+    String readContext(CliContext tool, KeyName name) {
         String path = name.valuePath() + new QueryStringBuilder().add("regions", regions.value);
-        CliResponse answer = name.checked(tool.http().send(tool.bases(), CliRequest.get(path)));
-        if (answer.status() != ExitCodes.HTTP_NOT_FOUND) {
-            answer.orFail();
+        CliResponse response = name.checked(tool.http().send(tool.bases(), CliRequest.get(path)));
+        if (response.status() != ExitCodes.HTTP_NOT_FOUND) {
+            response.orFail();
         }
-        return answer.header("Gramme-Context");
+        return response.header("Gramme-Context");
     }
 
     /** Reports the result of a write: as a note in table format, otherwise as a document. */
-    static void report(CliContext tool, String done, CliResponse answer) {
-        String durable = answer.header("Gramme-Durable");
+    static void report(CliContext tool, String done, CliResponse response) {
+        String durable = response.header("Gramme-Durable");
         if (tool.console().isTable()) {
             tool.console()
-                    .note(done + ": durable on " + (durable == null ? "?" : durable) + RegionsOption.suffix(answer));
-            tool.console().detail("context " + answer.header("Gramme-Context"));
-            Timing.tell(tool.console(), answer);
+                    .note(done + ": durable on " + (durable == null ? "?" : durable) + RegionsOption.suffix(response));
+            tool.console().detail("context " + response.header("Gramme-Context"));
+            Timing.print(tool.console(), response);
             return;
         }
-        tool.console().document(document(answer), () -> "");
+        tool.console().document(document(response), () -> "");
     }
 
     /** The fields that the JSON output of every write has. */
-    static ObjectNode document(CliResponse answer) {
+    static ObjectNode document(CliResponse response) {
         ObjectNode document = Json.object()
-                .put("status", answer.status())
-                .put("etag", answer.header("ETag"))
-                .put("context", answer.header("Gramme-Context"))
-                .put("durable", answer.header("Gramme-Durable"))
-                .put("requestId", answer.header("Gramme-Request-Id"));
-        return RegionsOption.addTo(document, answer);
+                .put("status", response.status())
+                .put("etag", response.header("ETag"))
+                .put("context", response.header("Gramme-Context"))
+                .put("durable", response.header("Gramme-Durable"))
+                .put("requestId", response.header("Gramme-Request-Id"));
+        return RegionsOption.addTo(document, response);
     }
 }

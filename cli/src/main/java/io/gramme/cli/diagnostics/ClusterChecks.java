@@ -42,7 +42,7 @@ public final class ClusterChecks {
                 AdminClient node = admin.to(member);
                 CliResponse ready = node.get("/health/ready");
                 all.add(
-                        ready.isGood()
+                        ready.isSuccess()
                                 ? Finding.ok("node " + name, "ready, admin at " + member.admin())
                                 : Finding.fail(
                                         "node " + name,
@@ -154,7 +154,7 @@ public final class ClusterChecks {
     /** Empty if the node runs the first release, which has no feature levels. */
     private List<Finding> level() {
         CliResponse response = admin.get(FeatureLevel.ROUTE);
-        return response.isGood() ? List.of(level(FeatureLevel.of(response.json()))) : List.of();
+        return response.isSuccess() ? List.of(level(FeatureLevel.of(response.json()))) : List.of();
     }
 
     private static Finding level(FeatureLevel level) {

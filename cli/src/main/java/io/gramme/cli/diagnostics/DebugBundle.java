@@ -105,7 +105,7 @@ record DebugBundle(List<Part> parts) {
         List<Member> members = new ArrayList<>(Member.byName(cluster.members()));
         members.addAll(Member.byName(cluster.unjoined()));
         Map<String, Integer> keys = new HashMap<>();
-        return new DebugBundle(ConcurrentQueries.ask(
+        return new DebugBundle(ConcurrentQueries.queryAll(
                 members,
                 TOTAL_TIMEOUT,
                 member -> part(admin, member, keys),
@@ -121,7 +121,7 @@ record DebugBundle(List<Part> parts) {
             for (Map.Entry<String, String> file : FILES.entrySet()) {
                 CliResponse response = node.get(file.getKey());
                 // Health routes return an error status if the node is not ready or lacks a quorum; keep the body.
-                if (response.isGood() || file.getKey().startsWith("/health/")) {
+                if (response.isSuccess() || file.getKey().startsWith("/health/")) {
                     files.put(file.getValue(), content(file.getKey(), response, keys));
                 } else if (response.status() >= 500 && files.isEmpty()) {
                     throw response.failure();

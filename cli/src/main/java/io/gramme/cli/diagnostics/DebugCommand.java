@@ -48,9 +48,9 @@ public final class DebugCommand {
                             description =
                                     "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
                     @Nullable
-                    Path given)
+                    Path outputPath)
             throws IOException {
-        Path file = given == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : given;
+        Path file = outputPath == null ? Path.of(NAME.format(LocalDateTime.now(ZoneOffset.UTC))) : outputPath;
         if (Files.exists(file)) {
             throw new CommandFailure(ExitCodes.USAGE, file + " already exists", "choose a different file name");
         }

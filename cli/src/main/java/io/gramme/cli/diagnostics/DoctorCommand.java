@@ -83,7 +83,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 String advice = failure.next() == null ? "check -e and --admin" : failure.next();
                 return List.of(Finding.fail("cluster", String.valueOf(failure.getMessage()), advice));
             }
-            int taken = LocalPorts.taken(LocalPorts.DEFAULT_BASE, 1);
+            int taken = LocalPorts.firstUsedPort(LocalPorts.DEFAULT_BASE, 1);
             return List.of(
                     Finding.ok("cluster", "no node responded"),
                     taken == 0

@@ -89,9 +89,9 @@ public final class MachineChecks {
             for (int i = 0; i < FSYNCS; i++) {
                 block.clear();
                 channel.write(block);
-                long begun = System.nanoTime();
+                long startNanos = System.nanoTime();
                 channel.force(false);
-                micros[i] = (System.nanoTime() - begun) / 1000;
+                micros[i] = (System.nanoTime() - startNanos) / 1000;
             }
         } finally {
             Files.deleteIfExists(file);

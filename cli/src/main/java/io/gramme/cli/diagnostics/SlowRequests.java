@@ -22,12 +22,12 @@ final class SlowRequests {
                     (JsonNode one) -> one.path("millis").asDouble())
             .reversed();
 
-    /** A disk is slow if its fsyncs take at least this long and {@code TIMES} times as long as any other's. */
+    /** A disk is slow if its fsyncs take at least this long and {@code OUTLIER_FACTOR} times as long as any other's. */
     private static final double SLOW_MILLIS = 20;
 
-    private static final double TIMES = 5;
+    private static final double OUTLIER_FACTOR = 5;
     /** The minimum number of samples, because a single slow fsync can have any cause. */
-    private static final int FEWEST = 3;
+    private static final int MIN_SLOW_SYNCS = 3;
 
     private SlowRequests() {}
 
@@ -35,22 +35,22 @@ final class SlowRequests {
     static ObjectNode merged(Map<String, JsonNode> nodes, int limit) {
         List<ObjectNode> requests = new ArrayList<>();
         List<ObjectNode> syncs = new ArrayList<>();
-        Map<String, ObjectNode> passedOn = new HashMap<>();
+        Map<String, ObjectNode> forwarded = new HashMap<>();
         nodes.forEach((name, node) -> {
             for (JsonNode request : node.path("requests")) {
                 ObjectNode copy = withNode(name, request);
                 requests.add(copy);
                 if (request.path("passedOn").asBoolean()) {
-                    passedOn.put(id(request), copy);
+                    forwarded.put(id(request), copy);
                 }
             }
             node.path("fsyncs").forEach(sync -> syncs.add(withNode(name, sync)));
         });
         Set<String> matched = new HashSet<>();
         for (ObjectNode request : requests) {
-            ObjectNode there = passedOn.get(id(request));
-            if (there != null && !request.path("passedOn").asBoolean()) {
-                request.set("there", there);
+            ObjectNode remote = forwarded.get(id(request));
+            if (remote != null && !request.path("passedOn").asBoolean()) {
+                request.set("there", remote);
                 matched.add(id(request));
             }
         }
@@ -107,13 +107,13 @@ final class SlowRequests {
     private static String longest(JsonNode request) {
         JsonNode longest = request.path("longest");
         String phase = longest.path("phase").asText();
-        String what = switch (phase) {
+        String description = switch (phase) {
             case "queue" -> "the queue on " + request.path("node").asText();
             case "answer" -> "the response of " + request.path("node").asText();
             case "all" -> request.path("node").asText();
             default -> longest.path("node").asText() + " to " + phase.replace('-', ' ');
         };
-        return what + ", " + millis(longest);
+        return description + ", " + millis(longest);
     }
 
     private static String replicas(JsonNode request) {
@@ -141,9 +141,9 @@ final class SlowRequests {
         JsonNode slowest = medians.get(0);
         double millis = slowest.path("millis").asDouble();
         String node = slowest.path("node").asText();
-        boolean standsOut = millis >= SLOW_MILLIS
-                && millis >= TIMES * medians.get(1).path("millis").asDouble();
-        return standsOut && byNode.getOrDefault(node, List.of()).size() >= FEWEST
+        boolean isOutlier = millis >= SLOW_MILLIS
+                && millis >= OUTLIER_FACTOR * medians.get(1).path("millis").asDouble();
+        return isOutlier && byNode.getOrDefault(node, List.of()).size() >= MIN_SLOW_SYNCS
                 ? "\nthe disk of " + node + " is slow: its slower fsyncs take " + millis(slowest) + " ms, those of "
                         + medians.get(1).path("node").asText() + " " + millis(medians.get(1)) + "\n"
                 : "";

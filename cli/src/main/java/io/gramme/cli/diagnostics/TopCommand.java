@@ -32,7 +32,7 @@ public final class TopCommand {
     /** The default timeout for querying the nodes concurrently. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+    private static final Duration FOREVER = Duration.ofDays(36_500);
     /** The entries fetched per node. A key can be the busiest overall without being the busiest on any node. */
     private static final int COUNTED = 1_000;
 
@@ -133,12 +133,12 @@ public final class TopCommand {
         });
     }
 
-    private int counts(Options options, String what, Measure by) {
+    private int counts(Options options, String subject, Measure by) {
         return show(options, () -> {
             Map<String, JsonNode> nodes =
-                    queryNodes(options, "/v1/admin/top/" + what + "?limit=" + COUNTED + "&by=" + by);
-            ObjectNode all = TopCounts.merged(nodes.values(), what, by.name(), options.limit);
-            tool.console().document(all, () -> TopCounts.text(all, what));
+                    queryNodes(options, "/v1/admin/top/" + subject + "?limit=" + COUNTED + "&by=" + by);
+            ObjectNode all = TopCounts.merged(nodes.values(), subject, by.name(), options.limit);
+            tool.console().document(all, () -> TopCounts.text(all, subject));
         });
     }
 
@@ -147,7 +147,7 @@ public final class TopCommand {
             throw new CommandFailure(ExitCodes.USAGE, "--limit must be at least 1");
         }
         long startNanos = System.nanoTime();
-        long timeout = tool.timeoutOr(FOR_EVER).toNanos();
+        long timeout = tool.timeoutOr(FOREVER).toNanos();
         while (true) {
             if (options.watch && tool.console().isTable() && Console.isTerminal()) {
                 tool.console().out().print(CLEAR);
@@ -174,7 +174,7 @@ public final class TopCommand {
         Duration timeout = options.watch ? TIMEOUT : tool.timeoutOr(TIMEOUT);
         String timedOut = "no response within " + CliContext.text(timeout);
         Map<String, JsonNode> documents = new LinkedHashMap<>();
-        for (QueryResult result : ConcurrentQueries.ask(
+        for (QueryResult result : ConcurrentQueries.queryAll(
                 members,
                 timeout,
                 member -> query(admin, member, path),

@@ -25,15 +25,15 @@ final class TopCounts {
     /**
      * Merges the nodes' reports into one document of the same format.
      *
-     * @param what "keys" or "buckets"
+     * @param subject "keys" or "buckets"
      * @param by the field to sort by
      */
-    static ObjectNode merged(Collection<JsonNode> nodes, String what, String by, int limit) {
+    static ObjectNode merged(Collection<JsonNode> nodes, String subject, String by, int limit) {
         Map<String, ObjectNode> rows = new TreeMap<>();
         long others = 0;
         for (JsonNode node : nodes) {
             others += node.path("others").asLong();
-            node.path(what).forEach(row -> add(rows, row, node.path("others").asLong()));
+            node.path(subject).forEach(row -> add(rows, row, node.path("others").asLong()));
         }
         long unnamed = others;
         rows.values().forEach(row -> {
@@ -55,7 +55,7 @@ final class TopCounts {
                 "requests",
                 nodes.stream().mapToLong(node -> node.path("requests").asLong()).sum());
         all.put("others", others);
-        ArrayNode list = all.putArray(what);
+        ArrayNode list = all.putArray(subject);
         sorted.stream().limit(limit).forEach(list::add);
         return all;
     }
@@ -69,15 +69,21 @@ final class TopCounts {
         sum.put("named", sum.path("named").asLong() + others);
     }
 
-    static String text(JsonNode all, String what) {
-        if (all.path(what).isEmpty()) {
+    static String text(JsonNode all, String subject) {
+        if (all.path(subject).isEmpty()) {
             return "no client requests in the last 30 seconds\n";
         }
         double seconds = Math.max(1, all.path("seconds").asDouble());
         double total = Math.max(1, all.path("requests").asDouble());
         TextTable table = new TextTable(
-                what.equals("keys") ? "KEY" : "BUCKET", "SHARE", "PER SECOND", "REQUESTS", "READS", "WRITES", "BYTES");
-        for (JsonNode row : all.path(what)) {
+                subject.equals("keys") ? "KEY" : "BUCKET",
+                "SHARE",
+                "PER SECOND",
+                "REQUESTS",
+                "READS",
+                "WRITES",
+                "BYTES");
+        for (JsonNode row : all.path(subject)) {
             long requests = row.path("requests").asLong();
             table.row(
                     PrintableName.of(row),

@@ -75,10 +75,10 @@ final class LocalAddCommand implements Callable<Integer> {
     /** A node that has not joined the ring is ready once it has fetched the ring. */
     private static String waitingFor(NodeHttp http, LocalNode node) {
         if (node.process().isEmpty()) {
-            throw node.folder().ended(node.name());
+            throw node.managedDirectory().ended(node.name());
         }
         try {
-            return http.send(node.data(), NodeHttp.CliRequest.get("/v1/ring")).isGood() ? "" : "no ring yet";
+            return http.send(node.data(), NodeHttp.CliRequest.get("/v1/ring")).isSuccess() ? "" : "no ring yet";
         } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());
         }

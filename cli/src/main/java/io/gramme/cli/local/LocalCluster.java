@@ -56,15 +56,15 @@ public final class LocalCluster {
     private LocalCluster(Path directory, int count, int initialMembers, int basePort) {
         this.directory = directory.toAbsolutePath().normalize();
         this.initialMembers = initialMembers;
-        List<LocalNode> made = new ArrayList<>();
+        List<LocalNode> created = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
-            made.add(new LocalNode(i, this.directory.resolve("n" + i), LocalClusterFile.dataPort(basePort, i)));
+            created.add(new LocalNode(i, this.directory.resolve("n" + i), LocalClusterFile.dataPort(basePort, i)));
         }
-        this.nodes = List.copyOf(made);
+        this.nodes = List.copyOf(created);
     }
 
     /** Reads the cluster's properties file, if the directory has one. */
-    static Optional<Properties> kept(Path directory) {
+    static Optional<Properties> readProperties(Path directory) {
         return CliDirectory.read(directory.resolve(LocalClusterFile.NAME));
     }
 
@@ -89,15 +89,15 @@ public final class LocalCluster {
             String region = regions.isEmpty() ? "" : regions.get((node.number() - 1) / each);
             LocalNodeFile.create(node, cluster.nodes, Math.min(3, each), region, !regions.isEmpty());
             if (!regions.isEmpty()) {
-                wan.place(node, region);
+                wan.assign(node, region);
             }
         }
-        Properties kept = new Properties();
-        kept.setProperty("replicas", Integer.toString(Math.min(3, each)));
-        kept.setProperty("nodes", Integer.toString(count));
-        kept.setProperty("basePort", Integer.toString(basePort));
-        kept.setProperty(ENABLE_STRONG, "true");
-        save(directory, kept);
+        Properties properties = new Properties();
+        properties.setProperty("replicas", Integer.toString(Math.min(3, each)));
+        properties.setProperty("nodes", Integer.toString(count));
+        properties.setProperty("basePort", Integer.toString(basePort));
+        properties.setProperty(ENABLE_STRONG, "true");
+        save(directory, properties);
         return cluster;
     }
 
@@ -110,11 +110,11 @@ public final class LocalCluster {
 
     /** Adds the directory and configuration file of one more node, in a region or none, without starting it. */
     static LocalCluster grow(Path directory, LocalCluster known, String region) throws IOException {
-        Properties kept = kept(directory).orElseGet(Properties::new);
+        Properties properties = readProperties(directory).orElseGet(Properties::new);
         int count = known.nodes.size() + 1;
-        int basePort = Integer.parseInt(kept.getProperty("basePort"));
-        String replicas = kept.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
-        int taken = LocalPorts.taken(LocalClusterFile.dataPort(basePort, count), 1);
+        int basePort = Integer.parseInt(properties.getProperty("basePort"));
+        String replicas = properties.getProperty("replicas", Integer.toString(Math.min(3, known.initialMembers)));
+        int taken = LocalPorts.firstUsedPort(LocalClusterFile.dataPort(basePort, count), 1);
         if (taken != 0) {
             throw new CommandFailure(ExitCodes.ERROR, "port " + taken + ", which the new node needs, is in use");
         }
@@ -123,12 +123,12 @@ public final class LocalCluster {
         LocalRegions wan = LocalRegions.of(directory);
         LocalNodeFile.create(added, known.nodes, Integer.parseInt(replicas), region, !wan.isEmpty());
         if (!wan.isEmpty()) {
-            wan.place(added, region);
+            wan.assign(added, region);
         }
-        kept.setProperty("nodes", Integer.toString(count));
-        kept.setProperty("founders", Integer.toString(known.initialMembers));
-        kept.setProperty("replicas", replicas);
-        save(directory, kept);
+        properties.setProperty("nodes", Integer.toString(count));
+        properties.setProperty("founders", Integer.toString(known.initialMembers));
+        properties.setProperty("replicas", replicas);
+        save(directory, properties);
         return grown;
     }
 
@@ -146,9 +146,9 @@ public final class LocalCluster {
 
     /** Finds a node by number or name, such as {@code 2} or {@code n2}. */
     LocalNode node(String name) {
-        String wanted = name.startsWith("n") ? name : "n" + name;
+        String nodeName = name.startsWith("n") ? name : "n" + name;
         return nodes.stream()
-                .filter(node -> node.name().equals(wanted))
+                .filter(node -> node.name().equals(nodeName))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCodes.USAGE, "there is no node " + name + "; the nodes are n1 to n" + nodes.size()));
@@ -156,7 +156,7 @@ public final class LocalCluster {
 
     /** Starts a node's process in its own session, so that Ctrl-C in this terminal does not stop it. */
     void start(LocalNode node) throws IOException {
-        int taken = LocalPorts.taken(node.dataPort(), 1);
+        int taken = LocalPorts.firstUsedPort(node.dataPort(), 1);
         if (taken != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
@@ -164,13 +164,13 @@ public final class LocalCluster {
                     "stop the process that listens there; it may be the cluster that " + directory
                             + " was copied from");
         }
-        LocalNodeFile.nameDataHere(node);
-        node.folder().start(Map.of("GRAMME_NODE_OPTS", JVM));
+        LocalNodeFile.updateDataDir(node);
+        node.managedDirectory().start(Map.of("GRAMME_NODE_OPTS", JVM));
     }
 
     /** Stops a node gracefully, or with {@code kill -9} if {@code atOnce}, and waits for the process to exit. */
     public void stop(LocalNode node, boolean atOnce) throws IOException {
-        node.folder().stop(node.name(), atOnce);
+        node.managedDirectory().stop(node.name(), atOnce);
     }
 
     /**
@@ -189,11 +189,11 @@ public final class LocalCluster {
 
     /** Enables strong keys if the cluster is new. Older clusters stay as they are, because the change is permanent. */
     void enableStrongKeysIfNew(NodeHttp http) {
-        Properties kept = kept(directory).orElseGet(Properties::new);
-        if (kept.remove(ENABLE_STRONG) != null) {
+        Properties properties = readProperties(directory).orElseGet(Properties::new);
+        if (properties.remove(ENABLE_STRONG) != null) {
             URI admin = nodes.get(0).admin();
             StrongSupport.enable(new AdminClient(http, admin, List.of(admin)));
-            save(directory, kept);
+            save(directory, properties);
         }
     }
 
@@ -203,7 +203,7 @@ public final class LocalCluster {
         while (!waiting.isEmpty()) {
             LocalNode node = waiting.element();
             if (node.process().isEmpty()) {
-                throw node.folder().ended(node.name());
+                throw node.managedDirectory().ended(node.name());
             }
             String missing = missing(
                     http,
@@ -220,7 +220,7 @@ public final class LocalCluster {
     private static String missing(NodeHttp http, LocalNode node, List<LocalNode> started) {
         try {
             CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
-            String waitingFor = ready.isGood() ? "" : AdminClient.waitingFor(ready);
+            String waitingFor = ready.isSuccess() ? "" : AdminClient.waitingFor(ready);
             if (AdminClient.isOutOfService(ready)) {
                 return "";
             }
@@ -270,16 +270,16 @@ public final class LocalCluster {
         Files.deleteIfExists(directory.resolve(LocalRegions.FILE));
         try {
             Files.deleteIfExists(directory);
-        } catch (DirectoryNotEmptyException someoneElses) {
+        } catch (DirectoryNotEmptyException hasOtherFiles) {
             // The directory contains other files, so keep it.
         }
     }
 
-    private static void deleteAll(Path folder) throws IOException {
+    private static void deleteAll(Path dir) throws IOException {
         List<Path> all;
-        try (Stream<Path> walked = Files.walk(folder)) {
+        try (Stream<Path> walked = Files.walk(dir)) {
             all = walked.sorted(Comparator.reverseOrder()).toList();
-        } catch (NoSuchFileException neverMade) {
+        } catch (NoSuchFileException absent) {
             return;
         }
         for (Path path : all) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.ScopeType;
         description = "Manages a local cluster: node processes on this machine, with their data in one directory.")
 public final class LocalCommand {
     static final Duration START_TIMEOUT = Duration.ofSeconds(90);
-    private static final String ONE_OR_ALL = "The node: 2 or n2 (default: all).";
+    private static final String NODE_HELP = "The node: 2 or n2 (default: all).";
 
     private final CliContext tool;
 
@@ -106,18 +106,18 @@ public final class LocalCommand {
     }
 
     @Command(name = "stop", description = "Stops one node or all nodes gracefully, after draining and flushing.")
-    int stop(@Parameters(paramLabel = "N", arity = "0..1", description = ONE_OR_ALL) @Nullable String node)
+    int stop(@Parameters(paramLabel = "N", arity = "0..1", description = NODE_HELP) @Nullable String node)
             throws IOException {
         LocalCluster cluster = existing();
-        List<LocalNode> wanted = wanted(cluster, node);
-        for (LocalNode each : wanted) {
+        List<LocalNode> selected = select(cluster, node);
+        for (LocalNode each : selected) {
             cluster.stop(each, false);
         }
-        tool.console().done(names(wanted) + (wanted.size() == 1 ? " has stopped" : " have stopped"));
+        tool.console().done(names(selected) + (selected.size() == 1 ? " has stopped" : " have stopped"));
         return ExitCodes.OK;
     }
 
-    private static List<LocalNode> wanted(LocalCluster cluster, @Nullable String node) {
+    private static List<LocalNode> select(LocalCluster cluster, @Nullable String node) {
         return node == null ? cluster.nodes() : List.of(cluster.node(node));
     }
 
@@ -129,7 +129,7 @@ public final class LocalCommand {
     int kill(@Parameters(paramLabel = "N", description = "The node: 2 or n2.") String node) throws IOException {
         LocalCluster cluster = existing();
         LocalNode victim = cluster.node(node);
-        boolean wasRunning = victim.folder().stop(victim.name(), true);
+        boolean wasRunning = victim.managedDirectory().stop(victim.name(), true);
         tool.console().done(wasRunning ? "killed " + victim.name() : victim.name() + " is not running");
         tool.console()
                 .next("gramme cluster status" + endpointOption(cluster) + "; gramme local start " + node
@@ -140,17 +140,17 @@ public final class LocalCommand {
     @Command(
             name = "start",
             description = "Starts one or all stopped nodes and waits until they are ready and discovered.")
-    int start(@Parameters(paramLabel = "N", arity = "0..1", description = ONE_OR_ALL) @Nullable String node)
+    int start(@Parameters(paramLabel = "N", arity = "0..1", description = NODE_HELP) @Nullable String node)
             throws IOException {
         LocalCluster cluster = existing();
-        List<LocalNode> wanted = wanted(cluster, node);
-        for (LocalNode each : wanted) {
+        List<LocalNode> selected = select(cluster, node);
+        for (LocalNode each : selected) {
             if (each.process().isEmpty()) {
                 cluster.start(each);
             }
         }
         cluster.awaitReady(tool.timeoutOr(START_TIMEOUT), tool.target().credentials());
-        tool.console().done(names(wanted) + (wanted.size() == 1 ? " is ready" : " are ready"));
+        tool.console().done(names(selected) + (selected.size() == 1 ? " is ready" : " are ready"));
         return ExitCodes.OK;
     }
 

@@ -29,20 +29,20 @@ public record LocalNode(int number, Path directory, int dataPort) {
         return "127.0.0.1:" + (dataPort + port);
     }
 
-    public ManagedNodeDirectory folder() {
+    public ManagedNodeDirectory managedDirectory() {
         return new ManagedNodeDirectory(directory);
     }
 
     Path configuration() {
-        return folder().configuration();
+        return managedDirectory().configuration();
     }
 
     public Path log() {
-        return folder().log();
+        return managedDirectory().log();
     }
 
     /** The live process, if any. */
     Optional<ProcessHandle> process() {
-        return folder().process();
+        return managedDirectory().process();
     }
 }

@@ -43,7 +43,7 @@ final class LocalNodeFile {
                         seeds.size(),
                         node.name(),
                         region.isEmpty() ? "" : "region: \"" + region + "\", ",
-                        quoted(here(node)),
+                        quoted(localDataDir(node)),
                         node.address(0),
                         node.address(1),
                         node.address(2),
@@ -55,7 +55,7 @@ final class LocalNodeFile {
      * Points the data directory at the node's current location, so that a copied cluster does not run on the original's
      * data. A path that the user has changed to another location is kept.
      */
-    static void nameDataHere(LocalNode node) throws IOException {
+    static void updateDataDir(LocalNode node) throws IOException {
         String text;
         try {
             text = Files.readString(node.configuration());
@@ -67,7 +67,7 @@ final class LocalNodeFile {
         if (!setting.find() || !isOfALocalCluster(setting.group(1), node)) {
             return;
         }
-        String renewed = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(here(node))));
+        String renewed = setting.replaceFirst(Matcher.quoteReplacement("dataDir: " + quoted(localDataDir(node))));
         if (!renewed.equals(text)) {
             // Replace atomically, because a truncated file would start the node with different settings.
             Path whole = node.directory().resolve("gramme.yaml.new");
@@ -77,7 +77,7 @@ final class LocalNodeFile {
         }
     }
 
-    private static Path here(LocalNode node) {
+    private static Path localDataDir(LocalNode node) {
         return node.directory().resolve("data");
     }
 
@@ -96,7 +96,8 @@ final class LocalNodeFile {
         if (!path.equals(cluster.resolve(node.name()).resolve("data"))) {
             return false;
         }
-        return LocalCluster.kept(cluster).isPresent() || (Files.notExists(path) && Files.exists(here(node)));
+        return LocalCluster.readProperties(cluster).isPresent()
+                || (Files.notExists(path) && Files.exists(localDataDir(node)));
     }
 
     /** A JSON string is also a valid YAML string. */

@@ -11,28 +11,28 @@ public final class LocalPorts {
     private static final int BETWEEN_CLUSTERS = 1000;
     public static final int PER_NODE = 3;
     private static final int TRIES = 20;
-    private static final String HERE = "127.0.0.1";
+    private static final String LOOPBACK = "127.0.0.1";
 
     private LocalPorts() {}
 
     /** The first of the cluster's ports that is already in use, or 0. */
-    public static int taken(int basePort, int nodes) {
+    public static int firstUsedPort(int basePort, int nodes) {
         for (int i = 1; i <= nodes; i++) {
-            int taken = ThisMachine.taken(HERE, LocalClusterFile.dataPort(basePort, i), PER_NODE);
-            if (taken != 0) {
-                return taken;
+            int usedPort = ThisMachine.firstUsedPort(LOOPBACK, LocalClusterFile.dataPort(basePort, i), PER_NODE);
+            if (usedPort != 0) {
+                return usedPort;
             }
         }
         return 0;
     }
 
     /** Returns the given base port if its block is free, or without one a free block. */
-    public static int choose(@Nullable Integer wanted, int nodes) {
-        int base = wanted == null ? freeBase(nodes) : wanted;
-        int taken = taken(base, nodes);
-        if (taken != 0) {
+    public static int choose(@Nullable Integer requested, int nodes) {
+        int base = requested == null ? freeBase(nodes) : requested;
+        int usedPort = firstUsedPort(base, nodes);
+        if (usedPort != 0) {
             throw new CommandFailure(
-                    ExitCodes.ERROR, "port " + taken + " is in use", "choose another block with --base-port");
+                    ExitCodes.ERROR, "port " + usedPort + " is in use", "choose another block with --base-port");
         }
         return base;
     }
@@ -41,7 +41,7 @@ public final class LocalPorts {
     public static int freeBase(int nodes) {
         for (int i = 0; i < TRIES; i++) {
             int base = DEFAULT_BASE + i * BETWEEN_CLUSTERS;
-            if (taken(base, nodes) == 0) {
+            if (firstUsedPort(base, nodes) == 0) {
                 return base;
             }
         }

@@ -22,7 +22,7 @@ final class LocalRegions {
     static final String FILE = "wan.properties";
 
     /** The failure detector's probes time out after 500 ms. */
-    private static final long LONGEST_DELAY_MILLIS = 400;
+    private static final long MAX_DELAY_MILLIS = 400;
 
     private static final String ROUND_TRIP = "roundTripMillis";
     private static final String CUT = "cut";
@@ -41,8 +41,8 @@ final class LocalRegions {
         return new LocalRegions(file, CliDirectory.read(file).orElseGet(Properties::new));
     }
 
-    static List<String> checkedNames(List<String> given) {
-        List<String> names = given.stream().map(RegionNames::checked).toList();
+    static List<String> checkedNames(List<String> requested) {
+        List<String> names = requested.stream().map(RegionNames::checked).toList();
         if (names.size() > Regions.MAX || Set.copyOf(names).size() < names.size()) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
@@ -52,11 +52,11 @@ final class LocalRegions {
     }
 
     static void checkDelay(long millis) {
-        if (millis > LONGEST_DELAY_MILLIS) {
+        if (millis > MAX_DELAY_MILLIS) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
                     "--delay is " + Units.time(millis) + ", but Gramme supports round trips of at most "
-                            + Units.time(LONGEST_DELAY_MILLIS));
+                            + Units.time(MAX_DELAY_MILLIS));
         }
     }
 
@@ -101,7 +101,7 @@ final class LocalRegions {
         return regionOf(from).equals(regionOf(to)) || !(cut().contains(regionOf(from)) || cut().contains(regionOf(to)));
     }
 
-    void place(LocalNode node, String region) {
+    void assign(LocalNode node, String region) {
         set(key(node), region);
     }
 

@@ -34,7 +34,7 @@ final class LocalUpCommand implements Callable<Integer> {
             description =
                     "Number of nodes, in each region if there are several (default: 3, or the size of the existing cluster).")
     @Nullable
-    Integer wanted;
+    Integer requestedNodes;
 
     @Option(
             names = "--base-port",
@@ -100,8 +100,9 @@ final class LocalUpCommand implements Callable<Integer> {
         if (!names.isEmpty() && !Set.copyOf(names).equals(Set.copyOf(existing))) {
             throw differs(existing.isEmpty() ? "without regions" : "with the regions " + String.join(", ", existing));
         }
-        if (wanted != null
-                && wanted * Math.max(1, existing.size()) != cluster.nodes().size()) {
+        if (requestedNodes != null
+                && requestedNodes * Math.max(1, existing.size())
+                        != cluster.nodes().size()) {
             throw differs("of " + cluster.nodes().size() + " nodes");
         }
         int firstPort = cluster.nodes().get(0).dataPort();
@@ -111,10 +112,10 @@ final class LocalUpCommand implements Callable<Integer> {
         return cluster;
     }
 
-    private CommandFailure differs(String how) {
+    private CommandFailure differs(String difference) {
         return new CommandFailure(
                 ExitCodes.USAGE,
-                local.directory + " holds a cluster " + how,
+                local.directory + " holds a cluster " + difference,
                 "delete it with gramme local down --purge, or use --dir for a second cluster");
     }
 
@@ -129,7 +130,7 @@ final class LocalUpCommand implements Callable<Integer> {
     }
 
     private LocalCluster create(List<String> names) throws IOException {
-        int each = wanted == null ? 3 : wanted;
+        int each = requestedNodes == null ? 3 : requestedNodes;
         int groups = Math.max(1, names.size());
         if (each < 1 || each > MAX_NODES / groups) {
             throw new CommandFailure(ExitCodes.USAGE, "-n must be between 1 and " + MAX_NODES / groups);

@@ -51,16 +51,17 @@ public record ManagedNodeDirectory(Path directory) {
      */
     public Optional<ProcessHandle> ownProcess() {
         try {
-            String[] words = Files.readString(pidFile()).strip().split(" ", 2);
-            Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(words[0]));
+            String[] fields = Files.readString(pidFile()).strip().split(" ", 2);
+            Optional<ProcessHandle> process = ProcessHandle.of(Long.parseLong(fields[0]));
             return process.filter(ProcessHandle::isAlive)
-                    .filter(live -> (started(live).equals(words[1]) && runsHere(live))
+                    .filter(live -> (started(live).equals(fields[1]) && runsInDirectory(live))
                             || NodeProcesses.servesIn(live, directory));
         } catch (NoSuchFileException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return Optional.empty();
         } catch (IOException hidden) {
             // The process may still be running. Failing is safer than starting a second one on the same directory.
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(pidFile().toString(), hidden));
+            throw new CommandFailure(
+                    ExitCodes.ERROR, FileErrors.describe(pidFile().toString(), hidden));
         }
     }
 
@@ -69,7 +70,7 @@ public record ManagedNodeDirectory(Path directory) {
      * directory. A directory without a pid file counts as a match, because a starting JVM briefly changes directory to
      * clean up stale files in {@code /tmp}.
      */
-    private boolean runsHere(ProcessHandle process) {
+    private boolean runsInDirectory(ProcessHandle process) {
         try {
             return Files.isSameFile(Path.of("/proc", Long.toString(process.pid()), "cwd", "pid"), pidFile());
         } catch (IOException notThere) {
@@ -99,10 +100,10 @@ public record ManagedNodeDirectory(Path directory) {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         environment.forEach(builder.environment()::putIfAbsent);
-        remember(builder.start().toHandle());
+        writePidFile(builder.start().toHandle());
     }
 
-    void remember(ProcessHandle process) throws IOException {
+    void writePidFile(ProcessHandle process) throws IOException {
         Files.writeString(pidFile(), process.pid() + " " + started(process));
     }
 

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /** Inspects the network addresses and ports of the local machine. */
 public final class ThisMachine {
     /** Virtual interfaces that only connect this machine to its own containers. */
-    private static final Pattern INWARD = Pattern.compile("(docker|br-|veth|virbr|cni|flannel|cali|lxc|podman).*");
+    private static final Pattern VIRTUAL_INTERFACE =
+            Pattern.compile("(docker|br-|veth|virbr|cni|flannel|cali|lxc|podman).*");
 
     private static final String WILDCARD = "0.0.0.0";
 
@@ -49,7 +50,7 @@ public final class ThisMachine {
             for (NetworkInterface card : Collections.list(NetworkInterface.getNetworkInterfaces())) {
                 if (card.isUp()
                         && !card.isLoopback()
-                        && !INWARD.matcher(card.getName()).matches()) {
+                        && !VIRTUAL_INTERFACE.matcher(card.getName()).matches()) {
                     for (InetAddress address : Collections.list(card.getInetAddresses())) {
                         if (!address.isLinkLocalAddress()) {
                             found.add(address.getHostAddress().replaceFirst("%.*", ""));
@@ -71,7 +72,7 @@ public final class ThisMachine {
     }
 
     /** The first port of the range that is in use, or 0. The last port is also checked for UDP. */
-    public static int taken(String host, int firstPort, int count) {
+    public static int firstUsedPort(String host, int firstPort, int count) {
         InetAddress address;
         try {
             address = InetAddress.getByName(listenAt(host));

@@ -85,7 +85,7 @@ public final class Tour {
         step("kill -9 of n2 while clients increment a counter");
         String settings = DocumentSupport.settingsPath(TourCounter.KEY.bucket());
         CliResponse created = sendWithRetry("1", CliRequest.json("PUT", settings, "{\"siblings\":\"merge\"}"));
-        check(created.isGood(), "PUT " + settings + " at n1: " + failure(created));
+        check(created.isSuccess(), "PUT " + settings + " at n1: " + failure(created));
         print(TourCounter.CLIENTS + " clients each add 1 to " + TourCounter.KEY + " " + TourCounter.EACH
                 + " times at n2, and retry at another node");
         List<URI> nodes =
@@ -177,8 +177,10 @@ public final class Tour {
         Map<String, String> headers = Map.of("If-None-Match", "*", "Idempotency-Key", "winner-" + node);
         byte[] body = ("client of n" + node).getBytes(StandardCharsets.UTF_8);
         CliResponse response = sendWithRetry(node, new CliRequest("PUT", "/v1/strong/demo/winner", headers, body));
-        check(response.isGood() || response.status() == 412, "PUT demo/winner at n" + node + ": " + failure(response));
-        return response.isGood();
+        check(
+                response.isSuccess() || response.status() == 412,
+                "PUT demo/winner at n" + node + ": " + failure(response));
+        return response.isSuccess();
     }
 
     private CliResponse put(String node, String key, String value, @Nullable String context) {
@@ -223,7 +225,7 @@ public final class Tour {
     }
 
     private static String failure(CliResponse response) {
-        return response.isGood()
+        return response.isSuccess()
                 ? "status " + response.status()
                 : response.failure().getMessage() + "";
     }

@@ -29,7 +29,7 @@ final class TourCounter {
 
     private final List<URI> nodes;
     private final Duration timeout;
-    private final CompletableFuture<Void> underWay = new CompletableFuture<>();
+    private final CompletableFuture<Void> killPoint = new CompletableFuture<>();
     private final CompletableFuture<Void> killed = new CompletableFuture<>();
 
     /** @param nodes in the order in which the clients try them */
@@ -44,7 +44,7 @@ final class TourCounter {
                         () -> CompletableFuture.runAsync(this::increment, task -> new Thread(task).start()))
                 .limit(CLIENTS)
                 .toArray(CompletableFuture<?>[]::new));
-        underWay.join();
+        killPoint.join();
         try {
             cluster.stop(victim, true);
         } finally {
@@ -67,11 +67,11 @@ final class TourCounter {
                 }
                 Retries.patch(http, nodes, KEY, request()).orFail();
                 if (i == BEFORE_THE_KILL) {
-                    underWay.complete(null);
+                    killPoint.complete(null);
                 }
             }
         } finally {
-            underWay.complete(null);
+            killPoint.complete(null);
         }
     }
 

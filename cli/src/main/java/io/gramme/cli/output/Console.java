@@ -190,7 +190,7 @@ public final class Console {
         return mayColour() && Boolean.getBoolean("gramme.errTerminal");
     }
 
-    private static String coloured(boolean wanted, String code, String text) {
-        return wanted ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
+    private static String coloured(boolean enabled, String code, String text) {
+        return enabled ? "\u001b[" + code + "m" + text + "\u001b[0m" : text;
     }
 }

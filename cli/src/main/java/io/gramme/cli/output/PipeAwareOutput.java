@@ -63,9 +63,9 @@ public final class PipeAwareOutput extends OutputStream {
     }
 
     private static CommandFailure failure(IOException fault) {
-        String why = String.valueOf(fault.getMessage());
-        return why.toLowerCase(Locale.ROOT).contains("broken pipe")
+        String reason = String.valueOf(fault.getMessage());
+        return reason.toLowerCase(Locale.ROOT).contains("broken pipe")
                 ? new CommandFailure(ExitCodes.NO_READER, "")
-                : new CommandFailure(ExitCodes.ERROR, "cannot write to stdout: " + why);
+                : new CommandFailure(ExitCodes.ERROR, "cannot write to stdout: " + reason);
     }
 }

@@ -10,22 +10,22 @@ public final class ProgressBar implements AutoCloseable {
     private static final long BETWEEN_NANOS = 100_000_000L;
 
     private final Optional<PrintStream> to;
-    private final String what;
+    private final String label;
     private final String unit;
     private final long started = System.nanoTime();
     private long drawn;
     private boolean any;
 
-    public ProgressBar(Console console, String what, String unit) {
+    public ProgressBar(Console console, String label, String unit) {
         this.to = console.progress();
-        this.what = what;
+        this.label = label;
         this.unit = unit;
     }
 
     /** @param total 0 if unknown */
     public void show(long done, long total) {
         if (isVisible()) {
-            show(line(what, unit, done, total, (System.nanoTime() - started) / 1e9));
+            show(line(label, unit, done, total, (System.nanoTime() - started) / 1e9));
         }
     }
 
@@ -47,11 +47,11 @@ public final class ProgressBar implements AutoCloseable {
     }
 
     /** Formats the bar, percentage, count, rate and remaining time; without a total, only count and rate. */
-    public static String line(String what, String unit, long done, long total, double seconds) {
+    public static String line(String label, String unit, long done, long total, double seconds) {
         double rate = seconds > 0 ? done / seconds : 0;
         String speed = String.format(Locale.ROOT, "%,.0f %s/s", rate, unit);
         if (total <= 0) {
-            return String.format(Locale.ROOT, "%s  %,d %s  %s", what, done, unit, speed);
+            return String.format(Locale.ROOT, "%s  %,d %s  %s", label, done, unit, speed);
         }
         double share = Math.min(1, (double) done / total);
         int full = (int) (share * WIDTH);
@@ -60,7 +60,7 @@ public final class ProgressBar implements AutoCloseable {
         return String.format(
                 Locale.ROOT,
                 "%s  %s %3.0f%%  %,d/%,d %s  %s  ETA %d:%02d",
-                what,
+                label,
                 bar,
                 share * 100,
                 done,

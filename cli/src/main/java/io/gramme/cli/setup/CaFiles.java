@@ -25,46 +25,45 @@ final class CaFiles {
     private CaFiles() {}
 
     /** Reads the CA that owns the key. The certificate file may also list other CAs that clients should trust. */
-    static IssuedCertificate read(Path folder) throws IOException {
-        List<X509Certificate> trusted =
-                PemFile.read(folder.resolve(CERTIFICATE)).certificates();
-        PrivateKey key = PemFile.read(folder.resolve(KEY)).key();
+    static IssuedCertificate read(Path dir) throws IOException {
+        List<X509Certificate> trusted = PemFile.read(dir.resolve(CERTIFICATE)).certificates();
+        PrivateKey key = PemFile.read(dir.resolve(KEY)).key();
         X509Certificate own = trusted.stream()
-                .filter(certificate -> Keys.belongTogether(key, certificate.getPublicKey()))
+                .filter(certificate -> Keys.isPair(key, certificate.getPublicKey()))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCodes.ERROR,
-                        folder.resolve(CERTIFICATE) + " does not contain the certificate of " + KEY,
+                        dir.resolve(CERTIFICATE) + " does not contain the certificate of " + KEY,
                         "append the certificate of that CA to the file; nodes and clients have a copy"));
         return new IssuedCertificate(own, key);
     }
 
     /** Reads a CA that is about to sign a certificate, which is useless once the CA has expired. */
-    static IssuedCertificate readValid(Path folder) throws IOException {
-        IssuedCertificate authority = read(folder);
+    static IssuedCertificate readValid(Path dir) throws IOException {
+        IssuedCertificate authority = read(dir);
         Instant end = authority.certificate().getNotAfter().toInstant();
         if (end.isBefore(Instant.now())) {
-            throw new CommandFailure(ExitCodes.ERROR, "the CA expired at " + end, renewal(folder));
+            throw new CommandFailure(ExitCodes.ERROR, "the CA expired at " + end, renewal(dir));
         }
         return authority;
     }
 
     /** Explains how to renew the CA. */
-    static String renewal(Path folder) {
-        return "renew the CA with gramme cert renew " + folder.resolve(CERTIFICATE) + " --dir " + folder
+    static String renewal(Path dir) {
+        return "renew the CA with gramme cert renew " + dir.resolve(CERTIFICATE) + " --dir " + dir
                 + ", and give the new " + CERTIFICATE + " to the clients";
     }
 
     /** Returns the CA that {@code gramme cert authority} created in the directory, or else a new one. */
-    static CertificateAuthority readOrMake(Path folder, String name) throws IOException {
+    static CertificateAuthority readOrCreate(Path dir, String name) throws IOException {
         Instant now = Instant.now();
-        return Files.exists(folder.resolve(KEY))
-                ? new CertificateAuthority(readValid(folder), now)
-                : CertificateAuthority.make("Gramme " + name, Kind.AUTHORITY.days(), now);
+        return Files.exists(dir.resolve(KEY))
+                ? new CertificateAuthority(readValid(dir), now)
+                : CertificateAuthority.create("Gramme " + name, Kind.AUTHORITY.days(), now);
     }
 
-    static void write(Path folder, IssuedCertificate authority) throws IOException {
-        PrivateFiles.write(folder.resolve(KEY), Pem.text(authority.key()));
-        PrivateFiles.publish(folder.resolve(CERTIFICATE), Pem.text(authority.certificate()));
+    static void write(Path dir, IssuedCertificate authority) throws IOException {
+        PrivateFiles.write(dir.resolve(KEY), Pem.text(authority.key()));
+        PrivateFiles.publish(dir.resolve(CERTIFICATE), Pem.text(authority.certificate()));
     }
 }

@@ -43,7 +43,7 @@ public final class CertCommand {
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
             description = "Directory of the CA's ca.crt and ca.key (default: ~/.gramme/node, as used by gramme init).")
-    Path directory = InstalledNode.usualFolder();
+    Path directory = InstalledNode.defaultDirectory();
 
     @Option(
             names = "--days",
@@ -71,10 +71,10 @@ public final class CertCommand {
             throws IOException {
         free(directory.resolve(CaFiles.KEY), force);
         free(directory.resolve(CaFiles.CERTIFICATE), force);
-        PrivateFiles.makeFolder(directory);
-        CertificateAuthority made =
-                CertificateAuthority.make(name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
-        CaFiles.write(directory, made.own());
+        PrivateFiles.createDirectory(directory);
+        CertificateAuthority created = CertificateAuthority.create(
+                name == null ? "Gramme" : name, daysOr(Kind.AUTHORITY.days()), Instant.now());
+        CaFiles.write(directory, created.root());
         tool.console().done("created " + directory.resolve(CaFiles.CERTIFICATE) + " and its key, ca.key");
         tool.console().next("gramme cert node HOST for each node; give ca.crt to clients (--ca)");
         return ExitCodes.OK;
@@ -87,11 +87,11 @@ public final class CertCommand {
                             paramLabel = "HOST",
                             description = "All host names and addresses that clients use to reach the node.")
                     List<String> hosts,
-            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
+            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path dir,
             @Option(names = "--force", description = FORCE) boolean force)
             throws IOException {
         List<String> names = hosts.stream().map(CertCommand::host).toList();
-        Path files = issue(Kind.NODE, names, folder, force);
+        Path files = issue(Kind.NODE, names, dir, force);
         tool.console().next("in the node's gramme.yaml: tls: {cert: " + files + ".crt, key: " + files + ".key}");
         return ExitCodes.OK;
     }
@@ -101,14 +101,14 @@ public final class CertCommand {
             description = "Creates NAME.crt and NAME.key for a client of nodes that require mutual TLS.")
     int client(
             @Parameters(paramLabel = "NAME", description = "Name of the person or program.") String name,
-            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path folder,
+            @Option(names = "--to", paramLabel = "DIR", description = TO) @Nullable Path dir,
             @Option(names = "--force", description = FORCE) boolean force)
             throws IOException {
         if (!name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{N} ._@-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid client name; use up to 64 letters, digits, spaces and . _ - @");
         }
-        Path files = issue(Kind.CLIENT, List.of(name), folder, force);
+        Path files = issue(Kind.CLIENT, List.of(name), dir, force);
         tool.console().next("gramme cluster status --cert " + files + ".crt --key " + files + ".key");
         return ExitCodes.OK;
     }
@@ -116,12 +116,12 @@ public final class CertCommand {
     /**
      * Issues a certificate and writes it with its key.
      *
-     * @param folder the output directory, or {@code null} for the current directory
+     * @param dir the output directory, or {@code null} for the current directory
      * @return the path of the two files, without extension
      */
-    private Path issue(Kind kind, List<String> names, @Nullable Path folder, boolean force) throws IOException {
+    private Path issue(Kind kind, List<String> names, @Nullable Path dir, boolean force) throws IOException {
         String name = names.get(0).replace('*', '_').replace(' ', '_');
-        Path files = folder == null ? Path.of(name) : folder.resolve(name);
+        Path files = dir == null ? Path.of(name) : dir.resolve(name);
         Path certificate = Path.of(files + ".crt");
         Path key = Path.of(files + ".key");
         free(certificate, force);
@@ -146,10 +146,11 @@ public final class CertCommand {
             throws IOException {
         List<X509Certificate> all = PemFile.read(file).certificates();
         CertificateAuthority opened = opened();
-        X509Certificate own = opened.own().certificate();
-        X509Certificate old = Kind.of(all.get(0)) == Kind.AUTHORITY && all.contains(own) ? own : all.get(0);
+        X509Certificate caCertificate = opened.root().certificate();
+        X509Certificate old =
+                Kind.of(all.get(0)) == Kind.AUTHORITY && all.contains(caCertificate) ? caCertificate : all.get(0);
         int before = CertificateAuthority.daysOf(old);
-        CertificateAuthority authority = old.equals(own) ? opened : signer(daysOr(before));
+        CertificateAuthority authority = old.equals(caCertificate) ? opened : signer(daysOr(before));
         if (!newKey) {
             X509Certificate renewed = authority.renew(old, daysOr(before));
             replace(file, all, old, renewed);
@@ -206,23 +207,24 @@ public final class CertCommand {
     }
 
     /** Opens the CA to sign another certificate, and warns if that will be valid for less time than requested. */
-    private CertificateAuthority signer(int wantedDays) throws IOException {
+    private CertificateAuthority signer(int validDays) throws IOException {
         CertificateAuthority authority = opened();
-        X509Certificate own = CaFiles.readValid(directory).certificate();
-        if (own.getNotAfter().toInstant().isBefore(Instant.now().plus(Duration.ofDays(wantedDays)))) {
+        X509Certificate caCertificate = CaFiles.readValid(directory).certificate();
+        if (caCertificate.getNotAfter().toInstant().isBefore(Instant.now().plus(Duration.ofDays(validDays)))) {
             tool.console()
-                    .warn("the CA expires on " + end(own) + ", so this certificate does too; for the full validity, "
-                            + CaFiles.renewal(directory) + ", then renew this certificate with --days " + wantedDays);
+                    .warn("the CA expires on " + end(caCertificate)
+                            + ", so this certificate does too; for the full validity, " + CaFiles.renewal(directory)
+                            + ", then renew this certificate with --days " + validDays);
         }
         return authority;
     }
 
-    private int daysOr(int usual) {
-        int wanted = days == null ? usual : days;
-        if (wanted < 1 || wanted > 36_500) {
+    private int daysOr(int defaultDays) {
+        int validDays = days == null ? defaultDays : days;
+        if (validDays < 1 || validDays > 36_500) {
             throw new CommandFailure(ExitCodes.USAGE, "--days must be between 1 and 36500");
         }
-        return wanted;
+        return validDays;
     }
 
     /** Accepts wildcard names. Keeps localhost as a name, because clients verify the name that they connect to. */

@@ -58,7 +58,7 @@ final class ClusterInventory {
      *
      * @param authority the CA that signs the cluster's certificates
      */
-    static ClusterInventory begin(String name, int basePort, List<Machine> machines, CertificateAuthority authority) {
+    static ClusterInventory create(String name, int basePort, List<Machine> machines, CertificateAuthority authority) {
         SecureRandom random = new SecureRandom();
         byte[] secret = new byte[SECRET_BYTES];
         byte[] token = new byte[SECRET_BYTES];
@@ -66,53 +66,54 @@ final class ClusterInventory {
         random.nextBytes(token);
         List<String> initialMembers = machines.stream().map(Machine::host).toList();
         return new ClusterInventory(
-                new NodeSetup.Cluster(name, basePort, initialMembers, secret, token, der(authority.own())),
+                new NodeSetup.Cluster(name, basePort, initialMembers, secret, token, der(authority.root())),
                 authority,
                 machines);
     }
 
     /** Loads the inventory from a node's directory; empty unless the cluster was initialized there. */
     static Optional<ClusterInventory> of(InstalledNode node) throws IOException {
-        Path folder = node.folder().directory();
-        Properties kept = CliDirectory.read(folder.resolve(FILE)).orElse(null);
-        if (kept == null) {
+        Path dir = node.managedDirectory().directory();
+        Properties properties = CliDirectory.read(dir.resolve(FILE)).orElse(null);
+        if (properties == null) {
             return Optional.empty();
         }
-        IssuedCertificate own = CaFiles.readValid(folder);
+        IssuedCertificate root = CaFiles.readValid(dir);
         SortedMap<String, String> files = node.sharedFiles();
         NodeSetup.Cluster cluster = new NodeSetup.Cluster(
                 node.cluster(),
-                Integer.parseInt(kept.getProperty("basePort")),
-                List.of(kept.getProperty("founders").split(" ")),
-                word(files.getOrDefault(SetupFiles.SECRET, "")),
-                word(TargetCluster.read(folder.resolve(SetupFiles.TOKEN).toString())),
-                der(own));
-        return Optional.of(new ClusterInventory(cluster, new CertificateAuthority(own, Instant.now()), machines(kept)));
+                Integer.parseInt(properties.getProperty("basePort")),
+                List.of(properties.getProperty("founders").split(" ")),
+                parseHex(files.getOrDefault(SetupFiles.SECRET, "")),
+                parseHex(TargetCluster.read(dir.resolve(SetupFiles.TOKEN).toString())),
+                der(root));
+        return Optional.of(
+                new ClusterInventory(cluster, new CertificateAuthority(root, Instant.now()), machines(properties)));
     }
 
     /** The machines that are recorded in a node's directory; empty unless the cluster was initialized there. */
-    static List<Machine> machinesIn(Path folder) {
-        return machines(CliDirectory.read(folder.resolve(FILE)).orElseGet(Properties::new));
+    static List<Machine> machinesIn(Path dir) {
+        return machines(CliDirectory.read(dir.resolve(FILE)).orElseGet(Properties::new));
     }
 
     /** The number of recorded machines that were arguments of {@code gramme init}. */
-    static int initialMemberCount(Path folder) {
-        return CliDirectory.read(folder.resolve(FILE))
-                .map(kept -> kept.getProperty("founders").split(" ", -1).length)
+    static int initialMemberCount(Path dir) {
+        return CliDirectory.read(dir.resolve(FILE))
+                .map(properties -> properties.getProperty("founders").split(" ", -1).length)
                 .orElse(0);
     }
 
-    private static List<Machine> machines(Properties kept) {
+    private static List<Machine> machines(Properties properties) {
         List<Machine> machines = new ArrayList<>();
-        for (int i = 1; kept.getProperty("n" + i) != null; i++) {
-            String[] words = kept.getProperty("n" + i).split(" ", 3);
-            machines.add(new Machine(words[0], words[1], words.length > 2 ? words[2] : ""));
+        for (int i = 1; properties.getProperty("n" + i) != null; i++) {
+            String[] fields = properties.getProperty("n" + i).split(" ", 3);
+            machines.add(new Machine(fields[0], fields[1], fields.length > 2 ? fields[2] : ""));
         }
         return machines;
     }
 
     /** Decodes a secret that has the generated form. Any other form travels in the {@link SharedSettings}. */
-    private static byte[] word(String text) {
+    private static byte[] parseHex(String text) {
         return text.strip().matches("[0-9a-f]{" + 2 * SECRET_BYTES + "}")
                 ? HexFormat.of().parseHex(text.strip())
                 : new byte[SECRET_BYTES];
@@ -125,30 +126,30 @@ final class ClusterInventory {
     /** Whether this inventory's CA issued the certificate. */
     boolean hasIssued(X509Certificate certificate) {
         try {
-            certificate.verify(authority.own().certificate().getPublicKey());
+            certificate.verify(authority.root().certificate().getPublicKey());
             return true;
         } catch (GeneralSecurityException anotherIssuer) {
             return false;
         }
     }
 
-    void save(Path folder) throws IOException {
-        if (!Files.exists(folder.resolve(CaFiles.KEY))) {
-            CaFiles.write(folder, authority.own());
+    void save(Path dir) throws IOException {
+        if (!Files.exists(dir.resolve(CaFiles.KEY))) {
+            CaFiles.write(dir, authority.root());
         }
-        Properties kept = new Properties();
-        kept.setProperty("cluster", cluster.name());
-        kept.setProperty("basePort", Integer.toString(cluster.basePort()));
-        kept.setProperty("founders", String.join(" ", cluster.initialMembers()));
+        Properties properties = new Properties();
+        properties.setProperty("cluster", cluster.name());
+        properties.setProperty("basePort", Integer.toString(cluster.basePort()));
+        properties.setProperty("founders", String.join(" ", cluster.initialMembers()));
         for (int i = 0; i < machines.size(); i++) {
             Machine machine = machines.get(i);
-            kept.setProperty(
+            properties.setProperty(
                     "n" + (i + 1),
                     String.join(" ", machine.host(), machine.zone(), machine.region())
                             .strip());
         }
         CliDirectory.write(
-                folder.resolve(FILE), kept, "The machines of this cluster; add one with gramme init --add HOST");
+                dir.resolve(FILE), properties, "The machines of this cluster; add one with gramme init --add HOST");
     }
 
     /** The default zone of the machine with the given number: a, b, c and so on. */

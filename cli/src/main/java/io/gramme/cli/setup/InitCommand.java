@@ -69,7 +69,7 @@ public final class InitCommand implements Callable<Integer> {
     String region;
 
     @Mixin
-    InstallOptions place = new InstallOptions();
+    InstallOptions install = new InstallOptions();
 
     public InitCommand(CliContext tool) {
         this.tool = tool;
@@ -77,27 +77,31 @@ public final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
+        NodeInstaller installer = new NodeInstaller(tool, install.directory, install.noStart);
         region = region == null ? null : RegionNames.checked(region);
         if (added != null) {
             return add(added);
         }
-        InstalledNode known = InstalledNode.in(place.directory).orElse(null);
-        if (known != null && !place.force) {
+        InstalledNode known = InstalledNode.in(install.directory).orElse(null);
+        if (known != null && !install.force) {
             requireSameArguments(known);
-            here.resume(known, false);
+            installer.resume(known, false);
             tool.console().document(NodeInstaller.document(known), () -> "");
-            String where = ClusterInventory.machinesIn(place.directory).isEmpty()
+            String where = ClusterInventory.machinesIn(install.directory).isEmpty()
                     ? " on the first machine"
-                    : NodeInstaller.directoryOption(place.directory);
+                    : NodeInstaller.directoryOption(install.directory);
             tool.console().next("gramme init --add HOST" + where + " prints a join command; --force starts over");
             return ExitCodes.OK;
         }
         return create(
-                here, known, name == null ? "gramme" : name, basePort == null ? LocalPorts.DEFAULT_BASE : basePort);
+                installer,
+                known,
+                name == null ? "gramme" : name,
+                basePort == null ? LocalPorts.DEFAULT_BASE : basePort);
     }
 
-    private int create(NodeInstaller here, @Nullable InstalledNode known, String cluster, int port) throws IOException {
+    private int create(NodeInstaller installer, @Nullable InstalledNode known, String cluster, int port)
+            throws IOException {
         if (!cluster.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
             throw new CommandFailure(
                     ExitCodes.USAGE, "invalid cluster name; use up to 64 letters, digits, '.', '_' and '-'");
@@ -108,17 +112,17 @@ public final class InitCommand implements Callable<Integer> {
         }
         List<Machine> machines = machines();
         check(machines);
-        here.makeRoom(machines.get(0).host(), port, known);
-        ClusterInventory book =
-                ClusterInventory.begin(cluster, port, machines, CaFiles.readOrMake(here.folder(), cluster));
-        here.write(book.setup(0));
-        book.save(here.folder());
-        here.start(machines.size() == 1);
-        new JoinInvitations(tool, InstalledNode.in(place.directory).orElseThrow(), book)
+        installer.prepare(machines.get(0).host(), port, known);
+        ClusterInventory inventory =
+                ClusterInventory.create(cluster, port, machines, CaFiles.readOrCreate(installer.directory(), cluster));
+        installer.write(inventory.setup(0));
+        inventory.save(installer.directory());
+        installer.start(machines.size() == 1);
+        new JoinInvitations(tool, InstalledNode.in(install.directory).orElseThrow(), inventory)
                 .print(IntStream.range(1, machines.size()).boxed().toList());
         if (machines.size() == 1) {
             tool.console()
-                    .next((place.noStart ? "" : "gramme put demo/hello world; ")
+                    .next((install.noStart ? "" : "gramme put demo/hello world; ")
                             + "gramme init --add HOST adds a second machine; until then, there is only one copy of"
                             + " the data");
         }
@@ -138,17 +142,17 @@ public final class InitCommand implements Callable<Integer> {
         if (added == null && region != null && !region.equalsIgnoreCase(own)) {
             differences.add("this machine's region is " + (own.isEmpty() ? "not set" : own) + ", not " + region);
         }
-        List<Machine> recorded = ClusterInventory.machinesIn(place.directory);
+        List<Machine> recorded = ClusterInventory.machinesIn(install.directory);
         if (!hosts.isEmpty() && !areRecorded(recorded, known)) {
             differences.add(
                     recorded.isEmpty()
                             ? "it was initialized on another machine"
-                            : "its machines are " + words(recorded) + ", not " + words(machines()));
+                            : "its machines are " + describe(recorded) + ", not " + describe(machines()));
         }
         if (!differences.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
-                    "nothing was changed: " + known.folder().directory() + " holds " + known.name()
+                    "nothing was changed: " + known.managedDirectory().directory() + " holds " + known.name()
                             + " of a different cluster: " + String.join("; ", differences),
                     "gramme init --add HOST adds a machine; --force starts over (the old directory is renamed)");
         }
@@ -156,19 +160,23 @@ public final class InitCommand implements Callable<Integer> {
 
     /** Whether the arguments list the initial members, optionally followed by machines that were added later. */
     private boolean areRecorded(List<Machine> recorded, InstalledNode known) {
-        List<Machine> given = machines();
-        if (given.size() > recorded.size()
-                || given.size()
-                        < ClusterInventory.initialMemberCount(known.folder().directory())) {
+        List<Machine> requested = machines();
+        if (requested.size() > recorded.size()
+                || requested.size()
+                        < ClusterInventory.initialMemberCount(
+                                known.managedDirectory().directory())) {
             return false;
         }
-        return IntStream.range(0, given.size())
-                .allMatch(i -> given.get(i).host().equals(recorded.get(i).host())
+        return IntStream.range(0, requested.size())
+                .allMatch(i -> requested.get(i).host().equals(recorded.get(i).host())
                         && (!hosts.get(i).contains("=")
-                                || given.get(i).zone().equals(recorded.get(i).zone())));
+                                || requested
+                                        .get(i)
+                                        .zone()
+                                        .equals(recorded.get(i).zone())));
     }
 
-    private static String words(List<Machine> machines) {
+    private static String describe(List<Machine> machines) {
         return machines.stream()
                 .map(machine -> machine.host() + "=" + machine.zone())
                 .collect(Collectors.joining(" "));
@@ -234,18 +242,18 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private int add(String word) throws IOException {
-        if (!hosts.isEmpty() || place.force) {
+        if (!hosts.isEmpty() || install.force) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "--add takes one machine and cannot be combined with " + (place.force ? "--force" : hosts.get(0)),
+                    "--add takes one machine and cannot be combined with " + (install.force ? "--force" : hosts.get(0)),
                     "run gramme init --add HOST once for each machine");
         }
-        InstalledNode node = InstalledNode.in(place.directory).orElseThrow(this::notInitialized);
-        ClusterInventory book = ClusterInventory.of(node).orElseThrow(this::notInitialized);
+        InstalledNode node = InstalledNode.in(install.directory).orElseThrow(this::notInitialized);
+        ClusterInventory inventory = ClusterInventory.of(node).orElseThrow(this::notInitialized);
         requireSameArguments(node);
         int sign = word.indexOf('=');
         String host = HostName.read(sign < 0 ? word : word.substring(0, sign));
-        String first = book.cluster().initialMembers().get(0);
+        String first = inventory.cluster().initialMembers().get(0);
         if (ThisMachine.isLoopback(host) != ThisMachine.isLoopback(first)) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
@@ -254,16 +262,16 @@ public final class InitCommand implements Callable<Integer> {
                             ? "use an address that the other machines can reach"
                             : "start over with an address that other machines can reach: gramme init --force HOST");
         }
-        int number = book.add(host, sign < 0 ? null : zone(word.substring(sign + 1)), region);
-        book.save(place.directory);
-        new JoinInvitations(tool, node, book).print(List.of(number));
+        int number = inventory.add(host, sign < 0 ? null : zone(word.substring(sign + 1)), region);
+        inventory.save(install.directory);
+        new JoinInvitations(tool, node, inventory).print(List.of(number));
         return ExitCodes.OK;
     }
 
     private CommandFailure notInitialized() {
         return new CommandFailure(
                 ExitCodes.NOT_FOUND,
-                "no cluster was initialized in " + place.directory,
+                "no cluster was initialized in " + install.directory,
                 "run this on the machine where gramme init was run, or create a cluster: gramme init HOST HOST HOST");
     }
 }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 /** The options that {@code init} and {@code join} share. */
 final class InstallOptions {
     @Option(names = "--dir", paramLabel = "DIR", description = "The node's directory (default: ~/.gramme/node).")
-    Path directory = InstalledNode.usualFolder();
+    Path directory = InstalledNode.defaultDirectory();
 
     @Option(names = "--no-start", description = "Does not start the node; use this if systemd will start it.")
     boolean noStart;

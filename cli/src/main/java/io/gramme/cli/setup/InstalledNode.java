@@ -35,7 +35,7 @@ import org.yaml.snakeyaml.error.YAMLException;
  * @param settings the sections of the configuration file
  */
 record InstalledNode(
-        ManagedNodeDirectory folder,
+        ManagedNodeDirectory managedDirectory,
         String name,
         String cluster,
         URI data,
@@ -46,21 +46,21 @@ record InstalledNode(
             Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
     /** The default node directory; {@code --dir} overrides it. */
-    static Path usualFolder() {
+    static Path defaultDirectory() {
         return CliDirectory.node();
     }
 
     /** Loads the node in a directory, if there is one. */
     static Optional<InstalledNode> in(Path directory) {
-        ManagedNodeDirectory folder =
+        ManagedNodeDirectory managedDirectory =
                 new ManagedNodeDirectory(directory.toAbsolutePath().normalize());
-        Path file = folder.configuration();
+        Path file = managedDirectory.configuration();
         try {
-            return Optional.of(read(folder, NodeSettings.parse(TextDecoding.of(Files.readAllBytes(file)))));
+            return Optional.of(read(managedDirectory, NodeSettings.parse(TextDecoding.of(Files.readAllBytes(file)))));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException unreadable) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), unreadable));
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), unreadable));
         } catch (YAMLException broken) {
             // The parser's message quotes the line, which may hold a secret.
             String line = broken instanceof MarkedYAMLException marked && marked.getProblemMark() != null
@@ -78,7 +78,7 @@ record InstalledNode(
         }
     }
 
-    private static InstalledNode read(ManagedNodeDirectory folder, JsonNode file) {
+    private static InstalledNode read(ManagedNodeDirectory managedDirectory, JsonNode file) {
         JsonNode listen = file.path("listen");
         JsonNode tls = file.path("tls");
         boolean isOff = tls.path("mode").asText().matches("(?i)off|false");
@@ -91,7 +91,7 @@ record InstalledNode(
             Stream.of(listed.asText().split(",", -1)).forEach(seed -> seeds.add(host(seed.strip())));
         }
         return new InstalledNode(
-                folder,
+                managedDirectory,
                 file.path("node").path("name").asText("n1"),
                 file.path("cluster").path("name").asText("gramme"),
                 reached(scheme, listen.path("data").asText("127.0.0.1:7070"), advertised),
@@ -139,7 +139,7 @@ record InstalledNode(
     /** The node's certificate file. */
     Path certificate() {
         String file = setting("tls", "cert");
-        return folder.directory().resolve(file.isEmpty() ? SetupFiles.CERTIFICATE : file);
+        return managedDirectory.directory().resolve(file.isEmpty() ? SetupFiles.CERTIFICATE : file);
     }
 
     /**
@@ -181,17 +181,17 @@ record InstalledNode(
     }
 
     private String text(String name) {
-        Path file = folder.directory().resolve(name);
+        Path file = managedDirectory.directory().resolve(name);
         try {
             return TextDecoding.of(Files.readAllBytes(file));
         } catch (IOException unreadable) {
-            throw new CommandFailure(ExitCodes.ERROR, FileErrors.words(file.toString(), unreadable));
+            throw new CommandFailure(ExitCodes.ERROR, FileErrors.describe(file.toString(), unreadable));
         }
     }
 
     /** Loads credentials from the node's directory. Its certificate also satisfies {@code tls.clientCa}. */
     Credentials credentials() {
-        Path token = folder.directory().resolve(SetupFiles.TOKEN);
+        Path token = managedDirectory.directory().resolve(SetupFiles.TOKEN);
         Path certificate = file(SetupFiles.CERTIFICATE);
         Path key = file(SetupFiles.KEY);
         boolean hasBoth = certificate != null && key != null;
@@ -203,7 +203,7 @@ record InstalledNode(
     }
 
     private @Nullable Path file(String name) {
-        Path file = folder.directory().resolve(name);
+        Path file = managedDirectory.directory().resolve(name);
         return Files.exists(file) ? file : null;
     }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts this machine's node and waits for it to become ready. */
 final class InstalledNodeStarter {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(90);
     /** The grace period for initial members that are starting concurrently on other machines. */
     private static final Duration OTHERS = Duration.ofSeconds(10);
 
@@ -68,24 +68,24 @@ final class InstalledNodeStarter {
 
     /** Starts the process, unless it is already running, and waits until the node responds. */
     void start() throws IOException {
-        if (node.folder().process().isEmpty()) {
+        if (node.managedDirectory().process().isEmpty()) {
             requireFreeAdminPort();
-            node.folder().start(Map.of());
+            node.managedDirectory().start(Map.of());
         }
-        Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, tool.timeoutOr(PATIENCE), () -> {
+        Await.until(node.name() + " does not respond", ExitCodes.UNAVAILABLE, tool.timeoutOr(DEFAULT_TIMEOUT), () -> {
             requireRunning();
             try {
                 // The admin port responds while the store is still opening, which may yet fail.
                 CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
                 firstResponse = ready;
                 return AdminClient.waitsFor(ready, "starting")
-                        ? "see " + node.folder().log()
+                        ? "see " + node.managedDirectory().log()
                         : "";
             } catch (CommandFailure failure) {
                 if (failure instanceof HandshakeFailure handshake && handshake.isAboutCertificate()) {
                     throw unverifiable(handshake);
                 }
-                return failure.getMessage() + "; see " + node.folder().log();
+                return failure.getMessage() + "; see " + node.managedDirectory().log();
             }
         });
     }
@@ -103,7 +103,7 @@ final class InstalledNodeStarter {
         int port = node.admin().getPort();
         String host = node.listenHost("admin");
         boolean isLocal = host.equals("0.0.0.0") || ThisMachine.is(host);
-        if (isLocal && ThisMachine.taken(host, port, 1) != 0) {
+        if (isLocal && ThisMachine.firstUsedPort(host, port, 1) != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "port " + port + ", which " + node.name() + " needs, is in use",
@@ -112,13 +112,13 @@ final class InstalledNodeStarter {
     }
 
     private void requireRunning() {
-        if (node.folder().process().isEmpty()) {
-            throw node.folder().ended(node.name());
+        if (node.managedDirectory().process().isEmpty()) {
+            throw node.managedDirectory().ended(node.name());
         }
     }
 
     private CommandFailure unverifiable(HandshakeFailure handshake) {
-        Path trusted = node.folder().directory().resolve(CaFiles.CERTIFICATE);
+        Path trusted = node.managedDirectory().directory().resolve(CaFiles.CERTIFICATE);
         return new CommandFailure(
                 handshake.exitCode(),
                 node.name() + " is running with " + node.certificate() + ", but the CLI cannot connect to "
@@ -136,14 +136,14 @@ final class InstalledNodeStarter {
      * @throws CommandFailure if the node exits, is rejected by its peers or is not ready in time
      */
     Standing awaitCluster(boolean isSetup) {
-        long begun = System.nanoTime();
-        Duration patience = tool.timeoutOr(PATIENCE);
-        Duration grace = Collections.min(List.of(OTHERS, patience.dividedBy(2)));
+        long startNanos = System.nanoTime();
+        Duration timeout = tool.timeoutOr(DEFAULT_TIMEOUT);
+        Duration grace = Collections.min(List.of(OTHERS, timeout.dividedBy(2)));
         List<String> missing = new ArrayList<>();
-        Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, patience, () -> {
+        Await.until(node.name() + " is not ready", ExitCodes.UNHEALTHY, timeout, () -> {
             requireRunning();
             String waiting = waitingFor();
-            if (!waiting.isEmpty() && System.nanoTime() - begun > grace.toNanos() && (isSetup || !hasRing)) {
+            if (!waiting.isEmpty() && System.nanoTime() - startNanos > grace.toNanos() && (isSetup || !hasRing)) {
                 missing.addAll(diagnose());
             }
             return missing.isEmpty() ? waiting : "";
@@ -167,7 +167,7 @@ final class InstalledNodeStarter {
         try {
             CliResponse members = http.send(node.admin(), CliRequest.get(Membership.ROUTE));
             CliResponse ready = http.send(node.admin(), CliRequest.get("/health/ready"));
-            hasRing = members.isGood();
+            hasRing = members.isSuccess();
             if (AdminClient.isOutOfService(ready)) {
                 tool.console().note(node.name() + " is waiting for " + AdminClient.waitingFor(ready));
                 return "";
@@ -179,9 +179,9 @@ final class InstalledNodeStarter {
                 needsPlan = Membership.of(members.json()).members().stream()
                         .noneMatch(member -> member.name().equals(node.name()));
             } else {
-                return ready.isGood() ? "the member list" : AdminClient.waitingFor(ready);
+                return ready.isSuccess() ? "the member list" : AdminClient.waitingFor(ready);
             }
-            return ready.isGood() || (hasRing && needsPlan) ? "" : AdminClient.waitingFor(ready);
+            return ready.isSuccess() || (hasRing && needsPlan) ? "" : AdminClient.waitingFor(ready);
         } catch (CommandFailure notYet) {
             return String.valueOf(notYet.getMessage());
         }
@@ -217,7 +217,8 @@ final class InstalledNodeStarter {
             return;
         }
         if (metrics.sum(REFUSED_HANDSHAKES, "verdict=\"wrong_secret\"") > 0) {
-            String option = NodeInstaller.directoryOption(node.folder().directory());
+            String option =
+                    NodeInstaller.directoryOption(node.managedDirectory().directory());
             throw new CommandFailure(
                     ExitCodes.UNHEALTHY,
                     node.name() + " is running, but its cluster secret differs from that of the other nodes",
@@ -230,7 +231,7 @@ final class InstalledNodeStarter {
                     ExitCodes.UNHEALTHY,
                     node.name() + " is running, but its release is incompatible with that of the other nodes",
                     "install the same release on all machines; see "
-                            + node.folder().log());
+                            + node.managedDirectory().log());
         }
     }
 

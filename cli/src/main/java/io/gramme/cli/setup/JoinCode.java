@@ -37,7 +37,7 @@ final class JoinCode {
     private static final int MAX_DEFLATED_BYTES = 0xffff;
     private static final int HEAD = 3;
     private static final int CHECKSUM = 4;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     private static final int SECRET_BYTES = 32;
     private static final int MAX_INITIAL_MEMBERS = 64;
 
@@ -49,7 +49,7 @@ final class JoinCode {
     static String of(NodeSetup setup) {
         byte[] plain = fields(setup);
         byte[] fields = deflated(plain);
-        if (plain.length >= MOST_BYTES || fields.length > MAX_DEFLATED_BYTES) {
+        if (plain.length >= MAX_BYTES || fields.length > MAX_DEFLATED_BYTES) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "this node's settings are too large for a join code: " + plain.length + " bytes",
@@ -82,21 +82,21 @@ final class JoinCode {
             // A single trailing character is not valid base64. Drop it, so that truncation is reported below.
             code = Base64.getUrlDecoder().decode(text.length() % 4 == 1 ? text.substring(0, text.length() - 1) : text);
         } catch (IllegalArgumentException foreign) {
-            throw wrong("invalid join code: it contains illegal characters");
+            throw invalid("invalid join code: it contains illegal characters");
         }
         if (code.length < HEAD + CHECKSUM) {
-            throw wrong("invalid or truncated join code: only " + text.length() + " characters");
+            throw invalid("invalid or truncated join code: only " + text.length() + " characters");
         }
         int whole = HEAD + (ByteBuffer.wrap(code).getShort(1) & 0xffff) + CHECKSUM;
         if (code.length < whole) {
-            throw wrong("the join code is truncated: " + text.length() + " of " + length(whole)
+            throw invalid("the join code is truncated: " + text.length() + " of " + length(whole)
                     + " characters are present");
         }
         int sum = ByteBuffer.wrap(code).getInt(code.length - CHECKSUM);
         boolean same =
                 Base64.getUrlEncoder().withoutPadding().encodeToString(code).equals(text);
         if (code.length > whole || sum != checksum(code, code.length - CHECKSUM) || !same) {
-            throw wrong("the join code is damaged: a character was changed or appended");
+            throw invalid("the join code is damaged: a character was changed or appended");
         }
         if (code[0] < VERSION || code[0] > VERSION_WITH_REGION) {
             throw new CommandFailure(
@@ -107,13 +107,13 @@ final class JoinCode {
         try {
             return setup(code[0], inflated(Arrays.copyOfRange(code, HEAD, code.length - CHECKSUM)));
         } catch (IOException impossible) {
-            throw wrong("the join code cannot be read: " + impossible.getMessage());
+            throw invalid("the join code cannot be read: " + impossible.getMessage());
         }
     }
 
-    private static CommandFailure wrong(String what) {
+    private static CommandFailure invalid(String message) {
         return new CommandFailure(
-                ExitCodes.USAGE, what, "copy the whole line that gramme init printed for this machine");
+                ExitCodes.USAGE, message, "copy the whole line that gramme init printed for this machine");
     }
 
     /** The number of base64 characters for the given number of bytes. */
@@ -201,7 +201,7 @@ final class JoinCode {
     private static byte[] inflated(byte[] fields) throws IOException {
         Inflater inflater = new Inflater(true);
         try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(fields), inflater)) {
-            byte[] out = in.readNBytes(MOST_BYTES);
+            byte[] out = in.readNBytes(MAX_BYTES);
             if (!inflater.finished()) {
                 throw new IOException("the compressed data is too long");
             }

@@ -39,7 +39,7 @@ public final class JoinCommand implements Callable<Integer> {
     List<String> code = List.of();
 
     @Mixin
-    InstallOptions place = new InstallOptions();
+    InstallOptions install = new InstallOptions();
 
     public JoinCommand(CliContext tool) {
         this.tool = tool;
@@ -49,11 +49,11 @@ public final class JoinCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         String text = String.join(" ", code);
         NodeSetup setup = JoinCode.read(text.equals("-") ? TextDecoding.of(System.in.readAllBytes()) : text);
-        NodeInstaller here = new NodeInstaller(tool, place.directory, place.noStart);
-        InstalledNode known = InstalledNode.in(place.directory).orElse(null);
-        if (known != null && !place.force) {
+        NodeInstaller installer = new NodeInstaller(tool, install.directory, install.noStart);
+        InstalledNode known = InstalledNode.in(install.directory).orElse(null);
+        if (known != null && !install.force) {
             requireSameNode(known, setup);
-            return finish(here.resume(known, true));
+            return finish(installer.resume(known, true));
         }
         if (!ThisMachine.is(setup.host())) {
             throw new CommandFailure(
@@ -62,16 +62,18 @@ public final class JoinCommand implements Callable<Integer> {
                             + String.join(", ", ThisMachine.addresses()),
                     "each machine needs its own code; create one on the first machine with gramme init --add HOST");
         }
-        here.makeRoom(setup.host(), setup.cluster().basePort(), known);
-        here.write(setup);
+        installer.prepare(setup.host(), setup.cluster().basePort(), known);
+        installer.write(setup);
         JoinInvitations.report(tool, setup.shared());
-        return finish(here.start(true));
+        return finish(installer.start(true));
     }
 
     private int finish(@Nullable String next) {
         tool.console()
                 .document(
-                        NodeInstaller.document(InstalledNode.in(place.directory).orElseThrow()), () -> "");
+                        NodeInstaller.document(
+                                InstalledNode.in(install.directory).orElseThrow()),
+                        () -> "");
         if (next != null) {
             tool.console().next(next);
         }
@@ -81,9 +83,9 @@ public final class JoinCommand implements Callable<Integer> {
     /** Repeating a join succeeds. A code that would have set up the node differently is a conflict. */
     private static void requireSameNode(InstalledNode known, NodeSetup setup) {
         String installed = known.name() + " of " + known.cluster();
-        String wanted = setup.name() + " of " + setup.cluster().name();
-        if (!installed.equals(wanted)) {
-            throw conflict("the code is for " + wanted + ", but this machine has " + installed, START_OVER);
+        String requested = setup.name() + " of " + setup.cluster().name();
+        if (!installed.equals(requested)) {
+            throw conflict("the code is for " + requested + ", but this machine has " + installed, START_OVER);
         }
         List<String> differences = differences(known, setup);
         if (differences.contains("cluster.secret") && differences.contains(CaFiles.CERTIFICATE)) {
@@ -96,7 +98,7 @@ public final class JoinCommand implements Callable<Integer> {
             throw conflict(
                     "the code differs from the installed " + installed + " in " + String.join(", ", differences),
                     "to keep the node's data, edit the files in "
-                            + known.folder().directory() + " and restart it; otherwise " + START_OVER);
+                            + known.managedDirectory().directory() + " and restart it; otherwise " + START_OVER);
         }
     }
 

@@ -77,7 +77,7 @@ final class JoinInvitations {
                         PemFile.read(node.certificate()).certificates().get(0))) {
             omitted.add("tls.cert (issued by another CA; the new node gets a certificate from the CA of gramme init)");
         }
-        if (node.folder().process().isPresent()) {
+        if (node.managedDirectory().process().isPresent()) {
             omitted.addAll(overrides());
         }
         return omitted;
@@ -87,9 +87,9 @@ final class JoinInvitations {
     private List<String> overrides() {
         List<String> overrides = new ArrayList<>();
         try {
-            CliResponse answer =
+            CliResponse response =
                     new NodeHttp(TIMEOUT, node.credentials()).send(node.admin(), CliRequest.get("/v1/admin/config"));
-            for (JsonNode setting : answer.orFail().json().path("settings")) {
+            for (JsonNode setting : response.orFail().json().path("settings")) {
                 String origin = setting.path("origin").asText();
                 String key = setting.path("key").asText();
                 // The CLI itself passes the log file as a flag.

@@ -35,7 +35,7 @@ final class NodeInstaller {
         this.noStart = noStart;
     }
 
-    Path folder() {
+    Path directory() {
         return directory;
     }
 
@@ -44,16 +44,16 @@ final class NodeInstaller {
      *
      * @param known the existing node, or {@code null}
      */
-    void makeRoom(String host, int basePort, @Nullable InstalledNode known) throws IOException {
-        if (known != null && known.folder().process().isPresent()) {
+    void prepare(String host, int basePort, @Nullable InstalledNode known) throws IOException {
+        if (known != null && known.managedDirectory().process().isPresent()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     known.name() + " of " + known.cluster() + " is running on this machine",
-                    known.folder().ownProcess().isPresent()
+                    known.managedDirectory().ownProcess().isPresent()
                             ? "gramme node stop" + directoryOption(directory)
                             : "stop it first; under systemd: sudo systemctl stop gramme");
         }
-        int taken = ThisMachine.taken(host, basePort, LocalPorts.PER_NODE);
+        int taken = ThisMachine.firstUsedPort(host, basePort, LocalPorts.PER_NODE);
         if (taken != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
@@ -63,11 +63,11 @@ final class NodeInstaller {
                             + " run gramme init with another --base-port");
         }
         if (known != null) {
-            Path aside = free(directory.resolveSibling(directory.getFileName() + ".old"));
+            Path aside = unusedPath(directory.resolveSibling(directory.getFileName() + ".old"));
             Files.move(directory, aside);
             tool.console().warn("moved the previous node to " + aside);
         }
-        PrivateFiles.makeFolder(directory);
+        PrivateFiles.createDirectory(directory);
         restrictAccess();
     }
 
@@ -88,10 +88,10 @@ final class NodeInstaller {
         }
     }
 
-    private static Path free(Path wanted) {
-        Path free = wanted;
+    private static Path unusedPath(Path preferred) {
+        Path free = preferred;
         for (int i = 2; Files.exists(free); i++) {
-            free = wanted.resolveSibling(wanted.getFileName() + "." + i);
+            free = preferred.resolveSibling(preferred.getFileName() + "." + i);
         }
         return free;
     }
@@ -126,16 +126,16 @@ final class NodeInstaller {
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(tool, node);
         starter.start();
-        InstalledNodeStarter.Standing standing = awaitCluster ? starter.awaitCluster(true) : null;
+        InstalledNodeStarter.Standing status = awaitCluster ? starter.awaitCluster(true) : null;
         describe(node);
-        if (standing == null) {
+        if (status == null) {
             return null;
         }
-        if (!standing.missing().isEmpty()) {
-            tool.console().note("\n" + standing.waitingNote());
+        if (!status.missing().isEmpty()) {
+            tool.console().note("\n" + status.waitingNote());
             return null;
         }
-        if (!standing.needsPlan()) {
+        if (!status.needsPlan()) {
             return "gramme cluster status";
         }
         String region = node.setting("node", "region").toLowerCase(Locale.ROOT);
@@ -146,13 +146,13 @@ final class NodeInstaller {
 
     /** Prints the node's state and instructions for managing it. */
     private void describe(InstalledNode node) {
-        boolean runs = node.folder().process().isPresent();
+        boolean runs = node.managedDirectory().process().isPresent();
         String option = directoryOption(directory);
         tool.console()
                 .note(node.name() + " of " + node.cluster() + (runs ? " runs at " + node.data() : " can be started"));
         tool.console().note("  directory    " + directory + ": settings, keys, data; the log is node.log");
         tool.console().note("  console      " + node.console() + " (sign in with " + SetupFiles.TOKEN + ")");
-        if (runs && node.folder().ownProcess().isEmpty()) {
+        if (runs && node.managedDirectory().ownProcess().isEmpty()) {
             tool.console().note("  stop, start  where it was started; under systemd: sudo systemctl stop gramme");
             return;
         }
@@ -177,7 +177,7 @@ final class NodeInstaller {
     /** The option that suggested commands need for a node outside the default directory. */
     static String directoryOption(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
-        return absolute.equals(InstalledNode.usualFolder().toAbsolutePath().normalize())
+        return absolute.equals(InstalledNode.defaultDirectory().toAbsolutePath().normalize())
                 ? ""
                 : " --dir " + ShellQuoting.quoted(absolute.toString());
     }
@@ -187,8 +187,8 @@ final class NodeInstaller {
         return Json.object()
                 .put("node", node.name())
                 .put("cluster", node.cluster())
-                .put("folder", node.folder().directory().toString())
-                .put("running", node.folder().process().isPresent())
+                .put("folder", node.managedDirectory().directory().toString())
+                .put("running", node.managedDirectory().process().isPresent())
                 .put("data", node.data().toString())
                 .put("admin", node.admin().toString());
     }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command
 public final class NodeLifecycleCommand implements Callable<Integer> {
     private final CliContext tool;
-    private final Turn turn;
+    private final Turn action;
 
     private enum Turn {
         ON,
@@ -27,30 +27,32 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
     }
 
     @Option(names = "--dir", paramLabel = "DIR", description = "The node's directory (default: ~/.gramme/node).")
-    Path directory = InstalledNode.usualFolder();
+    Path directory = InstalledNode.defaultDirectory();
 
-    private NodeLifecycleCommand(CliContext tool, Turn turn) {
+    private NodeLifecycleCommand(CliContext tool, Turn action) {
         this.tool = tool;
-        this.turn = turn;
+        this.action = action;
     }
 
     /** {@code node start}. */
     public static CommandLine start(CliContext tool) {
-        return line(tool, "start", Turn.ON, "Starts the node that gramme init or join installed on this machine.");
+        return subcommand(
+                tool, "start", Turn.ON, "Starts the node that gramme init or join installed on this machine.");
     }
 
     /** {@code node stop}. */
     public static CommandLine stop(CliContext tool) {
-        return line(tool, "stop", Turn.OFF, "Stops this machine's node gracefully, after draining and flushing.");
+        return subcommand(tool, "stop", Turn.OFF, "Stops this machine's node gracefully, after draining and flushing.");
     }
 
     /** {@code node restart}. */
     public static CommandLine restart(CliContext tool) {
-        return line(tool, "restart", Turn.OFF_AND_ON, "Restarts this machine's node and waits until it is ready.");
+        return subcommand(
+                tool, "restart", Turn.OFF_AND_ON, "Restarts this machine's node and waits until it is ready.");
     }
 
-    private static CommandLine line(CliContext tool, String name, Turn turn, String description) {
-        CommandLine line = new CommandLine(new NodeLifecycleCommand(tool, turn));
+    private static CommandLine subcommand(CliContext tool, String name, Turn action, String description) {
+        CommandLine line = new CommandLine(new NodeLifecycleCommand(tool, action));
         line.getCommandSpec().name(name).usageMessage().description(description);
         return line;
     }
@@ -64,17 +66,17 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                                 "there is no node in " + directory,
                                 "create a cluster with gramme init, join one with gramme join CODE, or use gramme local for testing"));
         requireLocalTarget(node);
-        if (turn == Turn.OFF_AND_ON) {
+        if (action == Turn.OFF_AND_ON) {
             restart(node);
-        } else if (turn == Turn.ON) {
-            boolean runs = node.folder().process().isPresent();
+        } else if (action == Turn.ON) {
+            boolean runs = node.managedDirectory().process().isPresent();
             NodeProfile.createIfMissing(tool, node);
             InstalledNodeStarter starter = new InstalledNodeStarter(tool, node);
             starter.start();
             starter.warnIfOutOfService();
             tool.console().done(node.name() + (runs ? " is already running" : " is running") + " at " + node.data());
         } else {
-            boolean wasRunning = node.folder().stop(node.name(), tool.timeoutOr(Duration.ZERO));
+            boolean wasRunning = node.managedDirectory().stop(node.name(), tool.timeoutOr(Duration.ZERO));
             tool.console().done(node.name() + (wasRunning ? " has stopped" : " is not running"));
         }
         return ExitCodes.OK;
@@ -103,8 +105,8 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
     }
 
     private void restart(InstalledNode node) throws IOException {
-        node.folder().requireOwnProcess(node.name(), "restart");
-        if (node.folder().process().isEmpty()) {
+        node.managedDirectory().requireOwnProcess(node.name(), "restart");
+        if (node.managedDirectory().process().isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     node.name() + " is not running",
@@ -112,12 +114,12 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                             + ", or under systemd: sudo systemctl start gramme");
         }
         InstalledNodeStarter start = new InstalledNodeStarter(tool, node);
-        node.folder().stop(node.name(), tool.timeoutOr(Duration.ZERO));
+        node.managedDirectory().stop(node.name(), tool.timeoutOr(Duration.ZERO));
         start.start();
-        InstalledNodeStarter.Standing standing = start.awaitCluster(false);
+        InstalledNodeStarter.Standing status = start.awaitCluster(false);
         tool.console().done(node.name() + " has restarted at " + node.data());
-        if (!standing.missing().isEmpty()) {
-            tool.console().warn(standing.waitingNote());
+        if (!status.missing().isEmpty()) {
+            tool.console().warn(status.waitingNote());
         }
     }
 }

@@ -74,7 +74,7 @@ final class NodeProfile {
     }
 
     private static Path token(InstalledNode node) {
-        return node.folder().directory().resolve(SetupFiles.TOKEN);
+        return node.managedDirectory().directory().resolve(SetupFiles.TOKEN);
     }
 
     private static String name(InstalledNode node) {

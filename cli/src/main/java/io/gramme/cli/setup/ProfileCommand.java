@@ -43,10 +43,10 @@ public final class ProfileCommand {
             Profiles.SETTINGS.forEach(setting -> one.put(setting, profiles.setting(name, setting)));
             table.row(
                     used ? name + " *" : name,
-                    shown(profiles, name, "endpoints"),
-                    shown(profiles, name, "admin"),
-                    shown(profiles, name, "token-file"),
-                    shown(profiles, name, "ca"));
+                    formatSetting(profiles, name, "endpoints"),
+                    formatSetting(profiles, name, "admin"),
+                    formatSetting(profiles, name, "token-file"),
+                    formatSetting(profiles, name, "ca"));
         }
         tool.console().document(document, table::text);
         if (all.isEmpty()) {
@@ -55,7 +55,7 @@ public final class ProfileCommand {
         return ExitCodes.OK;
     }
 
-    private static String shown(Profiles profiles, String name, String setting) {
+    private static String formatSetting(Profiles profiles, String name, String setting) {
         String value = profiles.setting(name, setting);
         return value == null ? "-" : value;
     }

@@ -39,11 +39,11 @@ final class SetupFiles {
     static final String TOKENS = "tokens.yaml";
     static final String CLIENT_CA = "client-ca.crt";
 
-    private final Path folder;
+    private final Path dir;
 
-    /** @param folder the absolute path of an existing directory */
-    SetupFiles(Path folder) {
-        this.folder = folder;
+    /** @param dir the absolute path of an existing directory */
+    SetupFiles(Path dir) {
+        this.dir = dir;
     }
 
     void write(NodeSetup setup) throws IOException {
@@ -59,9 +59,9 @@ final class SetupFiles {
 
     /** The contents of the files that are the same on all machines, by name, as {@code gramme init} generates them. */
     static SortedMap<String, String> sharedFiles(NodeSetup.Cluster cluster) {
-        String token = word(cluster.token());
+        String token = hex(cluster.token());
         SortedMap<String, String> files = new TreeMap<>();
-        files.put(SECRET, word(cluster.secret()) + "\n");
+        files.put(SECRET, hex(cluster.secret()) + "\n");
         files.put(PREVIOUS_SECRET, "");
         files.put(CaFiles.CERTIFICATE, Pem.text("CERTIFICATE", cluster.authority()));
         files.put(TOKEN, token + "\n");
@@ -77,7 +77,7 @@ final class SetupFiles {
     }
 
     private void write(String name, String text) throws IOException {
-        PrivateFiles.write(folder.resolve(name), text);
+        PrivateFiles.write(dir.resolve(name), text);
     }
 
     private String configuration(NodeSetup setup) {
@@ -89,7 +89,7 @@ final class SetupFiles {
         SortedMap<String, JsonNode> copied = new TreeMap<>(setup.shared().settings());
         JsonNode adminHost = copied.remove(SharedSettings.LOOPBACK_ADMIN);
         if (setup.shared().files().containsKey(CLIENT_CA)) {
-            copied.put("tls.clientCa", new TextNode(folder.resolve(CLIENT_CA).toString()));
+            copied.put("tls.clientCa", new TextNode(dir.resolve(CLIENT_CA).toString()));
         }
         if (!setup.region().isEmpty()) {
             copied.put("node.region", new TextNode(setup.region()));
@@ -111,18 +111,18 @@ final class SetupFiles {
                 """.formatted(
                         quoted(cluster.name()),
                         String.join(", ", seeds),
-                        here(SECRET),
-                        here(PREVIOUS_SECRET),
+                        quotedPath(SECRET),
+                        quotedPath(PREVIOUS_SECRET),
                         quoted(setup.name()),
                         quoted(setup.zone()),
-                        here("data"),
+                        quotedPath("data"),
                         quoted(HostName.at(bound, cluster.basePort())),
                         quoted(HostName.at(adminHost == null ? bound : adminHost.asText(), cluster.basePort() + 1)),
                         quoted(HostName.at(bound, cluster.basePort() + 2)),
                         quoted(setup.host()),
-                        here(CERTIFICATE),
-                        here(KEY),
-                        here(TOKENS));
+                        quotedPath(CERTIFICATE),
+                        quotedPath(KEY),
+                        quotedPath(TOKENS));
         List<String> lines = new ArrayList<>(generated.lines().toList());
         copied.forEach((key, value) -> insert(lines, key, value));
         return String.join("\n", lines) + "\n";
@@ -150,8 +150,8 @@ final class SetupFiles {
         lines.add(at, "  " + entry);
     }
 
-    private String here(String name) {
-        return quoted(folder.resolve(name).toString());
+    private String quotedPath(String name) {
+        return quoted(dir.resolve(name).toString());
     }
 
     /** A JSON string is also a valid YAML string. */
@@ -167,20 +167,19 @@ final class SetupFiles {
                             "{what}",
                             "node " + setup.name() + " of " + setup.cluster().name())
                     .replace("{user}", user())
-                    .replace("{data}", ofUnit(folder.resolve("data").toString()))
+                    .replace("{data}", ofUnit(dir.resolve("data").toString()))
                     .replace("{java}", ofUnit(System.getProperty("java.home")))
                     .replace(
                             "{launcher}", ofUnit(ManagedNodeDirectory.launcher().toString()))
                     .replace(
-                            "{configuration}",
-                            ofUnit(folder.resolve("gramme.yaml").toString()));
+                            "{configuration}", ofUnit(dir.resolve("gramme.yaml").toString()));
         }
     }
 
     /** The user's name or, for a user without a passwd entry, the numeric id that owns the node's files. */
     private String user() throws IOException {
         String name = System.getProperty("user.name");
-        return name.equals("?") ? Files.getOwner(folder.resolve(KEY)).getName() : name;
+        return name.equals("?") ? Files.getOwner(dir.resolve(KEY)).getName() : name;
     }
 
     /** Escapes text for use between double quotes in a systemd unit. */
@@ -189,7 +188,7 @@ final class SetupFiles {
     }
 
     /** Encodes bytes as hexadecimal text. */
-    static String word(byte[] bytes) {
+    static String hex(byte[] bytes) {
         return HexFormat.of().formatHex(bytes);
     }
 

@@ -19,8 +19,8 @@ import java.util.List;
 final class LinearizabilityCheck {
     private LinearizabilityCheck() {}
 
-    static Verdict verdict(StrongHistory history, int mostConfigurations) {
-        Finding finding = Linearizability.check(new StrongModel(), history.operations(), mostConfigurations);
+    static Verdict verdict(StrongHistory history, int maxConfigurations) {
+        Finding finding = Linearizability.check(new StrongModel(), history.operations(), maxConfigurations);
         if (finding instanceof NotLinearizable violation) {
             return new Verdict(Result.VIOLATED, violation.key() + " is not linearizable", describe(history, violation));
         }

@@ -85,7 +85,7 @@ final class LockWorkload implements Workload {
         }
         client.awaitBeat();
         writeFenced(client, number, lease.token());
-        if (client.draw(HOLDS_PER_LONG_HOLD) == 0 && client.hasLeft(LONG_HOLD_NANOS)) {
+        if (client.draw(HOLDS_PER_LONG_HOLD) == 0 && client.hasTimeLeft(LONG_HOLD_NANOS)) {
             awaitRenewals(client, lock, lease);
         }
         client.awaitBeat();

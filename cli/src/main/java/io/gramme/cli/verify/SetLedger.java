@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * final read reached all owners. Otherwise it may be on a node that is still down.
  */
 final class SetLedger {
-    private static final int SHOWN = 10;
+    private static final int MAX_EXAMPLES = 10;
 
     private final Map<String, Map<String, Write>> writes = new TreeMap<>();
     private final Map<String, Read> reads = new HashMap<>();
@@ -33,12 +33,12 @@ final class SetLedger {
         NOT_APPLIED
     }
 
-    private record Write(Fate fate, long time) {}
+    private record Write(Fate outcome, long time) {}
 
     private record Read(Set<String> elements, boolean fromAllOwners) {}
 
-    synchronized void onWritten(String key, String element, Fate fate, long now) {
-        writes.computeIfAbsent(key, unused -> new LinkedHashMap<>()).put(element, new Write(fate, now));
+    synchronized void onWritten(String key, String element, Fate outcome, long now) {
+        writes.computeIfAbsent(key, unused -> new LinkedHashMap<>()).put(element, new Write(outcome, now));
     }
 
     /** Records a final read in place of the previous one. */
@@ -59,7 +59,7 @@ final class SetLedger {
     private Map<String, Write> missing(String key, Set<String> elements) {
         Map<String, Write> missing = new LinkedHashMap<>(writes.getOrDefault(key, Map.of()));
         missing.keySet().removeAll(elements);
-        missing.values().removeIf(write -> write.fate() == Fate.UNKNOWN || write.fate() == Fate.NOT_APPLIED);
+        missing.values().removeIf(write -> write.outcome() == Fate.UNKNOWN || write.outcome() == Fate.NOT_APPLIED);
         return missing;
     }
 
@@ -72,7 +72,7 @@ final class SetLedger {
             Read read = entry.getValue();
             for (Map.Entry<String, Write> gone : missing(key, read.elements()).entrySet()) {
                 Write write = gone.getValue();
-                if (read.fromAllOwners() && write.fate() == Fate.ON_AN_OWNER) {
+                if (read.fromAllOwners() && write.outcome() == Fate.ON_AN_OWNER) {
                     lost.add(key + " lacks " + HistoryWriter.quote(gone.getKey()) + ", which was acknowledged at "
                             + Timeline.seconds(write.time()) + " s");
                 } else {
@@ -97,7 +97,7 @@ final class SetLedger {
         List<String> lines = new ArrayList<>();
         for (String element : read.elements()) {
             Write write = writes.getOrDefault(key, Map.of()).get(element);
-            if (write == null || write.fate() == Fate.NOT_APPLIED) {
+            if (write == null || write.outcome() == Fate.NOT_APPLIED) {
                 lines.add(key + " contains " + HistoryWriter.quote(element)
                         + (write == null
                                 ? ", which this run did not write"
@@ -108,7 +108,8 @@ final class SetLedger {
         return lines;
     }
 
-    private static Verdict violated(String what, List<String> lines) {
-        return new Verdict(Result.VIOLATED, what + lines.size(), lines.subList(0, Math.min(SHOWN, lines.size())));
+    private static Verdict violated(String description, List<String> lines) {
+        return new Verdict(
+                Result.VIOLATED, description + lines.size(), lines.subList(0, Math.min(MAX_EXAMPLES, lines.size())));
     }
 }

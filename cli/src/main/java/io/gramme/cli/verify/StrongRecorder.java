@@ -83,6 +83,6 @@ final class StrongRecorder {
 
     Verdict check() {
         long affordable = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONFIGURATION;
-        return LinearizabilityCheck.verdict(history, (int) Math.min(Linearizability.MOST_CONFIGURATIONS, affordable));
+        return LinearizabilityCheck.verdict(history, (int) Math.min(Linearizability.MAX_CONFIGURATIONS, affordable));
     }
 }

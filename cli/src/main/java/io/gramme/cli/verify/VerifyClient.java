@@ -40,7 +40,7 @@ final class VerifyClient {
     }
 
     /** Whether the workload will still be running after this time. */
-    boolean hasLeft(long nanos) {
+    boolean hasTimeLeft(long nanos) {
         return !timeline.isStopped() && timeline.now() + nanos < endNanos;
     }
 

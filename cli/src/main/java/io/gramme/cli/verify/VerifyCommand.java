@@ -38,9 +38,9 @@ import picocli.CommandLine.Option;
             "Exits with 0 if all checks passed, 11 if one was violated, and 12 if one was inconclusive."
         })
 public final class VerifyCommand implements Callable<Integer> {
-    private static final int MOST_CLIENTS = 64;
-    private static final int MOST_KEYS = 1000;
-    private static final int MOST_RATE = 100_000;
+    private static final int MAX_CLIENTS = 64;
+    private static final int MAX_KEYS = 1000;
+    private static final int MAX_RATE = 100_000;
     private static final int HEAP_BYTES_PER_OPERATION = 1000;
 
     private final CliContext tool;
@@ -114,9 +114,9 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        checkRange("--clients", clients, MOST_CLIENTS);
-        checkRange("--keys", keys, MOST_KEYS);
-        checkRange("--rate", rate, MOST_RATE);
+        checkRange("--clients", clients, MAX_CLIENTS);
+        checkRange("--keys", keys, MAX_KEYS);
+        checkRange("--rate", rate, MAX_RATE);
         if (seconds <= 0) {
             throw new CommandFailure(ExitCodes.USAGE, "--duration must be above 0, such as 30s");
         }
@@ -126,19 +126,19 @@ public final class VerifyCommand implements Callable<Integer> {
         if (history != null && Files.isRegularFile(history) && !tool.yes) {
             throw new CommandFailure(ExitCodes.ERROR, history + " already exists", "use -y to overwrite it");
         }
-        long most = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPERATION;
+        long max = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_OPERATION;
         long planned = (long) (seconds * rate);
-        if (planned > most) {
+        if (planned > max) {
             throw new CommandFailure(
                     ExitCodes.USAGE,
-                    "--duration times --rate is " + planned + " operations, but the heap holds only " + most,
+                    "--duration times --rate is " + planned + " operations, but the heap holds only " + max,
                     "lower one of them, or raise the heap by 1 GB per million operations: GRAMME_TOOL_OPTS=-Xmx2g");
         }
     }
 
-    private static void checkRange(String option, int value, int most) {
-        if (value < 1 || value > most) {
-            throw new CommandFailure(ExitCodes.USAGE, option + " must be 1 to " + most + ", not " + value);
+    private static void checkRange(String option, int value, int max) {
+        if (value < 1 || value > max) {
+            throw new CommandFailure(ExitCodes.USAGE, option + " must be 1 to " + max + ", not " + value);
         }
     }
 

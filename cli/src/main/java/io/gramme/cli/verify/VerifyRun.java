@@ -82,7 +82,7 @@ final class VerifyRun implements Closeable {
 
     private void runClient(VerifyClient client, int firstTurn) {
         try {
-            for (int turn = firstTurn; client.hasLeft(0); turn++) {
+            for (int turn = firstTurn; client.hasTimeLeft(0); turn++) {
                 workloads.get(turn % workloads.size()).step(client);
             }
         } catch (RuntimeException | Error failure) {
@@ -102,9 +102,9 @@ final class VerifyRun implements Closeable {
     }
 
     /** Reads every key, and repeats the reads that fail or miss a write until the cluster has had time to recover. */
-    void readBack(Duration patience) {
+    void readBack(Duration timeout) {
         VerifyClient reader = new VerifyClient("final", timeline, 1, 0);
-        long deadline = timeline.now() + patience.toNanos();
+        long deadline = timeline.now() + timeout.toNanos();
         unfinished.addAll(targets());
         for (int round = 0; ; round++) {
             for (Target target : List.copyOf(unfinished)) {

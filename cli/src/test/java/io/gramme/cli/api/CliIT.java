@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Commands against a node whose answers are written down: what goes out, what is shown, which exit code. */
+/** Runs commands against a node with scripted responses, and checks their requests, output and exit codes. */
 class CliIT {
     private static final String SIBLINGS = """
             {"bucket":"cart","key":"alice","context":"CTX","siblings":[
@@ -58,19 +58,19 @@ class CliIT {
         node.close();
     }
 
-    private int run(String... words) {
-        List<String> all = new ArrayList<>(Arrays.asList(words));
+    private int run(String... args) {
+        List<String> all = new ArrayList<>(Arrays.asList(args));
         all.addAll(List.of("-e", node.address()));
         CommandLine line = Gramme.commandLine(new CliContext(new PrintStream(out, true), new PrintStream(err, true)));
         line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
         return line.execute(all.toArray(String[]::new));
     }
 
-    private String shown() {
+    private String stdout() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private String said() {
+    private String stderr() {
         return err.toString(StandardCharsets.UTF_8);
     }
 
@@ -78,8 +78,8 @@ class CliIT {
     void getWritesTheRawValueAndNothingElse() {
         node.on("GET /v1/kv/cart/a%2F%2E", 200, Map.of("Gramme-Context", "CTX"), "two\nlines\n");
         assertThat(run("get", "cart/a/.", "--r", "1")).isZero();
-        assertThat(shown()).isEqualTo("two\nlines\n");
-        assertThat(said()).isEmpty();
+        assertThat(stdout()).isEqualTo("two\nlines\n");
+        assertThat(stderr()).isEmpty();
         assertThat(node.requests.get(0).line()).isEqualTo("GET /v1/kv/cart/a%2F%2E?r=1");
     }
 
@@ -87,19 +87,19 @@ class CliIT {
     void siblingsAreATableAndExitCodeFour() {
         node.on("GET /v1/kv/cart/alice", 300, Map.of(), SIBLINGS);
         assertThat(run("get", "cart/alice")).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(shown()).isEqualTo("""
+        assertThat(stdout()).isEqualTo("""
                         SIBLING  TYPE              SIZE  WRITTEN               VALUE
                         AQ3fR    text/plain           6  2026-01-01T00:00:00Z  apples
                         BB70a    application/json     7  2026-01-01T00:00:01Z  {"a":1}
                         """);
-        assertThat(said()).contains("2 siblings").contains("--union");
+        assertThat(stderr()).contains("2 siblings").contains("--union");
     }
 
     @Test
-    void jsonAsksForTheDocumentAndPrintsItWhole() throws IOException {
+    void jsonRequestsAndPrintsTheWholeDocument() throws IOException {
         node.on("GET /v1/kv/cart/alice", 200, Map.of(), SIBLINGS);
         assertThat(run("get", "cart/alice", "-o", "json")).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(Json.read(shown())).isEqualTo(Json.read(SIBLINGS));
+        assertThat(Json.read(stdout())).isEqualTo(Json.read(SIBLINGS));
         assertThat(node.requests.get(0).headers()).containsEntry("Accept", "application/vnd.gramme.siblings+json");
     }
 
@@ -107,11 +107,11 @@ class CliIT {
     void ndjsonIsALineForEachRow() {
         node.on("GET /v1/kv/cart/alice", 200, Map.of(), SIBLINGS);
         run("get", "cart/alice", "-o", "ndjson");
-        assertThat(shown().lines()).hasSize(2).first().asString().startsWith("{\"tag\":\"AQ3fR\"");
+        assertThat(stdout().lines()).hasSize(2).first().asString().startsWith("{\"tag\":\"AQ3fR\"");
     }
 
     @Test
-    void putReplacesExactlyWhatItsReadShows() {
+    void putReplaceUsesTheContextOfItsRead() {
         node.on("GET /v1/kv/cart/alice", 300, Map.of("Gramme-Context", "CTX"), SIBLINGS);
         node.on("PUT /v1/kv/cart/alice", 204, Map.of("Gramme-Durable", "3; owners=3; hinted=0"), "");
         assertThat(run("put", "cart/alice", "both", "--replace", "--w", "3")).isZero();
@@ -119,17 +119,17 @@ class CliIT {
         assertThat(put.line()).isEqualTo("PUT /v1/kv/cart/alice?w=3");
         assertThat(put.body()).isEqualTo("both");
         assertThat(put.headers()).containsEntry("Gramme-Context", "CTX").containsKey("Idempotency-Key");
-        assertThat(shown()).isEmpty();
-        assertThat(said()).contains("stored cart/alice: durable on 3; owners=3; hinted=0");
+        assertThat(stdout()).isEmpty();
+        assertThat(stderr()).contains("stored cart/alice: durable on 3; owners=3; hinted=0");
     }
 
     @Test
-    void deleteWithoutContextSaysWhatToDo() {
+    void deleteWithoutContextPrintsTheRemedy() {
         String problem =
                 "{\"type\":\"https://gramme.io/problems/context-required\",\"detail\":\"needs a context\",\"outcome\":\"none\"}";
         node.on("DELETE /v1/kv/cart/alice", 428, Map.of(), problem);
         assertThat(run("delete", "cart/alice")).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(said()).contains("context-required: needs a context (428)").contains("--force");
+        assertThat(stderr()).contains("context-required: needs a context (428)").contains("--force");
     }
 
     @Test
@@ -149,11 +149,11 @@ class CliIT {
                 """;
         node.on("PUT /v1/kv/b/k", 504, Map.of(), problem);
         assertThat(run("put", "b/k", "v")).isEqualTo(ExitCodes.TIMEOUT);
-        assertThat(said()).contains("n2: no answer").contains("outcome unknown");
+        assertThat(stderr()).contains("n2: no answer").contains("outcome unknown");
     }
 
     @Test
-    void whoCannotChangeTheRingIsNotToldToAskForFewerReplicas() {
+    void aFailedRingChangeDoesNotSuggestALowerQuorum() {
         String problem = "{\"type\":\"https://gramme.io/problems/quorum-timeout\",\"detail\":\"%s\"}";
         Function<String, String> next = detail -> new CliResponse(
                         URI.create("http://n1"),
@@ -169,14 +169,14 @@ class CliIT {
     }
 
     @Test
-    void anAddressNobodyListensAtIsPassedOver() {
+    void skipsAnAddressWithoutAListener() {
         node.on("GET /v1/kv/b/k", 200, Map.of(), "v");
         assertThat(run("get", "b/k", "-e", "http://" + ClosedPort.ADDRESS)).isZero();
-        assertThat(shown()).isEqualTo("v");
+        assertThat(stdout()).isEqualTo("v");
     }
 
     @Test
-    void statusFindsTheAdminSideThroughTheRing() {
+    void statusFindsTheAdminPortThroughTheRing() {
         String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"%s\",\"data\":\"%s\",\"admin\":\"%s\",\"zone\":\"a\","
                 + "\"weight\":1.0,\"partitions\":256}";
         String alive = member.formatted("alive", node.address(), node.address());
@@ -195,17 +195,17 @@ class CliIT {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             out.reset();
             assertThat(run("cluster", "status")).isEqualTo(ExitCodes.UNHEALTHY);
-            assertThat(shown()).containsPattern("n1 +alive .* 7\n");
+            assertThat(stdout()).containsPattern("n1 +alive .* 7\n");
         });
-        assertThat(shown())
+        assertThat(stdout())
                 .contains("N=3 R=2 W=2  degraded")
                 .contains("56 without quorum")
                 .containsPattern("n2 +dead .* -\n");
-        assertThat(said()).contains("n2 is dead");
+        assertThat(stderr()).contains("n2 is dead");
     }
 
     @Test
-    void statusSaysHowToStartANodeOfThisMachinesOwnCluster(@TempDir Path home) throws IOException {
+    void statusExplainsHowToStartANodeOfTheLocalCluster(@TempDir Path home) throws IOException {
         System.setProperty("gramme.dir", home.toString());
         try {
             LocalCluster.create(CliDirectory.local(), 2, 7070);
@@ -223,7 +223,7 @@ class CliIT {
                     "{\"members\":[" + alive + "," + here + "," + elsewhere + "],\"troubles\":["
                             + trouble.formatted("n2", "n2") + "," + trouble.formatted("n3", "n3") + "]}");
             assertThat(run("cluster", "status")).isZero();
-            assertThat(said()).contains("it is dead (since 2026", "next: gramme local start n2", "next: look at n3");
+            assertThat(stderr()).contains("it is dead (since 2026", "next: gramme local start n2", "next: look at n3");
             node.on(
                     "GET /v1/admin/cluster",
                     200,
@@ -231,7 +231,7 @@ class CliIT {
                     "{\"partitions\":{\"withoutQuorum\":1},\"members\":[" + alive + "," + here + "],\"troubles\":["
                             + trouble.formatted("n2", "n2 and recover") + "]}");
             run("cluster", "status");
-            assertThat(said())
+            assertThat(stderr())
                     .as("without a quorum, starting it is not the only remedy")
                     .contains("n2 and recover");
         } finally {
@@ -251,65 +251,65 @@ class CliIT {
                 """.formatted(alive, dead));
 
         assertThat(run("cluster", "status")).isZero();
-        assertThat(said()).contains("next: gramme plan replace n2 n2~ab12").doesNotContain("start it");
+        assertThat(stderr()).contains("next: gramme plan replace n2 n2~ab12").doesNotContain("start it");
     }
 
     @Test
-    void theVersionIsShownToPeopleAndPrograms() throws IOException {
+    void printsTheVersionAsTextAndJson() throws IOException {
         assertThat(run("version")).isZero();
-        assertThat(shown()).startsWith("gramme ").contains(Runtime.version().toString());
+        assertThat(stdout()).startsWith("gramme ").contains(Runtime.version().toString());
         out.reset();
         assertThat(run("version", "-o", "json")).isZero();
-        assertThat(Json.read(shown()).path("java").asText())
+        assertThat(Json.read(stdout()).path("java").asText())
                 .isEqualTo(Runtime.version().toString());
     }
 
     @Test
-    void aWrongCommandSaysWhatWasMeant() {
+    void suggestsTheIntendedCommandForATypo() {
         assertThat(run("lokate", "b/k")).isEqualTo(ExitCodes.USAGE);
-        assertThat(said()).contains("locate");
+        assertThat(stderr()).contains("locate");
         assertThat(run("get")).isEqualTo(ExitCodes.USAGE);
         assertThat(run("get", "nokey")).isEqualTo(ExitCodes.USAGE);
-        assertThat(said()).contains("BUCKET/KEY");
+        assertThat(stderr()).contains("BUCKET/KEY");
     }
 
     @Test
-    void localCommandsWithoutAClusterSaySo() {
+    void localCommandsReportAMissingCluster() {
         assertThat(run("local", "status", "--dir", "/nonexistent/gramme")).isEqualTo(ExitCodes.NOT_FOUND);
-        assertThat(said()).contains("gramme local up");
+        assertThat(stderr()).contains("gramme local up");
     }
 
     @Test
-    void aLocalClusterIsStoppedAsAWholeWhereNoNodeIsNamed(@TempDir Path folder) throws IOException {
-        LocalCluster.create(folder, 2, 9);
-        assertThat(run("local", "stop", "--dir", folder.toString())).isZero();
-        assertThat(said()).contains("n1, n2 have stopped");
-        assertThat(run("local", "stop", "2", "--dir", folder.toString())).isZero();
-        assertThat(said()).contains("n2 has stopped");
+    void stopsTheWholeLocalClusterIfNoNodeIsNamed(@TempDir Path dir) throws IOException {
+        LocalCluster.create(dir, 2, 9);
+        assertThat(run("local", "stop", "--dir", dir.toString())).isZero();
+        assertThat(stderr()).contains("n1, n2 have stopped");
+        assertThat(run("local", "stop", "2", "--dir", dir.toString())).isZero();
+        assertThat(stderr()).contains("n2 has stopped");
     }
 
     @Test
-    void aFileThatCannotBeUsedIsSaidInWords() {
+    void explainsWhyAFileCannotBeUsed() {
         String nowhere = "/nonexistent/gramme/cart.ndjson";
         assertThat(run("export", "cart", nowhere)).isEqualTo(ExitCodes.ERROR);
-        assertThat(said())
+        assertThat(stderr())
                 .isEqualTo("gramme: " + nowhere + " does not exist, or its directory does not\n")
                 .doesNotContain("\tat ");
     }
 
     @Test
-    void whatShouldNotHappenHasItsTraceOnlyForWhoAsks() {
+    void printsTheStackTraceOfAnUnexpectedErrorOnlyOnRequest() {
         CommandFailure quiet = UnexpectedErrors.failure(new IllegalStateException("odd"));
         assertThat(quiet).hasMessageContaining("internal error").hasMessageContaining("odd");
         node.on("GET /v1/kv/b", 200, Map.of(), "[\"no node returns an array here\"]");
         assertThat(run("list", "b")).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("internal error").doesNotContain("\tat ");
+        assertThat(stderr()).contains("internal error").doesNotContain("\tat ");
         run("list", "b", "-v");
-        assertThat(said()).contains("\tat ");
+        assertThat(stderr()).contains("\tat ");
     }
 
     @Test
-    void aCommandEndsWithoutAWordWhenNobodyReadsItAnyMore() {
+    void exitsSilentlyOnABrokenPipe() {
         OutputStream gone = new OutputStream() {
             @Override
             public void write(int one) throws IOException {
@@ -321,18 +321,18 @@ class CliIT {
                 new CliContext(PipeAwareOutput.stream(gone, StandardCharsets.UTF_8), new PrintStream(err, true)));
         assertThat(line.execute("watch", "cart/alice", "-o", "json", "-e", node.address()))
                 .isEqualTo(ExitCodes.NO_READER);
-        assertThat(said()).isEmpty();
+        assertThat(stderr()).isEmpty();
     }
 
     @Test
-    void whoComesWithoutWhatTlsNeedsIsToldWhatThatIs() {
-        String wanted = "this cluster takes clients with a certificate only: one that tls.clientCa has issued";
-        node.on("GET /v1/kv/b/k", 401, Map.of(), "{\"type\":\"x/unauthorized\",\"detail\":\"" + wanted + "\"}");
+    void explainsMissingTlsRequirements() {
+        String detail = "this cluster takes clients with a certificate only: one that tls.clientCa has issued";
+        node.on("GET /v1/kv/b/k", 401, Map.of(), "{\"type\":\"x/unauthorized\",\"detail\":\"" + detail + "\"}");
         assertThat(run("get", "b/k")).isEqualTo(ExitCodes.AUTH);
-        assertThat(said()).contains(wanted).contains("--cert FILE --key FILE").doesNotContain("--token");
+        assertThat(stderr()).contains(detail).contains("--cert FILE --key FILE").doesNotContain("--token");
         node.on("GET /v1/kv/b/k", 400, Map.of(), "{\"type\":\"x/https-required\",\"detail\":\"speaks TLS\"}");
         assertThat(run("get", "b/k")).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("-e https://HOST:PORT");
+        assertThat(stderr()).contains("-e https://HOST:PORT");
     }
 
     @Test
@@ -341,12 +341,12 @@ class CliIT {
         String problem = "{\"type\":\"x/unauthorized\",\"detail\":\"a token is required\"}";
         for (String body : List.of("", problem)) {
             for (String command : List.of("get b/k", "put b/k v", "delete b/k --force")) {
-                String[] words = command.split(" ");
-                node.on(words[0].toUpperCase(Locale.ROOT) + " /v1/kv/b/k", 401, challenge, body);
+                String[] args = command.split(" ");
+                node.on(args[0].toUpperCase(Locale.ROOT) + " /v1/kv/b/k", 401, challenge, body);
                 err.reset();
-                assertThat(run(words)).as(command).isEqualTo(ExitCodes.AUTH);
+                assertThat(run(args)).as(command).isEqualTo(ExitCodes.AUTH);
                 boolean hasDetail = !body.isEmpty();
-                assertThat(said())
+                assertThat(stderr())
                         .contains(hasDetail ? "a token is required" : "the access token is missing or unknown")
                         .contains("--token TOKEN");
             }
@@ -365,52 +365,52 @@ class CliIT {
         CommandLine line = Gramme.commandLine(
                 new CliContext(PipeAwareOutput.stream(full, StandardCharsets.UTF_8), new PrintStream(err, true)));
         assertThat(line.execute("get", "cart/alice", "-e", node.address())).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).isEqualTo("gramme: cannot write to stdout: No space left on device\n");
+        assertThat(stderr()).isEqualTo("gramme: cannot write to stdout: No space left on device\n");
     }
 
     @Test
-    void anAddressOfAnotherKindOrPortSaysWhatIsMeant() {
+    void explainsAWrongSchemeOrPort() {
         assertThat(run("get", "b/k", "-e", "ftp://127.0.0.1")).isEqualTo(ExitCodes.USAGE);
-        assertThat(said()).contains("'ftp://127.0.0.1' is not a valid address");
+        assertThat(stderr()).contains("'ftp://127.0.0.1' is not a valid address");
         assertThat(run("get", "b/k")).isEqualTo(ExitCodes.NOT_FOUND);
-        assertThat(said()).contains("check that -e is a data port");
+        assertThat(stderr()).contains("check that -e is a data port");
     }
 
     @Test
-    void theNextPageIsOfTheSamePrefix() {
+    void theSuggestedNextPageKeepsThePrefix() {
         node.on("GET /v1/kv/cart", 200, Map.of(), "{\"keys\":[{\"key\":\"ab\"}],\"cursor\":\"CUR\"}");
         run("list", "cart", "--prefix", "a", "--limit", "1");
-        assertThat(said()).contains("next: gramme list cart --prefix a --cursor CUR");
+        assertThat(stderr()).contains("next: gramme list cart --prefix a --cursor CUR");
     }
 
     @Test
-    void waitingGivesTheTokenToo() {
+    void waitSendsTheToken() {
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[]}");
         assertThat(run("cluster", "wait", "--token", "secret")).isZero();
         assertThat(node.requests.get(0).headers()).containsEntry("Authorization", "Bearer secret");
     }
 
     @Test
-    void aNodeThatDoesNotSayItsHintsIsNotOneWithoutHints() {
+    void namesANodeThatDoesNotReportItsHints() {
         String members = "{\"members\":[{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}]}"
                 .formatted(node.address());
         node.on("GET /v1/ring", 200, Map.of(), members);
         node.on("GET /v1/admin/cluster", 200, Map.of(), members);
         node.on("GET /v1/admin/hints", 403, Map.of(), "{\"type\":\"x/forbidden\",\"detail\":\"not you\"}");
         run("hints", "list");
-        assertThat(said()).contains("n1 did not report its hints: forbidden: not you (403)");
+        assertThat(stderr()).contains("n1 did not report its hints: forbidden: not you (403)");
     }
 
     @Test
-    void purgingLeavesWhatIsNotTheClusters(@TempDir Path folder) throws IOException {
-        LocalCluster cluster = LocalCluster.create(folder, 2, 9);
-        Path letter = Files.writeString(folder.resolve("letter.txt"), "dear");
+    void purgeKeepsUnrelatedFiles(@TempDir Path dir) throws IOException {
+        LocalCluster cluster = LocalCluster.create(dir, 2, 9);
+        Path letter = Files.writeString(dir.resolve("letter.txt"), "dear");
         cluster.purge();
-        try (Stream<Path> left = Files.list(folder)) {
+        try (Stream<Path> left = Files.list(dir)) {
             assertThat(left).containsExactly(letter);
         }
         Files.delete(letter);
-        LocalCluster.create(folder, 2, 9).purge();
-        assertThat(folder).doesNotExist();
+        LocalCluster.create(dir, 2, 9).purge();
+        assertThat(dir).doesNotExist();
     }
 }

@@ -60,7 +60,7 @@ class CommandRegionIT {
     }
 
     @Test
-    void aRegionThatIsNotServingIsPassedOver() {
+    void skipsARegionThatIsNotServing() {
         refuse(0, "GET /v1/kv/b/k", "region-not-serving");
         nodes.get(0).on("GET /v1/ring", 200, Map.of(), ring("eu", "filling"));
 

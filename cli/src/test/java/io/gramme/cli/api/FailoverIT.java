@@ -113,8 +113,8 @@ class FailoverIT {
     void showsTheReasonWhyAWriteIsUnauthorized(String method) {
         String problem = "{\"type\":\"x/unauthorized\",\"detail\":\"the token has expired\"}";
         first.on(method + " /v1/kv/b/k", 401, Map.of(), problem).on("GET /v1/kv/b/k", 401, Map.of(), problem);
-        CliResponse answer = http.send(both().get(0), new CliRequest(method, "/v1/kv/b/k", Map.of(), null));
-        assertThat(answer.failure()).hasMessageContaining("the token has expired");
+        CliResponse response = http.send(both().get(0), new CliRequest(method, "/v1/kv/b/k", Map.of(), null));
+        assertThat(response.failure()).hasMessageContaining("the token has expired");
         assertThat(lines(first)).containsOnlyOnce(method + " /v1/kv/b/k");
     }
 }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is meant for one node reaches that node or none, also where every machine calls its own 127.0.0.1:7071. */
+/**
+ * A request for one node reaches that node or none, even if every node advertises 127.0.0.1:7071 as its admin address.
+ */
 class NodeSelectionIT {
     private static final String FIRST = "c1";
     private static final String SECOND = "c2";
@@ -44,7 +46,7 @@ class NodeSelectionIT {
         n2.close();
     }
 
-    /** @param admins where the two say that their admin ports are */
+    /** @param admins the admin addresses that the two nodes advertise */
     private void cluster(String... admins) {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < admins.length; i++) {
@@ -63,8 +65,8 @@ class NodeSelectionIT {
         }
     }
 
-    private InProcess.Ran run(String... words) {
-        List<String> all = new ArrayList<>(Arrays.asList(words));
+    private InProcess.Ran run(String... args) {
+        List<String> all = new ArrayList<>(Arrays.asList(args));
         all.addAll(List.of("-e", n1.address()));
         return InProcess.run(all);
     }
@@ -82,7 +84,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void whomANodeDoesNotHearIsNotAskedForWhatItKnows() {
+    void statusDoesNotQueryAnUnreachableMember() {
         String members = "{\"members\":[{\"name\":\"n1\",\"id\":\"c1\",\"state\":\"alive\",\"data\":\"%1$s\","
                 + "\"admin\":\"%1$s\"},{\"name\":\"n2\",\"id\":\"c2\",\"state\":\"alive\",\"reachable\":false,"
                 + "\"data\":\"%2$s\",\"admin\":\"%2$s\"}]}";
@@ -108,7 +110,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void whatIsForEveryNodeNamesEachOnce() {
+    void aCommandForAllNodesAddressesEachOnce() {
         cluster(n1.address(), n1.address());
         assertThat(run("repair", "start").code()).isZero();
         assertThat(changes(n1))
@@ -116,7 +118,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void anOlderReleaseIsNotAskedToDoWhatIsMeantForAnother() {
+    void anOlderReleaseGetsNoCommandForAnotherNode() {
         n1.older();
         cluster(n1.address(), n1.address());
         InProcess.Ran ran = run("node", "drain", "n2");
@@ -130,7 +132,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void anOlderReleaseIsAskedAtItsOwnAddressOnceItSaysItsName() {
+    void anOlderReleaseIsContactedDirectlyOnceItReportsItsName() {
         n1.older();
         n2.older();
         cluster(n1.address(), n2.address());
@@ -140,7 +142,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void oneOlderNodeAmongNewerOnesIsAskedAtItsOwnAddress() {
+    void oneOlderNodeAmongNewerOnesIsContactedDirectly() {
         n2.older();
         cluster(n1.address(), n2.address());
         n1.on("GET /version", 501, Map.of(), "{\"type\":\"x/older-release\",\"detail\":\"n2 runs an older release\"}");
@@ -160,7 +162,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void whereNoAdminAddressCanBeReachedThatIsSaid() {
+    void reportsThatNoAdminAddressIsReachable() {
         cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
         InProcess.Ran ran = run("node", "drain", "n2");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
@@ -170,7 +172,7 @@ class NodeSelectionIT {
     }
 
     @Test
-    void waitingFromAnotherMachineGoesByTheDataPorts() {
+    void waitFromAnotherMachineUsesTheDataPorts() {
         cluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
         assertThat(run("cluster", "wait", "--timeout", "1m").code()).isZero();
         n2.on("GET /v1/ring", 503, Map.of(), "{\"type\":\"x/starting\",\"detail\":\"no ring yet\"}");

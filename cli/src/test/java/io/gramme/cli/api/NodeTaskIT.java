@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command that follows a node's work says what is waited for, and ends. */
+/** A command that follows a node's task reports what the task is waiting for, and terminates. */
 class NodeTaskIT {
     private static final String TASK = "GET /v1/admin/tasks/t1";
     private static final String RUNNING =
@@ -50,8 +50,8 @@ class NodeTaskIT {
     }
 
     @Test
-    void itSaysWhatIsWaitedForAndThenWhatIsLeft() {
-        node.on(TASK, 200, Map.of(), RUNNING).afterwards(TASK, 200, Map.of(), DONE);
+    void printsTheProgressAndThenTheResult() {
+        node.on(TASK, 200, Map.of(), RUNNING).enqueue(TASK, 200, Map.of(), DONE);
         InProcess.Ran ran = drain();
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).contains("hints are being brought to n3");
@@ -59,7 +59,7 @@ class NodeTaskIT {
     }
 
     @Test
-    void aTimeoutEndsTheWaitingAndSaysThatTheWorkGoesOn() {
+    void aTimeoutReportsThatTheTaskIsStillRunning() {
         node.on(TASK, 200, Map.of(), RUNNING);
         InProcess.Ran ran = drain("--timeout", "300ms");
         assertThat(ran.code()).isEqualTo(ExitCodes.TIMEOUT);
@@ -67,13 +67,13 @@ class NodeTaskIT {
     }
 
     @Test
-    void oneAnswerThatFailsDoesNotEndTheWaiting() {
-        node.on(TASK, 504, Map.of(), "{\"type\":\"x/node-timeout\"}").afterwards(TASK, 200, Map.of(), DONE);
+    void keepsWaitingAfterOneFailedPoll() {
+        node.on(TASK, 504, Map.of(), "{\"type\":\"x/node-timeout\"}").enqueue(TASK, 200, Map.of(), DONE);
         assertThat(drain().code()).isZero();
     }
 
     @Test
-    void aNodeThatWasStartedAgainKnowsItNoMore() {
+    void reportsATaskLostInANodeRestart() {
         node.on(TASK, 404, Map.of(), "{\"type\":\"x/no-such-task\"}");
         InProcess.Ran ran = drain();
         assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A node that takes a request and goes away before it answers may have done what was asked. Java's HTTP client sends such a
- * request once more by itself, unless it is told not to; what changes something must arrive once.
+ * A node that receives a request and disconnects before responding may have executed it. Java's HTTP client resends
+ * such a request once unless configured not to, but a mutating request must arrive only once.
  */
 class SentOnceIT {
     private final List<String> arrived = Collections.synchronizedList(new ArrayList<>());
@@ -63,7 +63,7 @@ class SentOnceIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"DELETE", "POST", "PUT", "PATCH"})
-    void whatChangesSomethingIsNotSentAgainByItself(String method) {
+    void mutatingRequestsAreNotResentAutomatically(String method) {
         URI base = URI.create("http://127.0.0.1:" + server.getLocalPort());
         for (byte[] body : new byte[][] {null, new byte[0], "{}".getBytes(StandardCharsets.UTF_8)}) {
             arrived.clear();

@@ -25,14 +25,14 @@ class StrongRetriesIT {
     private static final Map<String, String> VERSION = Map.of("Gramme-Version", "77");
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode first;
     private FakeNode second;
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", folder.toString());
+        System.setProperty("gramme.dir", dir.toString());
         first = new FakeNode();
         second = new FakeNode();
     }
@@ -94,7 +94,7 @@ class StrongRetriesIT {
     })
     void onlyAnAgreedRefusalEndsAnUnknownOutcome(int status, String type, String outcome, int exitCode) {
         first.on(ADD, 504, Map.of(), problem("quorum-timeout", "unknown"));
-        first.afterwards(ADD, 503, Map.of(), problem("no-majority", "none"));
+        first.enqueue(ADD, 503, Map.of(), problem("no-majority", "none"));
         second.on(ADD, status, VERSION, problem(type, outcome));
         Ran ran = add();
         assertThat(ran.code()).isEqualTo(exitCode);
@@ -117,7 +117,7 @@ class StrongRetriesIT {
     @Test
     void startsOverWithTheNodesVersionAndKeepsItForRepeats() {
         first.on(ADD, 409, VERSION, problem("too-late", "none"));
-        first.afterwards(ADD, 504, Map.of(), problem("quorum-timeout", "unknown"));
+        first.enqueue(ADD, 504, Map.of(), problem("quorum-timeout", "unknown"));
         second.on(ADD, 200, VERSION, "5");
         assertThat(add().out()).isEqualTo("5\n");
         assertThat(sent("Gramme-Since")).containsExactly(firstSince(), "77", "77");
@@ -156,7 +156,7 @@ class StrongRetriesIT {
     }
 
     @Test
-    void anUnreachableNodeLeavesNoDoubt() {
+    void anUnreachableNodeDoesNotMakeTheOutcomeUnknown() {
         second.on(ADD, 503, Map.of(), problem("no-majority", "none"));
         Ran ran = InProcess.run(List.of("add", "b/k", "1", "-e", ClosedPort.ADDRESS + "," + second.address()));
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);

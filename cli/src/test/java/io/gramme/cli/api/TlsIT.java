@@ -38,27 +38,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tool and the SDK with nodes that speak TLS, and what both say when that fails. */
+/** Tests the CLI and the SDK against nodes that use TLS, including the error messages of both. */
 class TlsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
+    private final CertificateAuthority authority = CertificateAuthority.create("Gramme shop", 3650, Instant.now());
     private IssuedCertificate node;
     private Path ca;
 
     @TempDir
-    Path folder;
+    Path dir;
 
     @BeforeEach
     void write() throws IOException {
         node = authority.issue(Kind.NODE, List.of("127.0.0.1"), 365);
-        ca = Files.writeString(
-                folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
+        ca = Files.writeString(dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
     }
 
-    private TlsNode start(IssuedCertificate own, boolean wantsCertificates)
+    private TlsNode start(IssuedCertificate own, boolean requiresClientCert)
             throws IOException, GeneralSecurityException {
-        TlsNode started = new TlsNode(folder, own, wantsCertificates ? ca : null);
+        TlsNode started = new TlsNode(dir, own, requiresClientCert ? ca : null);
         String address = "127.0.0.1:" + started.port();
         String member = "{\"index\":0,\"name\":\"n1\",\"state\":\"alive\",\"data\":\"%1$s\",\"admin\":\"%1$s\"}"
                 .formatted(address);
@@ -71,17 +70,17 @@ class TlsIT {
         return started;
     }
 
-    private static Ran run(String... words) {
-        return InProcess.run(new ArrayList<>(List.of(words)));
+    private static Ran run(String... args) {
+        return InProcess.run(new ArrayList<>(List.of(args)));
     }
 
     @Test
-    void theToolTrustsTheAuthorityItIsGivenAndFindsTheAdminSideByTls() throws Exception {
+    void theCliTrustsTheConfiguredCaAndReachesTheAdminPortOverTls() throws Exception {
         try (TlsNode server = start(node, false)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
                             .out())
                     .startsWith("value");
-            // Who names an authority need not write https.
+            // If a CA is specified, https is implied.
             String bare = "127.0.0.1:" + server.port();
             assertThat(run("get", "b/k", "-e", bare, "--ca", ca.toString()).out())
                     .startsWith("value");
@@ -91,7 +90,7 @@ class TlsIT {
     }
 
     @Test
-    void theToolSaysWhatIsWrongAndWhatHelps() throws Exception {
+    void theCliReportsTheCauseAndTheRemedy() throws Exception {
         try (TlsNode server = start(node, false)) {
             Ran unknown = run("get", "b/k", "-e", server.url());
             assertThat(unknown.code()).isEqualTo(ExitCodes.UNAVAILABLE);
@@ -100,7 +99,7 @@ class TlsIT {
                     .contains("--ca FILE");
             // A PATCH goes through the SDK, whose exception carries the TLS failure as its cause.
             NodeHttp.CliRequest patch = NodeHttp.CliRequest.json("PATCH", "/v1/buckets/b", "{}");
-            assertThatThrownBy(() -> new NodeHttp(PATIENCE).send(URI.create(server.url()), patch))
+            assertThatThrownBy(() -> new NodeHttp(TIMEOUT).send(URI.create(server.url()), patch))
                     .isInstanceOfSatisfying(
                             CommandFailure.class,
                             failure -> assertThat(failure.next()).contains("--ca FILE"))
@@ -109,25 +108,25 @@ class TlsIT {
             assertThat(name.err()).contains("does not match this host name");
         }
         CertificateAuthority before =
-                new CertificateAuthority(authority.own(), Instant.now().minus(30, ChronoUnit.DAYS));
+                new CertificateAuthority(authority.root(), Instant.now().minus(30, ChronoUnit.DAYS));
         try (TlsNode server = start(before.issue(Kind.NODE, List.of("127.0.0.1"), 10), false)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString())
                             .err())
                     .contains("expired");
         }
         try (ServerSocket old = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> refuseOnce(old));
+            CompletableFuture<Void> refusal = CompletableFuture.runAsync(() -> refuseOnce(old));
             assertThat(run("get", "b/k", "-e", "https://127.0.0.1:" + old.getLocalPort())
                             .err())
                     .contains("does not use TLS");
-            answered.join();
+            refusal.join();
         }
         assertThat(run("get", "b/k", "-e", "https://" + ClosedPort.ADDRESS, "--ca", "/nonexistent/ca.crt")
                         .err())
                 .contains("/nonexistent/ca.crt does not exist");
     }
 
-    /** As a node without TLS does with what it cannot read. */
+    /** Behaves like a node without TLS that receives bytes it cannot parse. */
     private static void refuseOnce(ServerSocket server) {
         try (Socket socket = server.accept()) {
             socket.getInputStream().read();
@@ -138,10 +137,9 @@ class TlsIT {
     }
 
     @Test
-    void aNodeThatAsksForCertificatesIsShownOne() throws Exception {
+    void presentsAClientCertificateWhenRequired() throws Exception {
         IssuedCertificate alice = authority.issue(Kind.CLIENT, List.of("alice"), 365);
-        Path both =
-                Files.writeString(folder.resolve("alice.pem"), Pem.text(alice.certificate()) + Pem.text(alice.key()));
+        Path both = Files.writeString(dir.resolve("alice.pem"), Pem.text(alice.certificate()) + Pem.text(alice.key()));
         try (TlsNode server = start(node, true)) {
             assertThat(run("get", "b/k", "-e", server.url(), "--ca", ca.toString(), "--cert", both.toString())
                             .out())
@@ -156,9 +154,9 @@ class TlsIT {
         return builder(server.url()).trust(ca);
     }
 
-    /** The first handshake of a process loads a good part of Java, on a machine that may be busy. */
+    /** The first handshake of a process loads many classes, and the machine may be busy. */
     private static GrammeClient.Builder builder(String url) {
-        return GrammeClient.builder().endpoint(url).requestTimeout(PATIENCE).attemptTimeout(PATIENCE);
+        return GrammeClient.builder().endpoint(url).requestTimeout(TIMEOUT).attemptTimeout(TIMEOUT);
     }
 
     private static String read(GrammeClient client) {
@@ -167,14 +165,14 @@ class TlsIT {
     }
 
     @Test
-    void theSdkReadsOverTlsAndNothingElseThere() throws Exception {
+    void theSdkReadsOverTlsAndRejectsUnverifiedServers() throws Exception {
         try (TlsNode server = start(node, false)) {
             try (GrammeClient client = client(server).build()) {
                 assertThat(client.ring().members()).hasSize(1);
                 assertThat(read(client)).isEqualTo("value");
             }
-            try (GrammeClient stranger = builder(server.url()).build()) {
-                assertThatThrownBy(() -> read(stranger))
+            try (GrammeClient untrusting = builder(server.url()).build()) {
+                assertThatThrownBy(() -> read(untrusting))
                         .isInstanceOfSatisfying(
                                 GrammeException.class,
                                 failed -> assertThat(failed.outcome()).isEqualTo(Outcome.NONE))
@@ -185,7 +183,7 @@ class TlsIT {
                 assertThatThrownBy(() -> read(client)).hasMessageContaining("does not match this host name");
             }
         }
-        assertThatThrownBy(() -> GrammeClient.builder().trust(folder.resolve("none.crt")))
+        assertThatThrownBy(() -> GrammeClient.builder().trust(dir.resolve("none.crt")))
                 .hasMessageContaining("does not exist");
     }
 }

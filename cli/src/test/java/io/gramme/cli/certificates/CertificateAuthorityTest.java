@@ -22,19 +22,19 @@ class CertificateAuthorityTest {
     private static final Instant NOW = Instant.now();
     private static final List<String> HOSTS = List.of("db1.shop.example", "10.0.0.1", "fd00::1", "*.shop.example");
 
-    private final CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, NOW);
+    private final CertificateAuthority authority = CertificateAuthority.create("Gramme shop", 3650, NOW);
 
     @Test
-    void theJdkFindsTheWayToTheAuthority() throws GeneralSecurityException {
+    void theJdkValidatesThePathToTheAuthority() throws GeneralSecurityException {
         for (Kind kind : List.of(Kind.NODE, Kind.CLIENT)) {
             IssuedCertificate issued = authority.issue(kind, HOSTS, 365);
-            validate(issued.certificate(), authority.own().certificate());
+            validate(issued.certificate(), authority.root().certificate());
             assertThat(Kind.of(issued.certificate())).isEqualTo(kind);
         }
-        assertThat(Kind.of(authority.own().certificate())).isEqualTo(Kind.AUTHORITY);
-        CertificateAuthority another = CertificateAuthority.make("Gramme shop", 3650, NOW);
+        assertThat(Kind.of(authority.root().certificate())).isEqualTo(Kind.AUTHORITY);
+        CertificateAuthority another = CertificateAuthority.create("Gramme shop", 3650, NOW);
         X509Certificate foreign = another.issue(Kind.NODE, HOSTS, 365).certificate();
-        assertThatThrownBy(() -> validate(foreign, authority.own().certificate()))
+        assertThatThrownBy(() -> validate(foreign, authority.root().certificate()))
                 .isInstanceOf(GeneralSecurityException.class);
     }
 
@@ -53,7 +53,7 @@ class CertificateAuthorityTest {
                 .extracting(name -> String.valueOf(name.get(1)))
                 .containsExactly("db1.shop.example", "10.0.0.1", "fd00:0:0:0:0:0:0:1", "*.shop.example");
         assertThat(certificate.getNotAfter()).isBetween(date(364), date(366));
-        // A machine whose clock is some hours behind takes it too.
+        // A machine whose clock is a few hours behind also accepts it.
         assertThat(certificate.getNotBefore()).isBefore(Date.from(NOW.minus(12, ChronoUnit.HOURS)));
         assertThatThrownBy(() -> authority.issue(Kind.NODE, List.of("10.0.0.300"), 365))
                 .hasMessageContaining("10.0.0.300");
@@ -64,15 +64,15 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void whatAnAuthoritySignedStaysGoodWhenItIsRenewed() throws GeneralSecurityException {
+    void issuedCertificatesStayValidAfterTheCaIsRenewed() throws GeneralSecurityException {
         IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
-        CertificateAuthority later = new CertificateAuthority(authority.own(), NOW.plus(20, ChronoUnit.DAYS));
-        X509Certificate renewed = later.renew(authority.own().certificate(), 3650);
-        assertThat(renewed.getNotAfter()).isAfter(authority.own().certificate().getNotAfter());
+        CertificateAuthority later = new CertificateAuthority(authority.root(), NOW.plus(20, ChronoUnit.DAYS));
+        X509Certificate renewed = later.renew(authority.root().certificate(), 3650);
+        assertThat(renewed.getNotAfter()).isAfter(authority.root().certificate().getNotAfter());
         validate(node.certificate(), renewed);
 
         X509Certificate sameKey = later.renew(node.certificate(), 700);
-        validate(sameKey, authority.own().certificate());
+        validate(sameKey, authority.root().certificate());
         assertThat(sameKey.getPublicKey()).isEqualTo(node.certificate().getPublicKey());
         assertThat(sameKey.getSubjectAlternativeNames())
                 .hasToString(node.certificate().getSubjectAlternativeNames().toString());
@@ -82,10 +82,10 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void aKeyIsItsNumber() throws GeneralSecurityException {
+    void aPrivateKeyRoundTripsThroughItsScalar() throws GeneralSecurityException {
         for (int i = 0; i < 300; i++) {
             // One number in 256 is shorter than the others.
-            PrivateKey key = Keys.make().getPrivate();
+            PrivateKey key = Keys.generate().getPrivate();
             assertThat(Keys.ofNumber(Keys.number(key))).isEqualTo(key);
         }
     }

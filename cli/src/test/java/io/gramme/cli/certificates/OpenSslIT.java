@@ -20,20 +20,20 @@ class OpenSslIT {
     private static final Instant NOW = Instant.now();
     private static final List<String> HOSTS = List.of("db1.shop.example", "10.0.0.1", "fd00::1", "*.shop.example");
 
-    private final CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, NOW);
+    private final CertificateAuthority authority = CertificateAuthority.create("Gramme shop", 3650, NOW);
 
     @TempDir
-    Path folder;
+    Path dir;
 
     @Test
     void certificatesPassStrictVerification() throws IOException, InterruptedException {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "no openssl here");
         Path ca = Files.writeString(
-                folder.resolve("ca.crt"), Pem.text(authority.own().certificate()));
+                dir.resolve("ca.crt"), Pem.text(authority.root().certificate()));
         IssuedCertificate node = authority.issue(Kind.NODE, HOSTS, 365);
         IssuedCertificate client = authority.issue(Kind.CLIENT, List.of("alice"), 365);
-        Path server = Files.writeString(folder.resolve("n.crt"), Pem.text(node.certificate()));
-        Path user = Files.writeString(folder.resolve("c.crt"), Pem.text(client.certificate()));
+        Path server = Files.writeString(dir.resolve("n.crt"), Pem.text(node.certificate()));
+        Path user = Files.writeString(dir.resolve("c.crt"), Pem.text(client.certificate()));
         String[] verify = {"verify", "-x509_strict", "-CAfile", ca.toString(), "-purpose"};
         assertThat(openssl(verify, "sslserver", "-verify_ip", "10.0.0.1", server.toString()))
                 .endsWith(": OK\n");
@@ -43,7 +43,7 @@ class OpenSslIT {
         assertThat(openssl(verify, "sslserver", user.toString())).containsPattern("uns[a-z]+ certificate purpose");
         assertThat(openssl(verify, "sslserver", "-verify_ip", "10.0.0.2", server.toString()))
                 .contains("IP address mismatch");
-        Path key = Files.writeString(folder.resolve("n.key"), Pem.text(node.key()));
+        Path key = Files.writeString(dir.resolve("n.key"), Pem.text(node.key()));
         assertThat(openssl(new String[] {"pkey"}, "-in", key.toString(), "-noout", "-check"))
                 .contains("valid");
     }
@@ -53,8 +53,8 @@ class OpenSslIT {
         command.addAll(Arrays.asList(first));
         command.addAll(Arrays.asList(rest));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return output;
     }
 }

@@ -8,9 +8,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AuditCommandTest {
-    /** Strangers' attempts are shown too, and their paths may hold anything. */
+    /** Unauthenticated attempts are also shown, and their paths may contain any characters. */
     @Test
-    void anEventIsOneLineWhateverItsTexts() {
+    void printsAnEventOnOneLineRegardlessOfItsContent() {
         JsonNode event = Json.object()
                 .put("at", "2026-01-01T00:00:00Z")
                 .put("node", "n1")

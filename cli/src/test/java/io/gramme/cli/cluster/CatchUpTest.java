@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class CatchUpTest {
-    /** Judges a cluster in which us has the given state, and eu the given lag towards it. */
+    /** Evaluates a cluster in which region us has the given state, and region eu has the given lag towards it. */
     private static String missing(String state, double seconds, int due, int reportedAgo, int waited)
             throws IOException {
         String document = """

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 class RestartIT {
 
     @Test
-    void aCommandSaysWhatItSaysAndIsEndedWhenItTakesTooLong() {
-        List<String> said = new CopyOnWriteArrayList<>();
-        assertThat(CommandTemplate.run("cat; echo one; echo two >&2; exit 4", Duration.ofMinutes(1), said::add))
+    void capturesTheCommandsOutputAndTerminatesItOnTimeout() {
+        List<String> output = new CopyOnWriteArrayList<>();
+        assertThat(CommandTemplate.run("cat; echo one; echo two >&2; exit 4", Duration.ofMinutes(1), output::add))
                 .isEqualTo(4);
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(said).containsExactly("one", "two"));
-        assertThat(CommandTemplate.run("exec sleep 600", Duration.ofMillis(50), said::add))
+                .untilAsserted(() -> assertThat(output).containsExactly("one", "two"));
+        assertThat(CommandTemplate.run("exec sleep 600", Duration.ofMillis(50), output::add))
                 .isEqualTo(-1);
     }
 
     /** A command that hangs is a child of the shell, as in {@code scp ... && ssh ...}. */
     @Test
     @Timeout(120)
-    void aTimeoutTerminatesTheShellsChildren(@TempDir Path folder) {
-        Path ended = folder.resolve("ended");
+    void aTimeoutTerminatesTheShellsChildren(@TempDir Path dir) {
+        Path ended = dir.resolve("ended");
         String child = "sh -c 'trap \"touch " + ended + "; exit\" TERM; sleep 120 & echo ready; wait'; true";
         AtomicBoolean readyInTime = new AtomicBoolean();
         // The timeout doubles until it is long enough for the child to install its trap.
@@ -48,7 +48,7 @@ class RestartIT {
         await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(ended));
     }
 
-    /** Drained for a restart that did not come, it would serve nobody until somebody notices. */
+    /** If the restart never happens, the node would otherwise stay drained until an operator notices. */
     @Test
     void aDrainedNodeWhoseCommandFailsServesClientsAgain() throws Exception {
         try (FakeNode fake = new FakeNode()) {

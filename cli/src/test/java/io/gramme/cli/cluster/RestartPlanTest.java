@@ -15,8 +15,8 @@ class RestartPlanTest {
         return new RestartStatus(Member.of(Json.object().put("name", name)), "", "0.2", uptime);
     }
 
-    private static RestartStatus unavailable(String name, String trouble) {
-        return new RestartStatus(Member.of(Json.object().put("name", name)), trouble, "", -1);
+    private static RestartStatus unavailable(String name, String problem) {
+        return new RestartStatus(Member.of(Json.object().put("name", name)), problem, "", -1);
     }
 
     private static List<String> names(List<RestartStatus> nodes) {

@@ -48,8 +48,8 @@ class ArgumentBytesIT {
                 "\ud83d\ude00",
                 "line\nline"
             })
-    void aValueIsTakenAsItIs(String value) throws IOException {
-        // Where a file of arguments would be found.
+    void sendsAValueUnchanged(String value) throws IOException {
+        // An argument file would be looked up here.
         Files.writeString(Path.of("bob"), "from a file");
         try (FakeNode node = new FakeNode()) {
             node.on("PUT /v1/kv/u/o", 204, STORED, "");
@@ -74,7 +74,7 @@ class ArgumentBytesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"2h", "2 h", "2H", "120 min", " 2 hours "})
-    void aTimeGoesOutAsEveryNodeReadsIt(String two) throws IOException {
+    void sendsDurationsInCanonicalForm(String two) throws IOException {
         try (FakeNode node = new FakeNode()) {
             node.on("PUT /v1/kv/u/o", 204, STORED, "");
             InProcess.Ran ran = InProcess.run(

@@ -23,17 +23,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How command-line arguments and shell lines are parsed. */
 class ArgumentBytesTest {
     @TempDir
-    Path folder;
+    Path dir;
 
     @Test
-    void aValueThatLooksLikeAnOptionIsToldHowToBeWritten() {
+    void explainsHowToPassAValueThatLooksLikeAnOption() {
         InProcess.Ran ran = InProcess.run(List.of("put", "u/o", "-x"));
         assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(ran.err()).contains("unknown option '-x'").contains("gramme put ... -- -x");
     }
 
     @Test
-    void everyByteStaysItself() {
+    void preservesEveryByte() {
         Random random = new Random(19);
         for (int i = 0; i < 10_000; i++) {
             byte[] bytes = new byte[random.nextInt(12)];
@@ -47,19 +47,19 @@ class ArgumentBytesTest {
     }
 
     @Test
-    void whatJavaCouldNotReadComesFromTheKernel() throws IOException {
-        Path commandLine = folder.resolve("cmdline");
+    void readsUndecodableArgumentsFromTheKernel() throws IOException {
+        Path commandLine = dir.resolve("cmdline");
         Files.write(commandLine, "java\0-jar\0x\0put\0t/caf\u00e9\0\0".getBytes(StandardCharsets.UTF_8));
         assertThat(ArgumentBytes.fromSystem(new String[] {"put", "t/caf\ufffd\ufffd", ""}, commandLine))
                 .containsExactly("put", "t/caf\u00e9", "");
-        assertThatThrownBy(() -> ArgumentBytes.fromSystem(new String[] {"t/caf\ufffd"}, folder.resolve("none")))
+        assertThatThrownBy(() -> ArgumentBytes.fromSystem(new String[] {"t/caf\ufffd"}, dir.resolve("none")))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("UTF-8");
-        assertThat(ArgumentBytes.words("put", "t/k")).containsExactly("put", "t/k");
+        assertThat(ArgumentBytes.decodeArguments("put", "t/k")).containsExactly("put", "t/k");
     }
 
     @Test
-    void aTimeWithoutItsUnitIsToldOf() {
+    void rejectsADurationWithoutAUnit() {
         InProcess.Ran ran = InProcess.run(List.of("get", "u/o", "--timeout", "5"));
         assertThat(ran.code()).isEqualTo(ExitCodes.USAGE);
         assertThat(ran.err())
@@ -68,22 +68,22 @@ class ArgumentBytesTest {
     }
 
     @Test
-    void secondsMayBeBareAndInParts() {
+    void secondsMayBeFractionalAndOmitTheUnit() {
         AmountConverters.Seconds seconds = new AmountConverters.Seconds();
         assertThat(List.of(seconds.convert("0.5"), seconds.convert("10"), seconds.convert("1 min")))
                 .containsExactly(0.5, 10.0, 60.0);
     }
 
-    /** What is shown can be typed in again. */
+    /** The printed form can be used as input again. */
     @Test
-    void settingsOfABucketAreTakenAsPeopleWriteThem() {
+    void acceptsCommonSpellingsOfBucketSettings() {
         assertThat(BucketCommand.document(
                         List.of("r= 2", "w=-", "pw=", "sloppy=Yes", "siblings=LWW", "ttl=1.5 h", "maxValueBytes=64KB")))
                 .hasToString("{\"r\":2,\"w\":null,\"pw\":null,\"sloppy\":true,\"siblings\":\"lww\","
                         + "\"ttl\":\"90m\",\"maxValueBytes\":65536}");
     }
 
-    /** Lines of the shell, and the words that come of them, each in its own brackets. */
+    /** Shell lines and the arguments that they are split into, each in brackets. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -102,7 +102,7 @@ class ArgumentBytesTest {
                 "put t/k a=\"b\"            |[put][t/k][a=\"b\"]",
                 "  put\tt/k  v              |[put][t/k][v]"
             })
-    void aLineOfTheShellIsCutWherePeopleMeanIt(String row) {
+    void splitsAShellLineIntoArguments(String row) {
         String[] both = row.split(" *\\|", 2);
         assertThat(ShellWords.of(both[0]))
                 .isEqualTo(
@@ -110,19 +110,18 @@ class ArgumentBytesTest {
     }
 
     @Test
-    void anOpenQuoteIsAFault() {
+    void rejectsAnUnclosedQuote() {
         assertThatThrownBy(() -> ShellWords.of("put t/k 'open"))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("'open is not closed");
     }
 
     @Test
-    void whatTheShellWasToldStandsBeforeTheCommandAndGivesWay() {
-        List<String> words = List.of("put", "t/k", "--", "-e");
-        assertThat(Shell.with(words, "URL", "-e", "--endpoints"))
-                .containsExactly("-e", "URL", "put", "t/k", "--", "-e");
-        assertThat(Shell.with(words, "", "-e", "--endpoints")).isEqualTo(words);
-        assertThat(Shell.with(words, null, "-e", "--endpoints")).isEqualTo(words);
+    void prependsShellOptionsUnlessTheCommandOverridesThem() {
+        List<String> args = List.of("put", "t/k", "--", "-e");
+        assertThat(Shell.with(args, "URL", "-e", "--endpoints")).containsExactly("-e", "URL", "put", "t/k", "--", "-e");
+        assertThat(Shell.with(args, "", "-e", "--endpoints")).isEqualTo(args);
+        assertThat(Shell.with(args, null, "-e", "--endpoints")).isEqualTo(args);
         for (String own : List.of("-e", "-eURL", "--endpoints", "--endpoints=URL")) {
             List<String> chosen = List.of("get", "t/k", own);
             assertThat(Shell.with(chosen, "URL", "-e", "--endpoints")).isEqualTo(chosen);

@@ -30,7 +30,7 @@ class ClearIT {
     private static final String CLEAR = "POST /v1/clear/chat";
     private static final String UNAVAILABLE = "{\"type\":\"x/quorum-failed\",\"detail\":\"too few replicas\"}";
     private static final String COMPLETE = "{\"deleted\":2,\"complete\":true}";
-    private static final Map<String, String> AT_ONCE = Map.of("Retry-After", "0");
+    private static final Map<String, String> RETRY_NOW = Map.of("Retry-After", "0");
 
     private FakeNode node;
     private FakeNode other;
@@ -106,8 +106,8 @@ class ClearIT {
     @Test
     void continuesAfterAStepThatDeletedNothing() {
         node.on(CLEAR, 200, Map.of(), step(5, "C1"))
-                .afterwards(CLEAR, 200, Map.of(), step(0, "C2"))
-                .afterwards(CLEAR, 200, Map.of(), COMPLETE);
+                .enqueue(CLEAR, 200, Map.of(), step(0, "C2"))
+                .enqueue(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat --prefix a --w 3 -y").out()).isEqualTo("cleared chat --prefix a: 7 deleted\n");
         assertThat(steps(node))
                 .containsExactly(
@@ -118,7 +118,7 @@ class ClearIT {
     void retriesAFailedStepOnAnotherMember() {
         node.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other))
                 .on(CLEAR, 200, Map.of(), step(5, "C1"))
-                .afterwards(CLEAR, 503, AT_ONCE, UNAVAILABLE);
+                .enqueue(CLEAR, 503, RETRY_NOW, UNAVAILABLE);
         other.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other)).on(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat -y").out()).contains("at least 7 deleted");
         assertThat(steps(other)).containsExactly(CLEAR + "?cursor=C1");
@@ -127,8 +127,8 @@ class ClearIT {
     @Test
     void neverSendsAStepToAnotherClusterAtAMembersAddress() {
         node.on("GET /v1/ring", 200, Map.of(), ring("ours", node, other))
-                .on(CLEAR, 503, AT_ONCE, UNAVAILABLE)
-                .afterwards(CLEAR, 200, Map.of(), COMPLETE);
+                .on(CLEAR, 503, RETRY_NOW, UNAVAILABLE)
+                .enqueue(CLEAR, 200, Map.of(), COMPLETE);
         other.on("GET /v1/ring", 200, Map.of(), ring("theirs", other)).on(CLEAR, 200, Map.of(), COMPLETE);
         assertThat(run("clear chat -y").code()).isZero();
         assertThat(steps(other)).isEmpty();
@@ -136,8 +136,8 @@ class ClearIT {
 
     @Test
     void waitsForARateLimitButDoesNotRetryARejection() {
-        node.on(CLEAR, 429, AT_ONCE, "{\"type\":\"x/rate-limited\"}")
-                .afterwards(CLEAR, 403, Map.of(), "{\"type\":\"x/forbidden\"}");
+        node.on(CLEAR, 429, RETRY_NOW, "{\"type\":\"x/rate-limited\"}")
+                .enqueue(CLEAR, 403, Map.of(), "{\"type\":\"x/forbidden\"}");
         Ran ran = run("clear chat -y");
         assertThat(ran.code()).isEqualTo(ExitCodes.AUTH);
         assertThat(ran.err()).doesNotContain("resume");
@@ -148,7 +148,7 @@ class ClearIT {
     void givesUpAfterItsAttemptsAndPrintsTheCursorThatResumes() {
         // Long enough to be mistaken for a join code, which failure messages mask.
         String cursor = "Ab".repeat(200);
-        node.on(CLEAR, 200, Map.of(), step(5, cursor)).afterwards(CLEAR, 503, AT_ONCE, UNAVAILABLE);
+        node.on(CLEAR, 200, Map.of(), step(5, cursor)).enqueue(CLEAR, 503, RETRY_NOW, UNAVAILABLE);
         Ran ran = run("clear chat -y");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.out()).isEmpty();
@@ -163,14 +163,14 @@ class ClearIT {
 
     @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void showsProgressAndExplainsHowToResumeWhenTerminated(@TempDir Path folder) throws Exception {
-        node.on(CLEAR, 200, Map.of(), step(5, "C1")).afterwards(CLEAR, 429, Map.of("Retry-After", "600"), "{}");
-        Path err = folder.resolve("err");
+    void showsProgressAndExplainsHowToResumeWhenTerminated(@TempDir Path dir) throws Exception {
+        node.on(CLEAR, 200, Map.of(), step(5, "C1")).enqueue(CLEAR, 429, Map.of("Retry-After", "600"), "{}");
+        Path err = dir.resolve("err");
         Process clear = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-Dgramme.errTerminal=true",
-                        "-Dgramme.dir=" + folder,
+                        "-Dgramme.dir=" + dir,
                         "-cp",
                         System.getProperty("java.class.path"),
                         Gramme.class.getName(),
@@ -198,8 +198,8 @@ class ClearIT {
                         200,
                         Map.of(),
                         "{\"keys\":1,\"items\":20,\"bytes\":3000000000,\"complete\":false,\"next\":\"C1\"}")
-                .afterwards(count, 504, AT_ONCE, "{\"type\":\"x/quorum-timeout\"}")
-                .afterwards(count, 200, Map.of(), "{\"keys\":2,\"items\":30,\"bytes\":400,\"complete\":true}");
+                .enqueue(count, 504, RETRY_NOW, "{\"type\":\"x/quorum-timeout\"}")
+                .enqueue(count, 200, Map.of(), "{\"keys\":2,\"items\":30,\"bytes\":400,\"complete\":true}");
         assertThat(run("count chat -o ndjson").out())
                 .isEqualTo("{\"bucket\":\"chat\",\"keys\":3,\"items\":50,\"bytes\":3000000400}\n");
         assertThat(steps(node)).containsExactly(count, count + "?cursor=C1", count + "?cursor=C1");

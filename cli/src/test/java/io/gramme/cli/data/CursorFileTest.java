@@ -14,22 +14,22 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CursorFileTest {
     @TempDir
-    Path folder;
+    Path dir;
 
     private Path fileWith(String text) throws IOException {
-        return Files.writeString(folder.resolve("cursor"), text);
+        return Files.writeString(dir.resolve("cursor"), text);
     }
 
     @Test
     void readsACursorAsEditorsSaveIt() throws IOException {
         assertThat(CursorFile.open(fileWith("\ufeffEA-_1\r\n")).saved()).isEqualTo("EA-_1");
-        Path wide = Files.writeString(folder.resolve("wide"), "EA-_1\r\n", StandardCharsets.UTF_16);
+        Path wide = Files.writeString(dir.resolve("wide"), "EA-_1\r\n", StandardCharsets.UTF_16);
         assertThat(CursorFile.open(wide).saved()).isEqualTo("EA-_1");
     }
 
     @Test
     void aMissingOrEmptyFileHasNoCursor() throws IOException {
-        assertThat(CursorFile.open(folder.resolve("missing")).saved()).isNull();
+        assertThat(CursorFile.open(dir.resolve("missing")).saved()).isNull();
         assertThat(CursorFile.open(fileWith("")).saved()).isNull();
         assertThat(CursorFile.open(fileWith("\ufeff\r\n")).saved()).isNull();
     }
@@ -40,14 +40,14 @@ class CursorFileTest {
         assertThatThrownBy(() -> CursorFile.open(events)).hasMessageEndingWith("does not contain a cursor");
         Path large = fileWith("x".repeat((1 << 20) + 1));
         assertThatThrownBy(() -> CursorFile.open(large)).hasMessageEndingWith("does not contain a cursor");
-        assertThatThrownBy(() -> CursorFile.open(folder)).hasMessageEndingWith("is not a regular file");
-        assertThatThrownBy(() -> CursorFile.open(folder.resolve("missing/cursor")))
+        assertThatThrownBy(() -> CursorFile.open(dir)).hasMessageEndingWith("is not a regular file");
+        assertThatThrownBy(() -> CursorFile.open(dir.resolve("missing/cursor")))
                 .hasMessageEndingWith("is in a directory that does not exist");
     }
 
     @Test
     void savesTheFirstCursorAtOnceAndLaterOnesOncePerInterval() {
-        Path path = folder.resolve("cursor");
+        Path path = dir.resolve("cursor");
         CursorFile file = CursorFile.open(path);
         file.advance("C1");
         file.saveIfDue(0);
@@ -56,15 +56,15 @@ class CursorFileTest {
         assertThat(path).hasContent("C1");
         file.saveIfDue(CursorFile.INTERVAL.toNanos());
         assertThat(path).hasContent("C2");
-        assertThat(folder.toFile().list()).containsExactly("cursor");
+        assertThat(dir.toFile().list()).containsExactly("cursor");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
     void replacesTheTargetOfALinkWithoutWritingInPlace() throws IOException {
         Path target = fileWith("C1");
-        Path before = Files.createLink(folder.resolve("before"), target);
-        Path link = Files.createSymbolicLink(folder.resolve("link"), target.getFileName());
+        Path before = Files.createLink(dir.resolve("before"), target);
+        Path link = Files.createSymbolicLink(dir.resolve("link"), target.getFileName());
         CursorFile file = CursorFile.open(link);
         file.advance("C2");
         file.save();

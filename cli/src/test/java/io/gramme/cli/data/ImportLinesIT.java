@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an import reads: lines as people write and save them, and what it says of those it cannot understand. */
+/** Tests how import parses handwritten and editor-saved lines, and how it reports invalid ones. */
 class ImportLinesIT {
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
     private InputStream stdin;
@@ -32,7 +32,7 @@ class ImportLinesIT {
     @BeforeEach
     void start() throws IOException {
         stdin = System.in;
-        System.setProperty("gramme.dir", folder.resolve("home").toString());
+        System.setProperty("gramme.dir", dir.resolve("home").toString());
         node = new FakeNode();
         String member = "{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"" + node.address() + "\"}";
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + member + "]}");
@@ -48,7 +48,7 @@ class ImportLinesIT {
     }
 
     private InProcess.Ran imported(byte[] file) throws IOException {
-        Path path = Files.write(folder.resolve("lines.ndjson"), file);
+        Path path = Files.write(dir.resolve("lines.ndjson"), file);
         return InProcess.run(List.of("import", path.toString(), "-e", node.address()));
     }
 
@@ -100,7 +100,7 @@ class ImportLinesIT {
                 "{'bucket':'b','key':'k','text':'v'                            | JSON",
                 "bucket,key,text                                               | JSON",
             })
-    void aLineThatIsNotUnderstoodIsAnErrorWithItsNumberAndStoresNothing(String line, String cause) throws IOException {
+    void anInvalidLineIsReportedByNumberAndStoresNothing(String line, String cause) throws IOException {
         String good = "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n\n";
         InProcess.Ran ran = imported((good + line.replace('\'', '"') + "\n").getBytes(StandardCharsets.UTF_8));
         assertThat(ran.code()).as(ran.err()).isEqualTo(ExitCodes.ERROR);
@@ -109,7 +109,7 @@ class ImportLinesIT {
     }
 
     @Test
-    void bytesThatAreNoTextAreAnErrorWithTheirLineAndTheRemedy() throws IOException {
+    void reportsUndecodableBytesWithTheirLineAndTheRemedy() throws IOException {
         String lines =
                 "{\"bucket\":\"b\",\"key\":\"l\",\"text\":\"good\"}\n{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel\"}\n";
         InProcess.Ran ran = imported(lines.getBytes(Charset.forName("windows-1252")));
@@ -119,7 +119,7 @@ class ImportLinesIT {
     }
 
     @Test
-    void aFileIsReadAsPeopleSaveIt() throws IOException {
+    void readsFilesAsEditorsSaveThem() throws IOException {
         String lines =
                 "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"Äpfel 🍏\"}\n \n{\"bucket\":\"b\",\"key\":\"l\",\"value\": 1.10 }";
         String windows = "\ufeff" + lines.replace("\n", "\r\n") + "\r\n\r\n";
@@ -139,7 +139,7 @@ class ImportLinesIT {
     }
 
     @Test
-    void fieldsThatMeanNothingToTheImportAreNamedAndLeftOut() throws IOException {
+    void reportsAndIgnoresUnknownFields() throws IOException {
         InProcess.Ran ran = imported(
                 "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\",\"remark\":\"n\"}\n".getBytes(StandardCharsets.UTF_8));
         assertThat(ran.code()).isZero();
@@ -148,16 +148,15 @@ class ImportLinesIT {
     }
 
     @Test
-    void aFileThatIsNotThereIsSaidBeforeAnybodyIsAsked() {
-        InProcess.Ran ran =
-                InProcess.run(List.of("import", folder.resolve("none").toString(), "-e", node.address()));
+    void reportsAMissingFileBeforeSendingAnyRequest() {
+        InProcess.Ran ran = InProcess.run(List.of("import", dir.resolve("none").toString(), "-e", node.address()));
         assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(ran.err()).contains("none does not exist");
         assertThat(node.requests).isEmpty();
     }
 
     @Test
-    void aTextIsStoredAsTextAndNotAgainWhereItWasWithoutAType() throws IOException {
+    void storesTextAsPlainTextAndSkipsAnEqualUntypedValue() throws IOException {
         byte[] line = "{\"bucket\":\"b\",\"key\":\"k\",\"text\":\"v\"}\n".getBytes(StandardCharsets.UTF_8);
         assertThat(imported(line).code()).isZero();
         assertThat(node.requests.get(node.requests.size() - 1).headers())
@@ -177,7 +176,7 @@ class ImportLinesIT {
     }
 
     @Test
-    void aLifetimeIsWhatIsLeftOfItAndWhatIsOverIsNotWritten() throws IOException {
+    void writesTheRemainingTtlAndSkipsExpiredValues() throws IOException {
         String line = "{\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\",\"expires\":\"%s\"}\n";
         String soon = java.time.Instant.now().plusSeconds(3600).toString();
         InProcess.Ran ran = imported((line.formatted("k", soon) + line.formatted("l", "2020-01-01T00:00:00Z"))

@@ -33,13 +33,13 @@ class ItemsIT {
     private static final String LOWER_LEVEL = "{\"type\":\"x/older-members\",\"detail\":\"level 3\"}";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", folder.toString());
+        System.setProperty("gramme.dir", dir.toString());
         node = new FakeNode();
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[]}");
     }
@@ -50,8 +50,8 @@ class ItemsIT {
         System.clearProperty("gramme.dir");
     }
 
-    private Ran run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private Ran run(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-e", node.address()));
         return InProcess.run(all);
     }
@@ -141,8 +141,8 @@ class ItemsIT {
     @Test
     void theLimitOfARangeSpansShortAndEmptyPages() {
         node.on(RANGE, 200, Map.of(), json("{'items':[{'sort':'a'}],'next':'C1'}"))
-                .afterwards(RANGE, 200, Map.of(), json("{'items':[],'next':'C2'}"))
-                .afterwards(RANGE, 200, Map.of(), json("{'items':[{'sort':'b'},{'sort':'c'}],'next':'C3'}"));
+                .enqueue(RANGE, 200, Map.of(), json("{'items':[],'next':'C2'}"))
+                .enqueue(RANGE, 200, Map.of(), json("{'items':[{'sort':'b'},{'sort':'c'}],'next':'C3'}"));
         Ran ran = run("range", "b/k", "--limit", "3", "--keys-only");
         assertThat(ran.out()).isEqualTo("a\nb\nc\n");
         assertThat(ran.err()).contains("--cursor C3");
@@ -157,8 +157,8 @@ class ItemsIT {
     void aLargeRangeIsPrintedInPartsUnderOneHeader() {
         String large = json("{'items':[{'sort':'%s','siblings':[{'text':'" + "v".repeat(1 << 20) + "'}]}],'next':'C'}");
         node.on(RANGE, 200, Map.of(), large.formatted("a"))
-                .afterwards(RANGE, 200, Map.of(), large.formatted("b"))
-                .afterwards(RANGE, 503, Map.of(), "{}");
+                .enqueue(RANGE, 200, Map.of(), large.formatted("b"))
+                .enqueue(RANGE, 503, Map.of(), "{}");
         Ran ran = run("range", "b/k", "--all");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.out().lines().map(line -> line.substring(0, 4).strip())).containsExactly("SORT", "a", "b");
@@ -177,7 +177,7 @@ class ItemsIT {
         node.on(
                 "GET /v1/items/b/k/%00%FF",
                 200, Map.of(), json("{'key':'k','sortBase64':'AP8=','siblings':[{'text':'2'}]}"));
-        String file = folder.resolve("b.ndjson").toString();
+        String file = dir.resolve("b.ndjson").toString();
         assertThat(run("export", "b", file).err()).contains("1 keys and 2 items of b written");
         assertThat(requests(LIST)).singleElement().asString().contains("items=true");
         assertThat(Files.readAllLines(Path.of(file)))
@@ -199,8 +199,7 @@ class ItemsIT {
     void importNamesTheLineOfAnItemThatAnOlderClusterCannotStore() throws IOException {
         node.on("PUT /v1/kv/b/k", 204, Map.of(), "");
         Path file = Files.writeString(
-                folder.resolve("b.ndjson"),
-                json("{'key':'k','text':'v','port':80}\n{'key':'k','sort':'s','text':'v'}\n"));
+                dir.resolve("b.ndjson"), json("{'key':'k','text':'v','port':80}\n{'key':'k','sort':'s','text':'v'}\n"));
         Ran ran = run("import", file.toString(), "--bucket", "b", "--outstanding", "1");
         assertThat(ran.code()).isEqualTo(ExitCodes.ERROR);
         assertThat(ran.err())
@@ -223,7 +222,7 @@ class ItemsIT {
     @Test
     void exportFailsIfTheFeatureLevelRoseMeanwhile() {
         node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
-        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).afterwards(PROBE, 200, Map.of(), "{\"items\":[]}");
+        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).enqueue(PROBE, 200, Map.of(), "{\"items\":[]}");
         Ran ran = run("export", "b");
         assertThat(ran.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(ran.err()).contains("items may be missing");
@@ -232,13 +231,13 @@ class ItemsIT {
     @Test
     void anExportResumesOnlyIfItsCompletedPartIncludesItems() throws IOException {
         String page = json("{'keys':[{'key':'k',%s'siblings':[{'text':'v'}]}],'cursor':%s}");
-        Path file = folder.resolve("b.ndjson");
-        node.on(LIST, 200, Map.of(), page.formatted("", "\"PLAIN\"")).afterwards(LIST, 503, Map.of(), "{}");
+        Path file = dir.resolve("b.ndjson");
+        node.on(LIST, 200, Map.of(), page.formatted("", "\"PLAIN\"")).enqueue(LIST, 503, Map.of(), "{}");
         run("export", "b", file.toString());
 
         node.on(PROBE, 200, Map.of(), "{\"items\":[]}");
         node.on(LIST, 200, Map.of(), page.formatted(json("'sort':'a',"), "\"ITEMS\""))
-                .afterwards(LIST, 503, Map.of(), "{}");
+                .enqueue(LIST, 503, Map.of(), "{}");
         node.requests.clear();
         assertThat(run("export", "b", file.toString()).err()).contains("starting over");
         assertThat(requests(LIST).get(0)).doesNotContain("cursor");
@@ -254,7 +253,7 @@ class ItemsIT {
     void importNotesOnceThatLinesWithoutATypeBecameItems() throws IOException {
         node.on("PUT /v1/items/b/k/1", 204, Map.of(), "").on("PUT /v1/items/b/k/2", 204, Map.of(), "");
         Path file = Files.writeString(
-                folder.resolve("b.ndjson"), json("{'key':'k','sort':1,'text':'v'}\n{'key':'k','sort':2,'text':'v'}\n"));
+                dir.resolve("b.ndjson"), json("{'key':'k','sort':1,'text':'v'}\n{'key':'k','sort':2,'text':'v'}\n"));
         Ran ran = run("import", file.toString(), "--bucket", "b");
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).containsOnlyOnce("stored as items");
@@ -266,14 +265,14 @@ class ItemsIT {
         Map<String, String> atOnce = Map.of("Retry-After", "0");
         node.on(LIST, 200, Map.of(), "{\"keys\":[]}");
         node.on(PROBE, status, atOnce, "{}")
-                .afterwards(PROBE, 409, Map.of(), LOWER_LEVEL)
-                .afterwards(PROBE, status, atOnce, "{}")
-                .afterwards(PROBE, 409, Map.of(), LOWER_LEVEL);
+                .enqueue(PROBE, 409, Map.of(), LOWER_LEVEL)
+                .enqueue(PROBE, status, atOnce, "{}")
+                .enqueue(PROBE, 409, Map.of(), LOWER_LEVEL);
         assertThat(run("export", "b").code()).isZero();
         assertThat(requests(LIST)).singleElement().asString().doesNotContain("items=true");
 
         node.requests.clear();
-        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).afterwards(PROBE, status, atOnce, "{}");
+        node.on(PROBE, 409, Map.of(), LOWER_LEVEL).enqueue(PROBE, status, atOnce, "{}");
         assertThat(run("export", "b").code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(requests(PROBE)).hasSize(1 + Steps.MAX_ATTEMPTS);
     }

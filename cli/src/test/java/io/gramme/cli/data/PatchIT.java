@@ -28,7 +28,7 @@ class PatchIT {
     private static final String FIELDS = "{\r\n  \"é\": 1.10\r\n}";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
     private InputStream stdin;
@@ -45,14 +45,14 @@ class PatchIT {
         System.setIn(stdin);
     }
 
-    private Ran run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private Ran run(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-e", node.address()));
         return InProcess.run(all);
     }
 
-    private String sentBy(String... words) {
-        Ran ran = run(words);
+    private String sentBy(String... args) {
+        Ran ran = run(args);
         assertThat(ran.code()).as(ran.toString()).isZero();
         return node.requests.get(node.requests.size() - 1).body();
     }
@@ -60,7 +60,7 @@ class PatchIT {
     private String saved(String text, String charset) throws IOException {
         byte[] bytes = ("\ufeff" + text).getBytes(Charset.forName(charset));
         System.setIn(new ByteArrayInputStream(bytes));
-        return Files.write(folder.resolve("patch.json"), bytes).toString();
+        return Files.write(dir.resolve("patch.json"), bytes).toString();
     }
 
     @ParameterizedTest
@@ -79,7 +79,7 @@ class PatchIT {
         Ran invalid = run("patch", "b/k", "-f", saved("{\n\"inc\": {,}}", "UTF-8"));
         assertThat(invalid.err()).contains("patch.json is not valid JSON: line 2");
 
-        Path latin = Files.write(folder.resolve("latin.json"), FIELDS.getBytes(StandardCharsets.ISO_8859_1));
+        Path latin = Files.write(dir.resolve("latin.json"), FIELDS.getBytes(StandardCharsets.ISO_8859_1));
         assertThat(run("patch", "b/k", "--merge-file", latin.toString()).err()).contains("line 2 is not valid UTF-8");
         assertThat(node.requests).isEmpty();
     }
@@ -111,7 +111,7 @@ class PatchIT {
         assertThat(run("inc", "b/k").code()).isEqualTo(ExitCodes.AUTH);
 
         node.requests.clear();
-        node.afterwards("PATCH /v1/kv/b/k", 204, Map.of(), "");
+        node.enqueue("PATCH /v1/kv/b/k", 204, Map.of(), "");
         assertThat(run("inc", "b/k"))
                 .isEqualTo(new Ran(0, "", "patched b/k; the access token may not read the result\n"));
         assertThat(node.requests)
@@ -123,7 +123,7 @@ class PatchIT {
     void putConvertsUtf16OnlyForAMergeBucket() throws IOException {
         String file = saved(FIELDS, "UTF-16LE");
         node.on("PUT /v1/kv/b/k", 400, Map.of(), "{\"type\":\"x/invalid-patch\"}");
-        node.afterwards("PUT /v1/kv/b/k", 204, Map.of(), "");
+        node.enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
         assertThat(sentBy("put", "b/k", "-f", file)).isEqualTo(FIELDS);
         assertThat(sentBy("put", "b/k", "-f", file)).contains("{\0");
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What resolving writes, beyond what the golden conversations show. */
+/** Tests the writes of resolve that the golden scripts do not cover. */
 class ResolveIT {
     private static final String SIBLINGS = """
             {"bucket":"b","key":"k","context":"CTX","siblings":[
@@ -33,7 +33,7 @@ class ResolveIT {
             """;
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -51,13 +51,13 @@ class ResolveIT {
         System.clearProperty("gramme.editor");
     }
 
-    private int run(String... words) {
+    private int run(String... args) {
         PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         CliContext tool = new CliContext(nowhere, new PrintStream(err, true, StandardCharsets.UTF_8));
         tool.endpoints.add(node.address());
-        String[] all = new String[words.length + 4];
+        String[] all = new String[args.length + 4];
         System.arraycopy(new String[] {"resolve", "b/k", "-e", node.address()}, 0, all, 0, 4);
-        System.arraycopy(words, 0, all, 4, words.length);
+        System.arraycopy(args, 0, all, 4, args.length);
         return Gramme.commandLine(tool).execute(all);
     }
 
@@ -65,7 +65,7 @@ class ResolveIT {
         return node.requests.get(node.requests.size() - 1);
     }
 
-    /** The fake gives one answer for the path, whatever the query; what is picked is asked for by its tag. */
+    /** The fake node has one response per path, regardless of the query. The picked sibling is requested by its tag. */
     @Test
     void aPickedSiblingKeepsItsBytesItsTypeAndItsMetadata() {
         node.on(
@@ -100,15 +100,15 @@ class ResolveIT {
     }
 
     @Test
-    void theNewestIsAskedForByItsTag() {
+    void requestsTheNewestSiblingByItsTag() {
         assertThat(run("--newest")).isZero();
         assertThat(node.requests.get(1).line()).isEqualTo("GET /v1/kv/b/k?sibling=T2");
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void theEditorShowsAllAndWhatItSavesIsWritten() throws IOException {
-        Path seen = folder.resolve("seen");
+    void theEditorShowsAllSiblingsAndTheSavedTextIsWritten() throws IOException {
+        Path seen = dir.resolve("seen");
         editor("cp \"$1\" " + seen + "\nprintf 'joined\\n' > \"$1\"");
         assertThat(run("--editor")).isZero();
         assertThat(Files.readString(seen))
@@ -201,7 +201,7 @@ class ResolveIT {
     }
 
     private void editor(String body) throws IOException {
-        Path script = folder.resolve("editor");
+        Path script = dir.resolve("editor");
         Files.writeString(script, "#!/bin/sh\n" + body + "\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         System.setProperty("gramme.editor", script.toString());

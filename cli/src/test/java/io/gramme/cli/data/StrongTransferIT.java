@@ -26,13 +26,13 @@ class StrongTransferIT {
     private static final String PLAIN_LINE = json("{'key':'p','siblings':[{'text':'v'}],'bucket':'b'}\n");
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", folder.toString());
+        System.setProperty("gramme.dir", dir.toString());
         node = new FakeNode();
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[]}");
         node.on(PLAIN_LIST, 200, Map.of(), page("p", null));
@@ -57,14 +57,14 @@ class StrongTransferIT {
         return json("{'key':'" + key + "','siblings':[{'text':'v'}],'bucket':'b','type':'strong'}\n");
     }
 
-    private Ran run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private Ran run(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("-e", node.address()));
         return InProcess.run(all);
     }
 
     private Ran importLines(String lines, String option) throws IOException {
-        String file = Files.writeString(folder.resolve("in.ndjson"), lines).toString();
+        String file = Files.writeString(dir.resolve("in.ndjson"), lines).toString();
         return run("import", file, option);
     }
 
@@ -100,9 +100,9 @@ class StrongTransferIT {
 
     @Test
     void resumesAnExportWithinTheStrongKeys() throws IOException {
-        Path file = folder.resolve("out.ndjson");
+        Path file = dir.resolve("out.ndjson");
         node.on(STRONG_LIST, 200, Map.of(), page("s1", "C"));
-        node.afterwards(STRONG_LIST, 503, Map.of(), "{}");
+        node.enqueue(STRONG_LIST, 503, Map.of(), "{}");
         assertThat(run("export", "b", file.toString()).code()).isEqualTo(ExitCodes.UNAVAILABLE);
 
         node.on(STRONG_LIST, 200, Map.of(), page("s2", null));
@@ -146,7 +146,7 @@ class StrongTransferIT {
     @CsvSource({"v, -q, 0, 1", "other, -q, 4, 1", "other, --skip-existing, 0, 1", "other, --replace, 0, 2"})
     void overwritesADifferentValueOnlyOnRequest(String stored, String option, int exitCode, int puts)
             throws IOException {
-        node.on("PUT /v1/strong/b/s", 412, Map.of(), "").afterwards("PUT /v1/strong/b/s", 204, Map.of(), "");
+        node.on("PUT /v1/strong/b/s", 412, Map.of(), "").enqueue("PUT /v1/strong/b/s", 204, Map.of(), "");
         node.on("GET /v1/strong/b/s", 200, Map.of(), json("{'siblings':[{'text':'" + stored + "'}]}"));
         assertThat(importLines(strongLine("s"), option).code()).isEqualTo(exitCode);
         assertThat(requests("PUT"))

@@ -31,7 +31,7 @@ class TailIT {
     private static final Map<String, String> HEADERS = Map.of("Gramme-Request-Id", "R");
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
     private Path file;
@@ -39,7 +39,7 @@ class TailIT {
 
     @BeforeEach
     void startNode() throws IOException {
-        file = folder.resolve("cursor");
+        file = dir.resolve("cursor");
         node = new FakeNode();
         String ring = """
                 {"cluster":"c","epoch":"1","partitions":1,"n":1,"hash":"murmur3-x64-128/64","rows":[[0]],
@@ -82,18 +82,18 @@ class TailIT {
                 .toList();
     }
 
-    /** Starts a process that takes its stdout for a terminal. */
+    /** Starts a process that treats its stdout as a terminal. */
     private BufferedReader start(String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Dgramme.dir=" + folder,
+                "-Dgramme.dir=" + dir,
                 "-Dgramme.terminal=true"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Gramme.class.getName()));
         command.addAll(arguments(options));
         process = new ProcessBuilder(command)
-                .redirectError(folder.resolve("err").toFile())
+                .redirectError(dir.resolve("err").toFile())
                 .start();
         return process.inputReader(StandardCharsets.UTF_8);
     }
@@ -114,7 +114,7 @@ class TailIT {
     @Test
     void reconnectsWithoutPrintingAnUnfinishedPageTwice() {
         node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a") + cursor("C2", false) + deleted("b"));
-        node.afterwards(FEED, 200, HEADERS, cursor("C2", false) + deleted("b") + cursor("C3", true));
+        node.enqueue(FEED, 200, HEADERS, cursor("C2", false) + deleted("b") + cursor("C3", true));
         assertThat(tail("--no-follow", "-o", "json").out()).isEqualTo(deleted("a") + deleted("b"));
         assertThat(queries().get(1)).startsWith("cursor=C2&");
     }
@@ -136,7 +136,7 @@ class TailIT {
 
     @Test
     void refusesAnUnusableFileBeforeItConnects() {
-        file = folder.resolve("missing/cursor");
+        file = dir.resolve("missing/cursor");
         assertThat(tail().code()).isEqualTo(ExitCodes.USAGE);
         assertThat(node.requests).isEmpty();
     }
@@ -163,7 +163,7 @@ class TailIT {
     @EnabledOnOs({OS.LINUX, OS.MAC})
     void aSignalSavesTheCursorOfTheLastEvent() throws Exception {
         node.on(FEED, 200, HEADERS, cursor("C1", false) + deleted("a\u009b") + cursor("C2", false));
-        node.afterwards(FEED, 200, HEADERS, cursor("C2", false));
+        node.enqueue(FEED, 200, HEADERS, cursor("C2", false));
         BufferedReader out = start("-o", "json");
         assertThat(out.readLine()).isEqualTo(deleted("a\\u009b").strip());
         process.toHandle().destroy();

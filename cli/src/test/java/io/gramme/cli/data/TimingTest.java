@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class TimingTest {
     @Test
-    void tellsEachPhaseAndTheTraceOfATracedRequest() {
+    void printsEachPhaseAndTheTraceOfATracedRequest() {
         String header = "queue;dur=0.009, read;desc=\"n3: no answer yet\";dur=1.109, total;dur=4.385, "
                 + "traceparent;desc=\"00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01\"";
         assertThat(Timing.lines(header))

@@ -24,20 +24,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Export and import: what is sent, and resuming after a break. */
+/** Tests the requests of export and import, and resuming after a failure. */
 class TransferIT {
     private static final String LINE =
             "{\"bucket\":\"b\",\"key\":\"k%d\",\"siblings\":[{\"contentType\":\"text/plain\",\"text\":\"v%d\"}]}\n";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     @BeforeEach
     void start() throws IOException {
-        System.setProperty("gramme.dir", folder.resolve("home").toString());
+        System.setProperty("gramme.dir", dir.resolve("home").toString());
         node = new FakeNode();
         String member = "{\"name\":\"n1\",\"state\":\"alive\",\"data\":\"" + node.address() + "\"}";
         node.on("GET /v1/ring", 200, Map.of(), "{\"members\":[" + member + "]}");
@@ -49,16 +49,16 @@ class TransferIT {
         System.clearProperty("gramme.dir");
     }
 
-    private int run(String... words) {
-        List<String> all = new ArrayList<>(Arrays.asList(words));
+    private int run(String... args) {
+        List<String> all = new ArrayList<>(Arrays.asList(args));
         all.addAll(List.of("-e", node.address()));
-        PrintStream stream = new PrintStream(said, true, StandardCharsets.UTF_8);
+        PrintStream stream = new PrintStream(err, true, StandardCharsets.UTF_8);
         CliContext tool = new CliContext(stream, stream);
         return Gramme.commandLine(tool).execute(all.toArray(String[]::new));
     }
 
-    private String said() {
-        return said.toString(StandardCharsets.UTF_8);
+    private String stderr() {
+        return err.toString(StandardCharsets.UTF_8);
     }
 
     private Path lines(int count) throws IOException {
@@ -67,7 +67,7 @@ class TransferIT {
             text.append(LINE.formatted(i, i));
             node.on("PUT /v1/kv/b/k" + i, 204, Map.of(), "");
         }
-        return Files.writeString(folder.resolve("b.ndjson"), text);
+        return Files.writeString(dir.resolve("b.ndjson"), text);
     }
 
     private List<FakeNode.Request> puts() {
@@ -79,7 +79,7 @@ class TransferIT {
     @Test
     void everySiblingIsAWriteWithARequestIdOfItsOwn() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("x"),
+                dir.resolve("x"),
                 "{\"bucket\":\"b\",\"keyBase64\":\"/w==\",\"siblings\":[{\"text\":\"1\",\"metadata\":{\"by\":\"me\"}},"
                         + "{\"base64\":\"AAE=\"},{\"value\":{\"a\":1}}]}\n");
         node.on("PUT /v1/kv/b/%FF", 204, Map.of(), "");
@@ -90,36 +90,36 @@ class TransferIT {
         Set<String> ids = new HashSet<>();
         puts().forEach(put -> ids.add(put.headers().get("Idempotency-Key")));
         assertThat(ids).hasSize(3);
-        assertThat(said()).contains("3 values written, 0 skipped, from 1 lines");
+        assertThat(stderr()).contains("3 values written, 0 skipped, from 1 lines");
     }
 
     @Test
-    void anImportThatBrokeGoesOnAndSendsTheSameIds() throws IOException {
+    void aFailedImportResumesWithTheSameRequestIds() throws IOException {
         Path file = lines(40);
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "4")).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("invalid-parameter");
-        assertThat(beside()).as("the folder of the data may be read-only").containsExactly("b.ndjson", "home");
+        assertThat(stderr()).contains("invalid-parameter");
+        assertThat(fileNames()).as("the folder of the data may be read-only").containsExactly("b.ndjson", "home");
         Map<String, String> first = idsByKey();
         node.requests.clear();
         node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
         assertThat(run("import", file.toString(), "--outstanding", "4")).isZero();
-        assertThat(said()).contains("resuming after line 20");
+        assertThat(stderr()).contains("resuming after line 20");
         Map<String, String> second = idsByKey();
         assertThat(second).containsKeys("PUT /v1/kv/b/k20", "PUT /v1/kv/b/k39").doesNotContainKey("PUT /v1/kv/b/k0");
         second.forEach(
                 (put, id) -> assertThat(first.getOrDefault(put, id)).as(put).isEqualTo(id));
-        assertThat(folder.resolve("home/progress")).isEmptyDirectory();
+        assertThat(dir.resolve("home/progress")).isEmptyDirectory();
     }
 
-    private List<String> beside() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+    private List<String> fileNames() throws IOException {
+        try (Stream<Path> files = Files.list(dir)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
     @Test
-    void anImportAfterACompleteOneIsNoRetryOfItsWrites() throws IOException {
+    void anImportAfterACompleteOneUsesNewRequestIds() throws IOException {
         Path file = lines(2);
         assertThat(run("import", file.toString())).isZero();
         Map<String, String> first = idsByKey();
@@ -136,7 +136,7 @@ class TransferIT {
         String good = Files.readString(file);
         Files.writeString(file, good.replace("\"text\":\"v20\"", "\"data\":\"v20\""));
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("line 21");
+        assertThat(stderr()).contains("line 21");
         assertThat(puts()).hasSize(20);
         node.requests.clear();
         return Files.writeString(file, good);
@@ -147,11 +147,11 @@ class TransferIT {
         Path file = broken();
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).hasSize(40);
-        assertThat(said()).contains("40 values written, 0 skipped, from 40 lines");
+        assertThat(stderr()).contains("40 values written, 0 skipped, from 40 lines");
     }
 
     @Test
-    void anotherClusterHasNothingOfAFileYet() throws IOException {
+    void anImportIntoAnotherClusterStartsOver() throws IOException {
         Path file = lines(30);
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
@@ -164,49 +164,49 @@ class TransferIT {
     }
 
     @Test
-    void anImportNeedsNoPlaceForItsProgress() throws IOException {
-        Files.writeString(Files.createDirectories(folder.resolve("home")).resolve("progress"), "no folder");
+    void importsEvenIfItCannotSaveACheckpoint() throws IOException {
+        Files.writeString(Files.createDirectories(dir.resolve("home")).resolve("progress"), "no folder");
         Path file = lines(1_200);
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).hasSize(1_200);
-        assertThat(said()).contains("an interrupted run will start over").contains("1200 values written");
+        assertThat(stderr()).contains("an interrupted run will start over").contains("1200 values written");
     }
 
     @Test
-    void jsonThatIsSpacedOtherwiseIsNoSecondValueButOtherDigitsAre() throws IOException {
+    void jsonComparisonIgnoresWhitespaceButNotDigits() throws IOException {
         String line = "{\"bucket\":\"b\",\"key\":\"%s\",\"value\":{\"a\": %s}}\n";
         String held = "{\"siblings\":[{\"contentType\":\"application/json\",\"value\":{\"a\":%s}}]}";
         Path file = Files.writeString(
-                folder.resolve("x"), line.formatted("k", "1.0") + line.formatted("l", "12345678901234567.89"));
+                dir.resolve("x"), line.formatted("k", "1.0") + line.formatted("l", "12345678901234567.89"));
         for (String key : List.of("k", "l")) {
             node.on("PUT /v1/kv/b/" + key, 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
-            node.afterwards("PUT /v1/kv/b/" + key, 204, Map.of(), "");
+            node.enqueue("PUT /v1/kv/b/" + key, 204, Map.of(), "");
         }
         node.on("GET /v1/kv/b/k", 200, Map.of(), held.formatted("1.0"));
         node.on("GET /v1/kv/b/l", 200, Map.of(), held.formatted("1.2345678901234568E16"));
         assertThat(run("import", file.toString())).isZero();
-        assertThat(said()).contains("1 values written, 1 skipped, from 2 lines");
+        assertThat(stderr()).contains("1 values written, 1 skipped, from 2 lines");
         assertThat(puts().get(2).body()).isEqualTo("{\"a\": 12345678901234567.89}");
     }
 
     @Test
-    void aBucketThatWantsContextsIsNamedAsTheCause() throws IOException {
+    void reportsABucketThatRequiresContextsAsTheCause() throws IOException {
         node.on("PUT /v1/kv/b/k0", 428, Map.of(), "{\"type\":\"x/context-required\",\"detail\":\"no\"}");
-        Path file = Files.writeString(folder.resolve("x"), LINE.formatted(0, 0));
+        Path file = Files.writeString(dir.resolve("x"), LINE.formatted(0, 0));
         assertThat(run("import", file.toString())).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(said())
+        assertThat(stderr())
                 .contains("line 1: the key already has a different value")
                 .contains("requireContext=false");
     }
 
     @Test
-    void whatAKeyHoldsIsNotWrittenAgain() throws IOException {
+    void doesNotRewriteExistingValues() throws IOException {
         Path file = Files.writeString(
-                folder.resolve("x"),
+                dir.resolve("x"),
                 "{\"bucket\":\"b\",\"key\":\"k\",\"siblings\":[{\"contentType\":\"text/plain\",\"text\":\"here\"},"
                         + "{\"value\":1.0,\"metadata\":{\"By\":\"me\"}},{\"value\":1.0}]}\n");
         node.on("PUT /v1/kv/b/k", 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
-        node.afterwards("PUT /v1/kv/b/k", 204, Map.of(), "");
+        node.enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
         node.on(
                 "GET /v1/kv/b/k",
                 200,
@@ -215,7 +215,7 @@ class TransferIT {
                         + "\"metadata\":{\"by\":\"me\"},\"value\":1.0}]}");
         assertThat(run("import", file.toString())).isZero();
         assertThat(puts()).extracting(FakeNode.Request::body).containsExactly("here", "1.0");
-        assertThat(said()).contains("1 values written, 2 skipped, from 1 lines");
+        assertThat(stderr()).contains("1 values written, 2 skipped, from 1 lines");
     }
 
     private Map<String, String> idsByKey() {
@@ -225,20 +225,20 @@ class TransferIT {
     }
 
     @Test
-    void existingKeysAreLeftAloneWhenAsked() throws IOException {
+    void skipsExistingKeysOnRequest() throws IOException {
         Path file = lines(2);
         node.on("PUT /v1/kv/b/k1", 412, Map.of(), "{\"type\":\"x/precondition-failed\"}");
         assertThat(run("import", file.toString(), "--skip-existing")).isZero();
         assertThat(puts().get(0).headers()).containsEntry("If-None-Match", "*");
-        assertThat(said()).contains("1 values written, 1 skipped");
+        assertThat(stderr()).contains("1 values written, 1 skipped");
     }
 
     @Test
-    void anExportThatBrokeGoesOnWhereItWas() throws IOException {
+    void aFailedExportResumesFromItsCheckpoint() throws IOException {
         String page = "{\"keys\":[{\"key\":\"%s\",\"siblings\":[{\"text\":\"%s\"}]}],\"cursor\":%s}";
         node.on("GET /v1/kv/b", 200, Map.of(), page.formatted("a", "1", "\"C1\""));
-        node.afterwards("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
-        Path file = folder.resolve("out.ndjson");
+        node.enqueue("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
+        Path file = dir.resolve("out.ndjson");
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
         Files.writeString(file, Files.readString(file) + "{\"half a li");
         node.on("GET /v1/kv/b", 200, Map.of(), page.formatted("z", "2", "null"));
@@ -253,29 +253,29 @@ class TransferIT {
                 .extracting(FakeNode.Request::line)
                 .asString()
                 .contains("cursor=C1");
-        assertThat(folder.resolve("out.ndjson.progress")).doesNotExist();
+        assertThat(dir.resolve("out.ndjson.progress")).doesNotExist();
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("exists");
+        assertThat(stderr()).contains("exists");
     }
 
-    /** An export whose first page came and whose second did not. */
+    /** Leaves an export that received its first page and failed on the second. */
     private Path brokenExport(Map<String, String> headers) {
         String page = "{\"keys\":[{\"key\":\"a\",\"siblings\":[{\"text\":\"1\"}]}],\"cursor\":\"C1\"}";
         node.on("GET /v1/kv/b", 200, headers, page);
-        node.afterwards("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
-        Path file = folder.resolve("out.ndjson");
+        node.enqueue("GET /v1/kv/b", 503, Map.of(), "{\"type\":\"x/overloaded\"}");
+        Path file = dir.resolve("out.ndjson");
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
         node.on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[],\"cursor\":null}");
         return file;
     }
 
     @Test
-    void anExportGoesOnInItsOwnFileOnly() throws IOException {
+    void anExportResumesOnlyInItsOwnFile() throws IOException {
         Path file = brokenExport(Map.of());
         String other = "another export, which was put there since, and which is longer than what the first had written";
         Files.writeString(file, other);
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.ERROR);
-        assertThat(said()).contains("exists");
+        assertThat(stderr()).contains("exists");
         assertThat(file).hasContent(other);
     }
 
@@ -283,6 +283,6 @@ class TransferIT {
     void anExportRemembersThatKeysMayBeMissing() throws IOException {
         Path file = brokenExport(Map.of("Gramme-Coverage", "partial"));
         assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(said()).contains("resuming after 1 keys").contains("keys may be missing");
+        assertThat(stderr()).contains("resuming after 1 keys").contains("keys may be missing");
     }
 }

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What several nodes say, put together. */
+/** Tests how the reports of several nodes are merged. */
 class TopTest {
     private static JsonNode json(String text) throws IOException {
         return Json.read(text.replace('\'', '"'));
     }
 
     @Test
-    void countsOfTheSameKeyAreSummedAndWhatANodeDoesNotNameIsAnError() throws IOException {
+    void sumsCountsPerKeyAndAddsUnreportedCountsToTheErrorBound() throws IOException {
         String key = "{'bucket':'b','key':'%s','requests':%d,'reads':%<d,'writes':0,'bytes':0,'error':1}";
         ObjectNode all = TopCounts.merged(
                 List.of(
@@ -62,7 +62,7 @@ class TopTest {
     }
 
     @Test
-    void anErrorBudgetIsThatOfAllNodes() throws IOException {
+    void theErrorBudgetCoversAllNodes() throws IOException {
         String row = "{'objectives':[{'bucket':'b','objective':'availability','allowed':0.01,'requests':%s,'missed':%s,"
                 + "'hourRequests':100,'hourMissed':1}]}";
         ObjectNode all = BucketObjectives.merged(
@@ -73,7 +73,7 @@ class TopTest {
     }
 
     @Test
-    void figuresSaySinceWhenTheyWereCounted() throws IOException {
+    void showsWhenCountingStarted() throws IOException {
         String row = "{'seconds':%d,'objectives':[{'bucket':'b','objective':'availability','allowed':0.01}]}";
         JsonNode month = json(String.format(row, 30 * 86_400));
         JsonNode restarted = json(String.format(row, 7_300));
@@ -83,7 +83,7 @@ class TopTest {
     }
 
     @Test
-    void slowRequestsGoToOthersWithoutTheirKeys() throws IOException {
+    void sharedSlowRequestsOmitTheirKeys() throws IOException {
         JsonNode slow = json("{'requests':[{'bucket':'b','key':'alice','millis':3},{'bucket':'b','keyBase64':'/w=='},"
                 + "{'bucket':'b','key':'alice'},{'bucket':'b','operation':'list'}],'fsyncs':[]}");
         assertThat(Json.compact(DebugBundle.withoutKeys(slow, new HashMap<>())))
@@ -105,9 +105,9 @@ class TopTest {
                 .contains("the disk of n3 is slow: its slower fsyncs take 120.5 ms, those of n1 3.0\n");
     }
 
-    /** Who took it knows only that the other node was slow; that one knows which replica was. */
+    /** The receiving node knows only that the node it forwarded to was slow; that node knows which replica was slow. */
     @Test
-    void aWriteThatWasPassedOnStandsThereOnceWithWhatMadeItSlow() throws IOException {
+    void listsAForwardedWriteOnceWithTheCauseOfItsDelay() throws IOException {
         String request = "{'requests':[{'id':'r','operation':'put','bucket':'b','key':'k','who':'%s','millis':%s,"
                 + "'longest':{'phase':'%s','node':'%s','millis':90},'replicas':[]%s}]}";
         Map<String, JsonNode> nodes = new TreeMap<>();

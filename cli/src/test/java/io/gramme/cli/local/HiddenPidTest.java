@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A local node counts as stopped only where it is known that there is no process. */
+/** A local node counts as stopped only if it is known to have no process. */
 class HiddenPidTest {
     @TempDir
     Path directory;
 
     @Test
-    void aProcessFileThatCannotBeReadIsNoDeadNode() throws Exception {
+    void anUnreadablePidFileDoesNotMeanThatTheNodeIsStopped() throws Exception {
         LocalNode node = new LocalNode(1, directory, 27900);
         assertThat(node.process()).isEmpty();
         Files.createSymbolicLink(directory.resolve("pid"), Path.of("pid"));

@@ -13,21 +13,21 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which process belongs to a node's directory after the directory is copied or moved. */
 class MovedFoldersIT {
     @TempDir
-    Path folder;
+    Path dir;
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aCopyDoesNotTakeTheOriginalsProcessForItsOwn() throws IOException {
-        Path original = Files.createDirectories(folder.resolve("n1"));
-        Path copy = Files.createDirectories(folder.resolve("copy"));
+    void aCopyDoesNotClaimTheOriginalsProcess() throws IOException {
+        Path original = Files.createDirectories(dir.resolve("n1"));
+        Path copy = Files.createDirectories(dir.resolve("copy"));
         Process process =
                 new ProcessBuilder("sleep", "600").directory(original.toFile()).start();
         try {
-            new LocalNode(1, original, 7070).folder().remember(process.toHandle());
+            new LocalNode(1, original, 7070).managedDirectory().writePidFile(process.toHandle());
             Files.copy(original.resolve("pid"), copy.resolve("pid"));
             assertThat(new LocalNode(1, original, 7070).process()).isPresent();
             assertThat(new LocalNode(1, copy, 7070).process()).isEmpty();
-            Path moved = Files.move(original, folder.resolve("moved"));
+            Path moved = Files.move(original, dir.resolve("moved"));
             assertThat(new LocalNode(1, moved, 7070).process())
                     .as("moved while it runs")
                     .isPresent();
@@ -36,14 +36,14 @@ class MovedFoldersIT {
         }
     }
 
-    /** As Java is while it starts, and longer on a busy machine. */
+    /** The JVM does this during startup, and for longer on a busy machine. */
     @Test
-    void aProcessThatIsInAnotherFolderForAMomentHasNotEnded() throws IOException {
-        ManagedNodeDirectory node = new ManagedNodeDirectory(Files.createDirectories(folder.resolve("n1")));
+    void aProcessThatBrieflyChangesDirectoryIsStillRunning() throws IOException {
+        ManagedNodeDirectory node = new ManagedNodeDirectory(Files.createDirectories(dir.resolve("n1")));
         Process process =
-                new ProcessBuilder("sleep", "600").directory(folder.toFile()).start();
+                new ProcessBuilder("sleep", "600").directory(dir.toFile()).start();
         try {
-            node.remember(process.toHandle());
+            node.writePidFile(process.toHandle());
             assertThat(node.process()).isPresent();
         } finally {
             process.destroyForcibly();

@@ -16,19 +16,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Folders that were copied or moved hold what is theirs, and nothing of the place they come from. */
+/** A copied or moved directory uses its own files, and none from its original location. */
 class MovedFoldersTest {
     private static final String FILE = "node: {name: n1, zone: a, dataDir: \"%s/n1/data\", shards: 1}\n";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private String before = "";
 
     @BeforeEach
-    void ownProfiles() {
+    void useTemporaryProfiles() {
         before = System.getProperty("gramme.dir", "");
-        System.setProperty("gramme.dir", folder.resolve("home").toString());
+        System.setProperty("gramme.dir", dir.resolve("home").toString());
     }
 
     @AfterEach
@@ -40,10 +40,10 @@ class MovedFoldersTest {
         }
     }
 
-    /** Whoever starts a node by hand does so from anywhere. */
+    /** A node that is started manually may have any working directory. */
     @Test
-    void aNodesFileNamesItsDataFromWhateverFolderItIsStarted() throws IOException {
-        Path first = folder.resolve("first \"one\" caf\u00e9");
+    void theDataPathIsIndependentOfTheWorkingDirectory() throws IOException {
+        Path first = dir.resolve("first \"one\" caf\u00e9");
         for (LocalNode node : LocalCluster.create(first, 2, 7070).nodes()) {
             assertThat(dataDirectory(node))
                     .isAbsolute()
@@ -52,59 +52,57 @@ class MovedFoldersTest {
     }
 
     @Test
-    void aStartNamesTheFolderWhereTheDataLiesByThen() throws IOException {
-        Path first = folder.resolve("first");
+    void startUpdatesTheDataPathAfterAMove() throws IOException {
+        Path first = dir.resolve("first");
         LocalCluster.create(first, 1, 7070);
         Files.createDirectory(first.resolve("n1/data"));
-        Path moved = Files.move(first, folder.resolve("moved"));
+        Path moved = Files.move(first, dir.resolve("moved"));
         LocalNode node = LocalCluster.open(moved).orElseThrow().nodes().get(0);
-        LocalNodeFile.nameDataHere(node);
+        LocalNodeFile.updateDataDir(node);
         assertThat(dataDirectory(node)).isEqualTo(moved.resolve("n1/data"));
         assertThat(node.directory())
                 .isDirectoryNotContaining(file -> file.getFileName().toString().endsWith(".new"));
     }
 
     @Test
-    void aPathSeenFromTheNodesFolderBecomesAWholeOne() throws IOException {
-        LocalNode node =
-                LocalCluster.create(folder.resolve("c"), 1, 7070).nodes().get(0);
+    void makesTheRelativeDataPathAbsolute() throws IOException {
+        LocalNode node = LocalCluster.create(dir.resolve("c"), 1, 7070).nodes().get(0);
         Files.writeString(node.configuration(), "node: {name: n1, dataDir: data, shards: 1}\n");
-        LocalNodeFile.nameDataHere(node);
-        assertThat(dataDirectory(node)).isEqualTo(folder.resolve("c/n1/data"));
+        LocalNodeFile.updateDataDir(node);
+        assertThat(dataDirectory(node)).isEqualTo(dir.resolve("c/n1/data"));
         Files.writeString(node.configuration(), "node: {name: n1, dataDir: database, shards: 1}\n");
-        LocalNodeFile.nameDataHere(node);
+        LocalNodeFile.updateDataDir(node);
         assertThat(node.configuration()).content().contains("dataDir: database,");
     }
 
     @Test
     void aCopyLeavesTheOriginalsDataAlone() throws IOException {
-        Path original = folder.resolve("original");
+        Path original = dir.resolve("original");
         Files.createDirectories(original.resolve("n1/data"));
         Files.writeString(original.resolve("cluster.properties"), "nodes=1\nbasePort=7070\n");
         LocalNode node =
-                LocalCluster.create(folder.resolve("copy"), 1, 7070).nodes().get(0);
+                LocalCluster.create(dir.resolve("copy"), 1, 7070).nodes().get(0);
         Files.writeString(node.configuration(), FILE.formatted(original));
-        LocalNodeFile.nameDataHere(node);
+        LocalNodeFile.updateDataDir(node);
         assertThat(node.configuration())
-                .hasContent(FILE.formatted(folder.resolve("copy")).strip());
+                .hasContent(FILE.formatted(dir.resolve("copy")).strip());
     }
 
     @Test
-    void dataThatSomebodyPutElsewhereStaysThere() throws IOException {
-        Path disk = folder.resolve("disk");
+    void keepsACustomDataPath() throws IOException {
+        Path disk = dir.resolve("disk");
         Files.createDirectories(disk.resolve("n1/data"));
-        LocalNode node =
-                LocalCluster.create(folder.resolve("c"), 1, 7070).nodes().get(0);
+        LocalNode node = LocalCluster.create(dir.resolve("c"), 1, 7070).nodes().get(0);
         Files.writeString(node.configuration(), FILE.formatted(disk));
-        LocalNodeFile.nameDataHere(node);
+        LocalNodeFile.updateDataDir(node);
         assertThat(node.configuration()).hasContent(FILE.formatted(disk).strip());
-        Path unmounted = folder.resolve("unmounted");
+        Path unmounted = dir.resolve("unmounted");
         Files.writeString(node.configuration(), FILE.formatted(unmounted));
-        LocalNodeFile.nameDataHere(node);
+        LocalNodeFile.updateDataDir(node);
         assertThat(node.configuration()).hasContent(FILE.formatted(unmounted).strip());
     }
 
-    /** As the node reads it. */
+    /** Returns the data directory as the node resolves it. */
     private static Path dataDirectory(LocalNode node) throws IOException {
         Map<String, Map<String, Object>> read = new Yaml().load(Files.readString(node.configuration()));
         return Path.of(String.valueOf(read.get("node").get("dataDir")));
@@ -112,7 +110,7 @@ class MovedFoldersTest {
 
     @Test
     void aTokenBesideTheProfilesMovesWithThem() throws IOException {
-        Path home = Files.createDirectories(folder.resolve("home"));
+        Path home = Files.createDirectories(dir.resolve("home"));
         Files.writeString(home.resolve("token"), "secret");
         Profiles profiles = Profiles.open();
         profiles.set("p", "token-file", home.resolve("token").toString());
@@ -123,24 +121,24 @@ class MovedFoldersTest {
         assertThat(Profiles.open().setting("other", "token-file"))
                 .as("found from any working directory")
                 .isEqualTo(Path.of("elsewhere.txt").toAbsolutePath().toString());
-        Path moved = Files.move(home, folder.resolve("moved"));
+        Path moved = Files.move(home, dir.resolve("moved"));
         System.setProperty("gramme.dir", moved.toString());
         assertThat(Profiles.open().setting("p", "token-file"))
                 .isEqualTo(moved.resolve("token").toString());
     }
 
     @Test
-    void aFileOfPropertiesIsReadAsPeopleSaveIt() throws IOException {
-        Path file = folder.resolve("profiles.properties");
-        Properties wanted = new Properties();
-        wanted.setProperty("p.token-file", "/caf\u00e9/token");
+    void readsPropertiesAsEditorsSaveThem() throws IOException {
+        Path file = dir.resolve("profiles.properties");
+        Properties expected = new Properties();
+        expected.setProperty("p.token-file", "/caf\u00e9/token");
         Files.writeString(file, "p.token-file=/caf\u00e9/token\r\n");
-        assertThat(CliDirectory.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(expected);
         Files.writeString(file, "\ufeffp.token-file=/caf\u00e9/token\n");
-        assertThat(CliDirectory.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(expected);
         Files.writeString(file, "p.token-file=/caf\u00e9/token\n", StandardCharsets.ISO_8859_1);
-        assertThat(CliDirectory.read(file)).contains(wanted);
-        CliDirectory.write(file, wanted, "");
-        assertThat(CliDirectory.read(file)).contains(wanted);
+        assertThat(CliDirectory.read(file)).contains(expected);
+        CliDirectory.write(file, expected, "");
+        assertThat(CliDirectory.read(file)).contains(expected);
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How the CLI finds a node's process. A shell with the arguments of a node stands in for the JVM. */
+/** Tests how the CLI finds a node's process. A shell with the arguments of a node simulates the JVM. */
 @EnabledOnOs(OS.LINUX)
 class NodeProcessIT {
     private static final String ANOTHER_START_TIME = " 2020-01-01T00:00:00Z";
@@ -59,8 +59,8 @@ class NodeProcessIT {
                 node.configuration().toString());
     }
 
-    private Ran run(String... words) {
-        List<String> all = new ArrayList<>(List.of(words));
+    private Ran run(String... args) {
+        List<String> all = new ArrayList<>(List.of(args));
         all.addAll(List.of("--dir", directory.toString()));
         return InProcess.run(all);
     }
@@ -96,7 +96,7 @@ class NodeProcessIT {
     @Test
     void doesNotStopTheLocalNodeForACommandThatNamesAnotherOne() throws IOException {
         Process process = startNode(directory);
-        node.remember(process.toHandle());
+        node.writePidFile(process.toHandle());
         assertThat(run("node", "stop", "-e", ClosedPort.ADDRESS).code()).isEqualTo(ExitCodes.USAGE);
         assertThat(process.isAlive()).isTrue();
         assertThat(run("node", "stop", "-e", "127.0.0.1:9").err()).contains("n1 has stopped");

@@ -38,7 +38,7 @@ class LockRunIT {
     private static final String UNTIL_FINISH = "while [ -e job.sh -a ! -e finish ]; do sleep 0.05; done";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private FakeNode node;
     private Process gramme;
@@ -64,20 +64,20 @@ class LockRunIT {
 
     /** Runs the script as the child of a shell, so that signalling only the command itself would not reach it. */
     private void start(String ttl, String script, String... properties) throws IOException {
-        Files.writeString(folder.resolve("job.sh"), script);
+        Files.writeString(dir.resolve("job.sh"), script);
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Dgramme.dir=" + folder));
+                "-Dgramme.dir=" + dir));
         command.addAll(List.of(properties));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Gramme.class.getName()));
         command.addAll(List.of("lock", "run", "jobs/nightly", "--ttl", ttl, "--timeout", "1m", "-e", node.address()));
         command.addAll(List.of("--", "sh", "-c", "sh job.sh \"$@\"; exit $?", "sh", "-q", "two words"));
         ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(folder.resolve("out").toFile())
-                .redirectError(folder.resolve("err").toFile());
+                .directory(dir.toFile())
+                .redirectOutput(dir.resolve("out").toFile())
+                .redirectError(dir.resolve("err").toFile());
         builder.environment().put("LC_ALL", "C.UTF-8");
         gramme = builder.start();
     }
@@ -92,10 +92,8 @@ class LockRunIT {
     }
 
     private void awaitFile(String name) throws IOException {
-        awaitUntil(() -> Files.exists(folder.resolve(name)) || !gramme.isAlive());
-        assertThat(folder.resolve(name))
-                .as(Files.readString(folder.resolve("err")))
-                .exists();
+        awaitUntil(() -> Files.exists(dir.resolve(name)) || !gramme.isAlive());
+        assertThat(dir.resolve(name)).as(Files.readString(dir.resolve("err"))).exists();
     }
 
     private long requests(String method) {
@@ -114,7 +112,7 @@ class LockRunIT {
             in.write("typed\n".getBytes(StandardCharsets.UTF_8));
         }
         assertThat(exitCode()).isEqualTo(23);
-        assertThat(folder.resolve("out")).hasContent("typed|-q|two words|42|unset");
+        assertThat(dir.resolve("out")).hasContent("typed|-q|two words|42|unset");
         assertThat(requests("DELETE")).isPositive();
     }
 
@@ -127,7 +125,7 @@ class LockRunIT {
         awaitRenewals(1);
         assertThat(requests("DELETE")).isZero();
 
-        Files.createFile(folder.resolve("finish"));
+        Files.createFile(dir.resolve("finish"));
         assertThat(exitCode()).as("the outer shell's code after SIGTERM").isEqualTo(143);
         assertThat(requests("DELETE")).isPositive();
     }
@@ -142,7 +140,7 @@ class LockRunIT {
         awaitRenewals(1);
         assertThat(requests("DELETE")).isZero();
 
-        Files.createFile(folder.resolve("finish"));
+        Files.createFile(dir.resolve("finish"));
         assertThat(exitCode()).isEqualTo(143);
         assertThat(requests("DELETE")).isPositive();
     }
@@ -157,12 +155,12 @@ class LockRunIT {
         start("9s", "trap '' TERM; echo $$ > pid; touch started; " + UNTIL_FINISH);
         awaitFile("started");
         ProcessHandle child = ProcessHandle.of(
-                        Long.parseLong(Files.readString(folder.resolve("pid")).strip()))
+                        Long.parseLong(Files.readString(dir.resolve("pid")).strip()))
                 .orElseThrow();
         node.on("PUT" + LOCK, 409, HEADERS, LOST).on("DELETE" + LOCK, 409, HEADERS, LOST);
 
         assertThat(exitCode()).isEqualTo(ExitCodes.LOCK_LOST);
-        assertThat(folder.resolve("err")).content().contains("lost the lease", "the command was stopped");
+        assertThat(dir.resolve("err")).content().contains("lost the lease", "the command was stopped");
         assertThat(child.info().command()).as("the child's program").isEmpty();
     }
 }

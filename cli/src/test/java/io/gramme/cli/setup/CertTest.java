@@ -22,37 +22,37 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code gramme cert}, which asks no node. */
+/** Tests {@code gramme cert}, which contacts no node. */
 class CertTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     @TempDir
-    Path folder;
+    Path tempDir;
 
-    private String run(String... words) {
-        return run(0, words);
+    private String run(String... args) {
+        return run(0, args);
     }
 
-    private String run(int exitCode, String... words) {
+    private String run(int exitCode, String... args) {
         out.reset();
         PrintStream console = new PrintStream(out, true, StandardCharsets.UTF_8);
-        assertThat(Gramme.commandLine(new CliContext(console, console)).execute(words))
+        assertThat(Gramme.commandLine(new CliContext(console, console)).execute(args))
                 .isEqualTo(exitCode);
         return out.toString(StandardCharsets.UTF_8);
     }
 
     @Test
-    void aNodeIsKnownByTheNamesAsClientsTypeThem() {
-        String authority = folder.toString();
+    void aNodeCertificateHasTheHostNamesThatClientsUse() {
+        String authority = tempDir.toString();
         run("cert", "authority", "--dir", authority);
         run("cert", "node", "n1", "localhost", "127.0.0.1", "--dir", authority, "--to", authority);
 
-        assertThat(run("cert", "show", folder.resolve("n1.crt").toString()))
+        assertThat(run("cert", "show", tempDir.resolve("n1.crt").toString()))
                 .contains("hosts: n1, localhost, 127.0.0.1\n");
     }
 
     private Instant end(String file) throws IOException {
-        return PemFile.read(folder.resolve(file))
+        return PemFile.read(tempDir.resolve(file))
                 .certificates()
                 .get(0)
                 .getNotAfter()
@@ -60,8 +60,8 @@ class CertTest {
     }
 
     @Test
-    void aCertificateEndsWithItsAuthorityAndTheCommandReportsIt() throws IOException {
-        String dir = folder.toString();
+    void aCertificateExpiresWithItsCaAndTheCommandReportsIt() throws IOException {
+        String dir = tempDir.toString();
         run("cert", "authority", "--dir", dir, "--days", "2");
 
         assertThat(run("cert", "node", "n1", "--dir", dir, "--to", dir, "-q")).contains("the CA expires", "--days 365");
@@ -78,7 +78,7 @@ class CertTest {
 
     @Test
     void aRenewalKeepsTheLengthOfTheValidity() throws IOException {
-        String dir = folder.toString();
+        String dir = tempDir.toString();
         run("cert", "authority", "--dir", dir, "--days", "30");
         Instant first = end("ca.crt");
         run("cert", "renew", dir + "/ca.crt", "--dir", dir);
@@ -87,18 +87,18 @@ class CertTest {
 
     @Test
     void aRenewalKeepsTheRestOfTheFile() throws IOException {
-        String dir = folder.toString();
+        String dir = tempDir.toString();
         run("cert", "authority", "--dir", dir);
         run("cert", "client", "app", "--dir", dir, "--to", dir);
-        Path ca = folder.resolve("ca.crt");
-        String key = Files.readString(folder.resolve("app.key"));
+        Path ca = tempDir.resolve("ca.crt");
+        String key = Files.readString(tempDir.resolve("app.key"));
         Path combined = Files.writeString(
-                folder.resolve("app.pem"), Files.readString(folder.resolve("app.crt")) + Files.readString(ca) + key);
+                tempDir.resolve("app.pem"), Files.readString(tempDir.resolve("app.crt")) + Files.readString(ca) + key);
         run("cert", "renew", combined.toString(), "--dir", dir);
         assertThat(Files.readString(combined)).endsWith(Files.readString(ca) + key);
 
         String other = Pem.text(
-                CertificateAuthority.make("other", 10, Instant.now()).own().certificate());
+                CertificateAuthority.create("other", 10, Instant.now()).root().certificate());
         String before = Files.readString(ca);
         Files.writeString(ca, other + before);
         run("cert", "renew", ca.toString(), "--dir", dir);
@@ -108,11 +108,11 @@ class CertTest {
 
     @Test
     void anExpiredAuthoritySignsOnlyItsOwnRenewal() throws IOException {
-        String dir = folder.toString();
+        String dir = tempDir.toString();
         CaFiles.write(
-                folder,
-                CertificateAuthority.make("old", 10, Instant.now().minus(Duration.ofDays(20)))
-                        .own());
+                tempDir,
+                CertificateAuthority.create("old", 10, Instant.now().minus(Duration.ofDays(20)))
+                        .root());
 
         assertThat(run(ExitCodes.ERROR, "cert", "client", "app", "--dir", dir, "--to", dir))
                 .contains("the CA expired", "gramme cert renew");

@@ -34,24 +34,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code gramme init} and {@code join} write and refuse. Three machines are three loopback addresses, each with a home. */
+/**
+ * Tests what {@code gramme init} and {@code join} write and reject. Each of the three machines is a loopback address
+ * with its own home directory.
+ */
 class InitIT {
     private static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
     private static final String PORT = "26370";
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private String before = "";
 
     @BeforeEach
-    void remember() {
+    void setProperties() {
         before = System.getProperty("gramme.dir", "");
         System.setProperty("gramme.home", "/opt/gramme");
     }
 
     @AfterEach
-    void forget() {
+    void restoreProperties() {
         System.clearProperty("gramme.home");
         if (before.isEmpty()) {
             System.clearProperty("gramme.dir");
@@ -61,21 +64,21 @@ class InitIT {
     }
 
     /** Runs the tool on the machine of that number. */
-    private Ran on(int machine, String... words) {
+    private Ran on(int machine, String... args) {
         System.setProperty("gramme.dir", home(machine).toString());
-        return InProcess.run(new ArrayList<>(Arrays.asList(words)));
+        return InProcess.run(new ArrayList<>(Arrays.asList(args)));
     }
 
     private Path home(int machine) {
-        return folder.resolve("machine" + machine);
+        return dir.resolve("machine" + machine);
     }
 
     private Path node(int machine) {
         return home(machine).resolve("node");
     }
 
-    private List<String> begin() throws IOException {
-        Ran begun = on(
+    private List<String> init() throws IOException {
+        Ran initialized = on(
                 1,
                 "init",
                 "127.0.0.1",
@@ -88,9 +91,9 @@ class InitIT {
                 "--no-start",
                 "-o",
                 "json");
-        assertThat(begun.code()).as(begun.err()).isZero();
+        assertThat(initialized.code()).as(initialized.err()).isZero();
         List<String> codes = new ArrayList<>();
-        Json.read(begun.out())
+        Json.read(initialized.out())
                 .path("machines")
                 .forEach(one -> codes.add(one.path("code").asText()));
         return codes;
@@ -108,8 +111,8 @@ class InitIT {
     }
 
     @Test
-    void threeMachinesHaveWhatMakesThemOneCluster() throws IOException {
-        List<String> codes = begin();
+    void configuresThreeMachinesAsOneCluster() throws IOException {
+        List<String> codes = init();
         assertThat(codes).hasSize(2);
         assertThat(on(2, "join", codes.get(0), "--no-start").code()).isZero();
         assertThat(on(3, "join", codes.get(1), "--no-start").code()).isZero();
@@ -139,8 +142,8 @@ class InitIT {
     }
 
     @Test
-    void theProfileInUseKnowsAllMachinesAndWhatOpensThem() throws IOException {
-        List<String> codes = begin();
+    void theActiveProfileHasAllEndpointsAndTheirCredentials() throws IOException {
+        List<String> codes = init();
         on(2, "join", codes.get(0), "--no-start");
         JsonNode profile = Json.read(on(2, "profile", "list", "-o", "json").out())
                 .path("profiles")
@@ -153,7 +156,7 @@ class InitIT {
 
     @Test
     void theSameCommandAgainChangesNothing() throws IOException {
-        List<String> codes = begin();
+        List<String> codes = init();
         String file = Files.readString(node(1).resolve("gramme.yaml"));
         Ran again = on(1, "init", "127.0.0.1", "127.0.0.2", "127.0.0.3=c", "--name", "shop", "--no-start");
         assertThat(again.code()).isZero();
@@ -171,26 +174,26 @@ class InitIT {
     }
 
     @Test
-    void whoBeginsAnewKeepsTheOldFolder() throws IOException {
-        begin();
+    void forcedInitKeepsTheOldDirectory() throws IOException {
+        init();
         String secret = Files.readString(node(1).resolve("secret"));
-        Ran anew = on(1, "init", "127.0.0.1", "--no-start", "--force", "--base-port", PORT);
-        assertThat(anew.code()).as(anew.err()).isZero();
-        assertThat(anew.err()).contains(node(1) + ".old");
+        Ran forced = on(1, "init", "127.0.0.1", "--no-start", "--force", "--base-port", PORT);
+        assertThat(forced.code()).as(forced.err()).isZero();
+        assertThat(forced.err()).contains(node(1) + ".old");
         assertThat(Files.readString(Path.of(node(1) + ".old", "secret"))).isEqualTo(secret);
         assertThat(Files.readString(node(1).resolve("secret"))).isNotEqualTo(secret);
     }
 
     @Test
-    void aFurtherMachineGetsACodeToo() throws IOException {
-        begin();
+    void anAddedMachineGetsAJoinCode() throws IOException {
+        init();
         Ran added = on(1, "init", "--add", "127.0.0.4", "-o", "json");
         JsonNode machine = Json.read(added.out()).path("machines").path(0);
         assertThat(machine.path("node").asText()).isEqualTo("n4");
         assertThat(on(4, "join", machine.path("code").asText(), "--no-start").code())
                 .isZero();
         assertThat(configuration(4).config().cluster().seeds()).hasSize(3);
-        // Asked for again, it is the same machine.
+        // Repeating the request yields the same machine.
         Ran again = on(1, "init", "--add", "127.0.0.4", "-o", "json");
         assertThat(Json.read(again.out()).path("machines").path(0).path("node").asText())
                 .isEqualTo("n4");
@@ -201,7 +204,7 @@ class InitIT {
     }
 
     @Test
-    void hostsThatCannotBeAreSaidInWords() {
+    void explainsWhyHostsAreInvalid() {
         assertRefused("is not this machine", "198.51.100.1", "198.51.100.2");
         assertRefused("listed twice", "127.0.0.1", "127.0.0.1");
         assertRefused("is a loopback address", "127.0.0.1", "198.51.100.1");
@@ -213,18 +216,18 @@ class InitIT {
         assertThat(node(1)).doesNotExist();
     }
 
-    private void assertRefused(String why, String... hosts) {
-        List<String> words = new ArrayList<>(List.of("init", "--no-start"));
-        words.addAll(Arrays.asList(hosts));
-        Ran refused = on(1, words.toArray(String[]::new));
+    private void assertRefused(String reason, String... hosts) {
+        List<String> args = new ArrayList<>(List.of("init", "--no-start"));
+        args.addAll(Arrays.asList(hosts));
+        Ran refused = on(1, args.toArray(String[]::new));
         assertThat(refused.code()).isEqualTo(ExitCodes.USAGE);
-        assertThat(refused.err()).contains(why);
+        assertThat(refused.err()).contains(reason);
     }
 
     @Test
-    void aCodeIsForItsMachineAlone() throws IOException {
-        CertificateAuthority authority = CertificateAuthority.make("shop", 1, Instant.now());
-        String code = JoinCode.of(ClusterInventory.begin(
+    void aCodeIsValidOnlyOnItsMachine() throws IOException {
+        CertificateAuthority authority = CertificateAuthority.create("shop", 1, Instant.now());
+        String code = JoinCode.of(ClusterInventory.create(
                         "shop", 7070, List.of(new ClusterInventory.Machine("198.51.100.7", "a")), authority)
                 .setup(0));
         Ran wrong = on(2, "join", code);
@@ -249,7 +252,7 @@ class InitIT {
                 "127.0.0.1 --force --base-port 70000 | 2 | --base-port is 70000"
             })
     void initRejectsArgumentsThatItWouldIgnore(String arguments, int exitCode, String message) throws IOException {
-        begin();
+        init();
         Ran ran = on(1, ("init --no-start " + arguments).split(" ", -1));
         assertThat(ran.code()).as(ran.err()).isEqualTo(exitCode);
         assertThat(ran.err()).contains(message);
@@ -264,7 +267,7 @@ class InitIT {
 
     @Test
     void joinRejectsTheCodeOfAnotherClusterWithTheSameName() throws IOException {
-        on(2, "join", begin().get(0), "--no-start");
+        on(2, "join", init().get(0), "--no-start");
         on(1, "init", "127.0.0.1", "127.0.0.2", "--name", "shop", "--base-port", PORT, "--no-start", "--force");
         Ran joined = on(2, "join", codeFor("127.0.0.2"), "--no-start");
         assertThat(joined.code()).isEqualTo(ExitCodes.CONFLICT);
@@ -275,7 +278,7 @@ class InitIT {
 
     @Test
     void joinNamesWhatANewerCodeWouldHaveChanged() throws IOException {
-        on(2, "join", begin().get(0), "--no-start");
+        on(2, "join", init().get(0), "--no-start");
         assertThat(on(2, "join", codeFor("127.0.0.2"), "--no-start").code()).isZero();
         Files.writeString(node(1).resolve("secret"), "ab".repeat(32));
         edit("auth: {", "replication: {w: 3}\nauth: {");
@@ -292,8 +295,8 @@ class InitIT {
 
     @Test
     void anAddedMachineGetsTheSettingsOfTheFirst() throws IOException {
-        begin();
-        Path clients = folder.resolve("clients.pem");
+        init();
+        Path clients = dir.resolve("clients.pem");
         Files.writeString(
                 clients, Files.readString(node(1).resolve("ca.key")) + Files.readString(node(1).resolve("ca.crt")));
         Files.writeString(
@@ -328,7 +331,7 @@ class InitIT {
 
     @Test
     void inlineSecretsAndTokensAreCopiedToo() throws IOException {
-        begin();
+        init();
         Path file = node(1).resolve("gramme.yaml");
         Files.writeString(
                 file,
@@ -346,7 +349,7 @@ class InitIT {
 
     @Test
     void anAdminPortThatIsClosedToTheNetworkStaysClosedOnAnAddedMachine() throws IOException {
-        begin();
+        init();
         edit("data: \"127.0.0.1:", "data: \"0.0.0.0:");
         on(4, "join", codeFor("127.0.0.4"), "--no-start");
         assertThat(configuration(4).config().listen().admin()).hasToString("127.0.0.1:26371");
@@ -354,10 +357,10 @@ class InitIT {
 
     @Test
     void addingAMachineKeepsAndCopiesOtherTrustedAuthorities() throws IOException {
-        begin();
-        CertificateAuthority company = CertificateAuthority.make("company", 2, Instant.now());
+        init();
+        CertificateAuthority company = CertificateAuthority.create("company", 2, Instant.now());
         IssuedCertificate issued = company.issue(Kind.NODE, List.of("127.0.0.1"), 1);
-        String trusted = Pem.text(company.own().certificate()) + Files.readString(node(1).resolve("ca.crt"));
+        String trusted = Pem.text(company.root().certificate()) + Files.readString(node(1).resolve("ca.crt"));
         Files.writeString(node(1).resolve("ca.crt"), trusted);
         Files.writeString(node(1).resolve("node.crt"), Pem.text(issued.certificate()));
         Ran joined = on(4, "join", codeFor("127.0.0.4"), "--no-start");
@@ -372,7 +375,7 @@ class InitIT {
 
     @Test
     void anUnchangedClusterIssuesCodesThatOlderReleasesRead() throws IOException {
-        begin();
+        init();
         assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 1);
         edit("auth: {", "log: {level: debug}\nauth: {");
         assertThat(Base64.getUrlDecoder().decode(codeFor("127.0.0.4"))[0]).isEqualTo((byte) 2);
@@ -380,7 +383,7 @@ class InitIT {
 
     @Test
     void joinClosesARestoredDirectoryButNotOneWithOtherUses() throws IOException {
-        List<String> codes = begin();
+        List<String> codes = init();
         Files.createDirectories(node(2).resolve("data"));
         Files.createDirectories(node(3).resolve("photos"));
         for (int machine : List.of(2, 3)) {
@@ -393,7 +396,7 @@ class InitIT {
 
     @Test
     void initRecreatesTheProfileOfARestoredDirectory() throws IOException {
-        begin();
+        init();
         String profiles = on(1, "profile", "list", "-o", "json").out();
         Files.delete(home(1).resolve("profiles.properties"));
         assertThat(on(1, "init", "--no-start").err()).contains("created the profile shop");
@@ -403,13 +406,13 @@ class InitIT {
     @Test
     void aNewNodeReplacesAnOldProfileOfTheSameNameCompletely() throws IOException {
         on(1, "profile", "set", "shop", "admin=127.0.0.9:7071");
-        begin();
+        init();
         assertThat(on(1, "profile", "list").out()).doesNotContain("127.0.0.9");
     }
 
     @Test
     void printsCommandsThatWorkForTheChosenDirectory() {
-        Path directory = folder.resolve("my node");
+        Path directory = dir.resolve("my node");
         Ran ran = on(1, "init", "127.0.0.1", "--base-port", PORT, "--no-start", "--dir", directory.toString());
         assertThat(ran.err())
                 .contains("https://127.0.0.1:26371/ui/")
@@ -419,10 +422,10 @@ class InitIT {
                 .contains("systemctl restart gramme");
     }
 
-    private String add(String... words) throws IOException {
+    private String add(String... args) throws IOException {
         Ran added = on(
                 1,
-                Stream.concat(Stream.of("init", "-o", "json", "--add"), Stream.of(words))
+                Stream.concat(Stream.of("init", "-o", "json", "--add"), Stream.of(args))
                         .toArray(String[]::new));
         assertThat(added.code()).as(added.err()).isZero();
         assertThat(added.err()).doesNotContain("node.region");
@@ -431,8 +434,8 @@ class InitIT {
 
     @Test
     void setsUpMachinesOfTheFirstRegionAndOfANewOne() throws IOException {
-        Ran begun = on(1, "init", "127.0.0.1", "--region", "EU", "--base-port", PORT, "--no-start");
-        assertThat(begun.code()).as(begun.err()).isZero();
+        Ran initialized = on(1, "init", "127.0.0.1", "--region", "EU", "--base-port", PORT, "--no-start");
+        assertThat(initialized.code()).as(initialized.err()).isZero();
         assertThat(on(2, "join", add("127.0.0.2"), "--no-start").code()).isZero();
         assertThat(on(3, "join", add("127.0.0.3", "--region", "us"), "--no-start")
                         .code())

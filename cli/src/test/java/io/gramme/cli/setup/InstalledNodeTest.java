@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class InstalledNodeTest {
     @TempDir
-    Path folder;
+    Path dir;
 
-    /** As the node itself understands its file. */
+    /** The file is interpreted as the node itself interprets it. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -29,19 +29,21 @@ class InstalledNodeTest {
                 "tls: off | http",
                 "node: {name: n1} | http"
             })
-    void isReachedAsItsSettingsSay(String line, String scheme) throws IOException {
-        Files.writeString(folder.resolve("gramme.yaml"), "listen: {data: '10.0.0.1:7070'}\n" + line + "\n");
-        assertThat(InstalledNode.in(folder).orElseThrow().data()).hasToString(scheme + "://10.0.0.1:7070");
+    void derivesTheSchemeFromItsSettings(String line, String scheme) throws IOException {
+        Files.writeString(dir.resolve("gramme.yaml"), "listen: {data: '10.0.0.1:7070'}\n" + line + "\n");
+        assertThat(InstalledNode.in(dir).orElseThrow().data()).hasToString(scheme + "://10.0.0.1:7070");
     }
 
-    /** With {@code tls.clientCa} nobody else is heard, and init and join would wait for themselves in vain. */
+    /**
+     * With {@code tls.clientCa}, the node rejects clients without a certificate, so init and join would wait in vain.
+     */
     @Test
-    void isShownItsOwnCertificate() throws IOException {
-        Files.writeString(folder.resolve("gramme.yaml"), "tls: {cert: node.crt, key: node.key, clientCa: ca.crt}\n");
-        assertThat(InstalledNode.in(folder).orElseThrow().credentials()).isEqualTo(Credentials.NONE);
-        Path certificate = Files.createFile(folder.resolve("node.crt"));
-        Path key = Files.createFile(folder.resolve("node.key"));
-        assertThat(InstalledNode.in(folder).orElseThrow().credentials())
+    void usesTheNodesCertificateAsTheClientCertificate() throws IOException {
+        Files.writeString(dir.resolve("gramme.yaml"), "tls: {cert: node.crt, key: node.key, clientCa: ca.crt}\n");
+        assertThat(InstalledNode.in(dir).orElseThrow().credentials()).isEqualTo(Credentials.NONE);
+        Path certificate = Files.createFile(dir.resolve("node.crt"));
+        Path key = Files.createFile(dir.resolve("node.key"));
+        assertThat(InstalledNode.in(dir).orElseThrow().credentials())
                 .isEqualTo(new Credentials(null, null, certificate, key));
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A join code brings over all that it was made from, or says that it does not. */
+/** A join code either reproduces the complete setup or is rejected with an error. */
 class JoinCodePropertyTest {
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
@@ -32,12 +32,12 @@ class JoinCodePropertyTest {
                 new Machine("db1.shop.example.org", "a"),
                 new Machine("db2.shop.example.org", "b"),
                 new Machine("db3.shop.example.org", "c"));
-        CertificateAuthority authority = CertificateAuthority.make("Gramme shop", 3650, Instant.now());
-        real = ClusterInventory.begin("shop", 7070, machines, authority).setup(1);
+        CertificateAuthority authority = CertificateAuthority.create("Gramme shop", 3650, Instant.now());
+        real = ClusterInventory.create("shop", 7070, machines, authority).setup(1);
     }
 
     @Test
-    void whatGoesInComesOut() {
+    void roundTripsAnySetup() {
         Random random = new Random(4711);
         for (int i = 0; i < 2_000; i++) {
             String code = JoinCode.of(drawn(random));
@@ -83,7 +83,7 @@ class JoinCodePropertyTest {
     }
 
     @Test
-    void aRealOneIsAWordOfAnEasyLength() {
+    void aRealCodeIsOneShortToken() {
         String code = JoinCode.of(real);
         assertThat(JoinCode.read(code)).usingRecursiveComparison().isEqualTo(real);
         assertThat(code).hasSizeLessThan(1_500).matches("[A-Za-z][A-Za-z0-9_-]+");
@@ -113,17 +113,17 @@ class JoinCodePropertyTest {
         StringBuilder tokens = new StringBuilder();
         for (int i = 0; i < 1000; i++) {
             tokens.append(
-                    "- {name: t" + i + ", hash: 'sha256:" + SetupFiles.word(bytes(random, 32)) + "', allow: [read]}\n");
+                    "- {name: t" + i + ", hash: 'sha256:" + SetupFiles.hex(bytes(random, 32)) + "', allow: [read]}\n");
         }
         SharedSettings shared = new SharedSettings(
                 new TreeMap<>(), new TreeMap<>(Map.of(SetupFiles.TOKENS, tokens.toString())), List.of());
         assertThat(JoinCode.read(JoinCode.of(real.with(shared))).shared()).isEqualTo(shared);
-        shared.files().put(SetupFiles.CLIENT_CA, SetupFiles.word(bytes(random, 40_000)));
+        shared.files().put(SetupFiles.CLIENT_CA, SetupFiles.hex(bytes(random, 40_000)));
         assertThatThrownBy(() -> JoinCode.of(real.with(shared))).hasMessageContaining("too large for a join code");
     }
 
     @Test
-    void everyBeginningOfItIsToldAsCutOff() {
+    void reportsEveryPrefixAsTruncated() {
         String code = JoinCode.of(real);
         for (int length = 0; length < code.length(); length++) {
             String part = code.substring(0, length);
@@ -136,8 +136,8 @@ class JoinCodePropertyTest {
     }
 
     @Test
-    void everyChangedCharacterIsNoticed() {
-        noticesInEveryPlace("Az7_");
+    void detectsAChangeAtEveryPosition() {
+        assertDetectsChanges("Az7_");
         String code = JoinCode.of(real);
         assertThatThrownBy(() -> JoinCode.read(code + "A")).hasMessageContaining("damaged");
         assertThatThrownBy(() -> JoinCode.read("\u201c" + code)).hasMessageContaining("invalid join code");
@@ -145,11 +145,11 @@ class JoinCodePropertyTest {
 
     @Test
     @Tag("slow")
-    void whateverACharacterIsChangedTo() {
-        noticesInEveryPlace(LETTERS);
+    void detectsEveryReplacementCharacter() {
+        assertDetectsChanges(LETTERS);
     }
 
-    private static void noticesInEveryPlace(String letters) {
+    private static void assertDetectsChanges(String letters) {
         String code = JoinCode.of(real);
         for (int at = 0; at < code.length(); at++) {
             for (char letter : letters.toCharArray()) {
@@ -165,7 +165,7 @@ class JoinCodePropertyTest {
     }
 
     @Test
-    void whatATerminalAddsDoesNotMatter() {
+    void ignoresCharactersThatATerminalAdds() {
         String code = JoinCode.of(real);
         String broken = code.substring(0, 80) + "\n" + code.substring(80) + "\r\n";
         assertThat(JoinCode.of(JoinCode.read(broken))).isEqualTo(code);

@@ -16,8 +16,8 @@ class LinearizabilityCheckTest {
 
     private final StrongHistory history = new StrongHistory(HistoryWriter.discarding());
 
-    private VerifyReport report(int mostConfigurations) {
-        Verdict verdict = LinearizabilityCheck.verdict(history, mostConfigurations);
+    private VerifyReport report(int maxConfigurations) {
+        Verdict verdict = LinearizabilityCheck.verdict(history, maxConfigurations);
         return new VerifyReport("b", List.of(new Check("strong-keys", verdict, new Tally())));
     }
 

@@ -34,14 +34,14 @@ public final class GrammeSourceConnector extends SourceConnector {
     }
 
     @Override
-    public Config validate(Map<String, String> given) {
-        return SettingChecks.validate(given);
+    public Config validate(Map<String, String> config) {
+        return SettingChecks.validate(config);
     }
 
     @Override
-    public void start(Map<String, String> given) {
-        SettingChecks.requireValid(given);
-        properties = new HashMap<>(given);
+    public void start(Map<String, String> config) {
+        SettingChecks.requireValid(config);
+        properties = new HashMap<>(config);
     }
 
     @Override
@@ -68,7 +68,7 @@ public final class GrammeSourceConnector extends SourceConnector {
 
     /** Gramme keeps no state for a consumer, so a change of the worker's offsets is complete by itself. */
     @Override
-    public boolean alterOffsets(Map<String, String> given, Map<Map<String, ?>, Map<String, ?>> offsets) {
+    public boolean alterOffsets(Map<String, String> config, Map<Map<String, ?>, Map<String, ?>> offsets) {
         return true;
     }
 

@@ -56,8 +56,8 @@ final class SettingChecks {
     }
 
     /** Connect ignores unknown settings, so a mistyped prefix would silently publish the whole bucket. */
-    private void rejectUnknown(Set<String> given, Set<String> known) {
-        for (String name : given) {
+    private void rejectUnknown(Set<String> configured, Set<String> known) {
+        for (String name : configured) {
             if (name.startsWith(SettingDefinitions.NAMESPACE) && !known.contains(name)) {
                 String suggestion = Suggestions.didYouMean(name, known);
                 reject(name, "there is no such setting; " + (suggestion.isEmpty() ? "remove it" : suggestion));

@@ -8,13 +8,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import org.junit.jupiter.api.Test;
 
-/** What the starter may lean on, and where. */
+/** Checks which dependencies each package of the starter may use. */
 class ArchitectureTest {
     private static final JavaClasses STARTER = new ClassFileImporter()
             .importUrl(JavaCodec.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void usesOfTheSdkWhatAnyApplicationMay() {
+    void usesOnlyThePublicApiOfTheSdk() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -49,7 +49,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void anApplicationMayHaveOneWithoutTheOther() {
+    void cachesAndSessionsAreIndependent() {
         noClasses()
                 .that()
                 .resideInAPackage("io.gramme.spring.cache")

@@ -12,12 +12,12 @@ import java.util.function.Function;
  * @param <K> the key that identifies a meter
  */
 final class Meters<K, M> {
-    static final int MOST = 1_000;
+    static final int MAX_METERS = 1_000;
     static final String OTHER = "other";
 
     private final Map<K, M> known = new ConcurrentHashMap<>();
     private final K others;
-    private final Function<K, M> making;
+    private final Function<K, M> factory;
 
     /** The key of a request timer. */
     record Request(String operation, String result) {
@@ -33,13 +33,13 @@ final class Meters<K, M> {
         }
     }
 
-    Meters(K others, Function<K, M> making) {
+    Meters(K others, Function<K, M> factory) {
         this.others = others;
-        this.making = making;
+        this.factory = factory;
     }
 
-    M of(K counted) {
-        M meter = known.get(counted);
-        return meter != null ? meter : known.computeIfAbsent(known.size() < MOST ? counted : others, making);
+    M of(K key) {
+        M meter = known.get(key);
+        return meter != null ? meter : known.computeIfAbsent(known.size() < MAX_METERS ? key : others, factory);
     }
 }

@@ -36,9 +36,9 @@ public record ClientTls(
             for (X509Certificate one : all) {
                 store.setCertificateEntry("a" + store.size(), one);
             }
-            TrustManagerFactory made = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            made.init(store);
-            return new ClientTls(made, keys);
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return new ClientTls(factory, keys);
         } catch (GeneralSecurityException refused) {
             throw new IOException(file.name() + " cannot be used: " + refused.getMessage(), refused);
         }
@@ -54,26 +54,26 @@ public record ClientTls(
         List<X509Certificate> chain = PemFile.read(certificate).certificates();
         PrivateKey secret = PemFile.read(key).key();
         try {
-            if (!belongs(chain.get(0).getPublicKey(), secret)) {
+            if (!isKeyPair(chain.get(0).getPublicKey(), secret)) {
                 throw new IOException(key + " is not the key of " + certificate);
             }
             KeyStore store = empty();
             store.setKeyEntry("own", secret, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-            KeyManagerFactory made = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            made.init(store, NO_PASSWORD);
-            return new ClientTls(trust, made);
+            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, NO_PASSWORD);
+            return new ClientTls(trust, factory);
         } catch (GeneralSecurityException refused) {
             throw new IOException(certificate + " cannot be used: " + refused.getMessage(), refused);
         }
     }
 
-    private static boolean belongs(PublicKey open, PrivateKey secret) throws GeneralSecurityException {
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey secret) throws GeneralSecurityException {
         String algorithm = switch (secret.getAlgorithm()) {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
             default -> secret.getAlgorithm();
         };
-        if (!open.getAlgorithm().equals(secret.getAlgorithm())) {
+        if (!publicKey.getAlgorithm().equals(secret.getAlgorithm())) {
             return false;
         }
         byte[] text = {1, 2, 3};
@@ -81,7 +81,7 @@ public record ClientTls(
         signature.initSign(secret);
         signature.update(text);
         byte[] signed = signature.sign();
-        signature.initVerify(open);
+        signature.initVerify(publicKey);
         signature.update(text);
         return signature.verify(signed);
     }

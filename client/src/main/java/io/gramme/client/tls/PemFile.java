@@ -55,7 +55,7 @@ public record PemFile(String name, List<Block> blocks) {
         try {
             return Pem.certificates(pemBlocks());
         } catch (PemFault unusable) {
-            throw new IOException(name + " " + unusable.words());
+            throw new IOException(name + " " + unusable.description());
         }
     }
 
@@ -64,7 +64,7 @@ public record PemFile(String name, List<Block> blocks) {
         try {
             return Pem.key(pemBlocks());
         } catch (PemFault unusable) {
-            throw new IOException(name + " " + unusable.words());
+            throw new IOException(name + " " + unusable.description());
         }
     }
 

@@ -24,9 +24,9 @@ public enum TlsFault {
     CERTIFICATE_ENDED("the client certificate has expired"),
     OTHER("the TLS connection failed");
 
-    private static final int DEEPEST = 12;
+    private static final int MAX_CAUSE_DEPTH = 12;
 
-    private static final List<Map.Entry<String, TlsFault>> SAID = List.of(
+    private static final List<Map.Entry<String, TlsFault>> MESSAGE_PATTERNS = List.of(
             entry("unable to find valid certification path", UNKNOWN_AUTHORITY),
             entry("path does not chain with any of the trust anchors", UNKNOWN_AUTHORITY),
             entry("no trusted certificate found", UNKNOWN_AUTHORITY),
@@ -41,14 +41,14 @@ public enum TlsFault {
             entry("alert: certificate_expired", CERTIFICATE_ENDED),
             entry("alert: unknown_ca", CERTIFICATE_REFUSED));
 
-    private final String words;
+    private final String description;
 
-    TlsFault(String words) {
-        this.words = words;
+    TlsFault(String description) {
+        this.description = description;
     }
 
     public String words() {
-        return words;
+        return description;
     }
 
     /** Whether the fault concerns the client certificate. */
@@ -59,7 +59,7 @@ public enum TlsFault {
     /** Returns the fault whose description the message contains, or {@code null}. Prefer {@link #of}. */
     public static @Nullable TlsFault told(String message) {
         for (TlsFault fault : values()) {
-            if (fault != OTHER && message.contains(fault.words)) {
+            if (fault != OTHER && message.contains(fault.description)) {
                 return fault;
             }
         }
@@ -70,7 +70,7 @@ public enum TlsFault {
     public static Optional<TlsFault> of(Throwable failure) {
         Throwable cause = failure;
         boolean isTls = false;
-        for (int i = 0; cause != null && i < DEEPEST; i++) {
+        for (int i = 0; cause != null && i < MAX_CAUSE_DEPTH; i++) {
             isTls |= cause instanceof SSLException;
             TlsFault known = known(cause);
             if (known != null) {
@@ -89,9 +89,9 @@ public enum TlsFault {
             return NOT_YET_VALID;
         }
         // Neither the JDK nor Netty has exception types for the other faults, so match on the message.
-        String said = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-        for (Map.Entry<String, TlsFault> one : SAID) {
-            if (said.contains(one.getKey())) {
+        String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
+        for (Map.Entry<String, TlsFault> one : MESSAGE_PATTERNS) {
+            if (message.contains(one.getKey())) {
                 return one.getValue();
             }
         }

@@ -51,7 +51,7 @@ public final class OpenTelemetryTracer implements ClientTracer {
     private static final AttributeKey<Long> STATUS = AttributeKey.longKey("http.response.status_code");
 
     private static final int NOT_FOUND = 404;
-    private static final int LEAST_ERROR = 400;
+    private static final int MIN_ERROR_STATUS = 400;
 
     private final Tracer tracer;
 
@@ -78,9 +78,9 @@ public final class OpenTelemetryTracer implements ClientTracer {
                 .setAttribute(OPERATION, operation);
     }
 
-    private static void fail(Span span, String type, @Nullable String words) {
+    private static void fail(Span span, String type, @Nullable String description) {
         span.setAttribute(ERROR, type);
-        span.setStatus(StatusCode.ERROR, words == null ? "" : words);
+        span.setStatus(StatusCode.ERROR, description == null ? "" : description);
     }
 
     private final class Request implements RequestSpan {
@@ -151,7 +151,7 @@ public final class OpenTelemetryTracer implements ClientTracer {
             }
             if (failure != null) {
                 fail(span, failure.getClass().getName(), failure.getMessage());
-            } else if (status >= LEAST_ERROR && status != NOT_FOUND) {
+            } else if (status >= MIN_ERROR_STATUS && status != NOT_FOUND) {
                 fail(span, Integer.toString(status), null);
             }
             span.end();

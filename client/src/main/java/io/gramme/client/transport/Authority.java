@@ -10,7 +10,7 @@ import java.net.URI;
  * @param port the scheme's default port if the address has none
  */
 public record Authority(String host, int port) {
-    private static final int LONGEST_PORT = 5;
+    private static final int MAX_PORT_DIGITS = 5;
 
     /** @throws IllegalArgumentException if the address has no host */
     public static Authority of(URI address) {
@@ -19,15 +19,15 @@ public record Authority(String host, int port) {
             throw none(address);
         }
         // Parsed by hand, because the first use of a regular expression slows down startup.
-        String place = authority.substring(authority.indexOf('@') + 1);
-        int end = place.startsWith("[") ? place.indexOf(']') + 1 : place.indexOf(':');
-        String host = end < 0 ? place : place.substring(0, end);
-        String port = place.substring(host.length());
+        String hostPort = authority.substring(authority.indexOf('@') + 1);
+        int end = hostPort.startsWith("[") ? hostPort.indexOf(']') + 1 : hostPort.indexOf(':');
+        String host = end < 0 ? hostPort : hostPort.substring(0, end);
+        String port = hostPort.substring(host.length());
         if (!isHost(host) || !isPort(port)) {
             throw none(address);
         }
-        int usual = "https".equalsIgnoreCase(address.getScheme()) ? 443 : 80;
-        return new Authority(host, port.length() < 2 ? usual : Integer.parseInt(port.substring(1)));
+        int defaultPort = "https".equalsIgnoreCase(address.getScheme()) ? 443 : 80;
+        return new Authority(host, port.length() < 2 ? defaultPort : Integer.parseInt(port.substring(1)));
     }
 
     private static boolean isHost(String host) {
@@ -50,7 +50,7 @@ public record Authority(String host, int port) {
                 return false;
             }
         }
-        return port.length() <= 1 + LONGEST_PORT;
+        return port.length() <= 1 + MAX_PORT_DIGITS;
     }
 
     private static IllegalArgumentException none(URI address) {

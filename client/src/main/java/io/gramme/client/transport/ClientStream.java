@@ -20,19 +20,19 @@ import java.util.Map;
  */
 final class ClientStream implements Exchange.Carrier {
     /** The number of requests in flight at which a second stream is opened. */
-    private static final int CROWD = 100;
+    private static final int CROWDED_REQUESTS = 100;
 
     private static final long QUIET_NANOS = 1_000_000_000L;
     /** The interval of the liveness check while requests are in flight. */
-    private static final long LOOK_NANOS = 500_000_000L;
+    private static final long LIVENESS_NANOS = 500_000_000L;
     /** The number of consecutive unanswered pings after which the connection is considered dead. */
-    private static final int MOST_PINGS = 2;
+    private static final int MAX_PINGS = 2;
 
     /** The status for a response that fits in HTTP but not in a frame. */
-    private static final int UNFIT_STATUS = 406;
+    private static final int NEEDS_HTTP_STATUS = 406;
 
     private static final int READ_BYTES = 64 << 10;
-    private static final int MOST_ANSWER_BYTES = 1 << 30;
+    private static final int MAX_RESPONSE_BYTES = 1 << 30;
     /** The maximum overhead of a frame, excluding its strings and body. */
     private static final int FRAME_BYTES = 64;
 
@@ -40,17 +40,17 @@ final class ClientStream implements Exchange.Carrier {
     private final Connection connection;
     private final String token;
     private final StreamWriter out;
-    private final Map<Integer, Exchange> underWay = new HashMap<>();
+    private final Map<Integer, Exchange> inFlight = new HashMap<>();
     /** Requests that exceed the node's concurrency limit. */
-    private final Deque<Exchange> held = new ArrayDeque<>();
+    private final Deque<Exchange> queued = new ArrayDeque<>();
 
     private boolean open = true;
     private boolean retired;
-    private boolean hasPulse;
+    private boolean checksLiveness;
     private int lastId;
     private int polls;
-    private int mostRequests = Integer.MAX_VALUE;
-    private int mostBytes = Integer.MAX_VALUE;
+    private int maxRequests = Integer.MAX_VALUE;
+    private int maxBytes = Integer.MAX_VALUE;
     /** The time since which requests have been waiting with no data received; 0 after data arrives. */
     private volatile long quietSince;
 
@@ -80,13 +80,13 @@ final class ClientStream implements Exchange.Carrier {
             if (isTooLong(request)) {
                 return SubmitResult.UNFIT;
             }
-            if (underWay.size() >= mostRequests) {
-                held.add(exchange);
+            if (inFlight.size() >= maxRequests) {
+                queued.add(exchange);
                 return SubmitResult.TAKEN;
             }
             try {
                 add(exchange);
-            } catch (IllegalArgumentException unfit) {
+            } catch (IllegalArgumentException invalid) {
                 return SubmitResult.UNFIT;
             }
         }
@@ -95,56 +95,56 @@ final class ClientStream implements Exchange.Carrier {
     }
 
     private boolean isTooLong(RawRequest request) {
-        if (request.body().length < mostBytes / 2) {
+        if (request.body().length < maxBytes / 2) {
             return false;
         }
         long length = FRAME_BYTES + request.target().length() + (long) request.body().length;
         for (Map.Entry<String, String> field : request.headers().entrySet()) {
             length += 4 + field.getKey().length() + field.getValue().length();
         }
-        return length > mostBytes;
+        return length > maxBytes;
     }
 
     private void add(Exchange exchange) {
         RawRequest request = exchange.request;
-        if (exchange.isPoll() && polls >= mostRequests / 2) {
+        if (exchange.isPoll() && polls >= maxRequests / 2) {
             // Long polls must not starve other requests, and over HTTP each would occupy a thread.
             exchange.dropWait();
         }
         Fields fields = new Fields();
-        boolean inItsName = token.isEmpty();
+        boolean matchesToken = token.isEmpty();
         for (Map.Entry<String, String> field : exchange.headers().entrySet()) {
             if (field.getValue().equals(token) && field.getKey().equalsIgnoreCase("Authorization")) {
-                inItsName = true;
+                matchesToken = true;
             } else {
                 fields.add(field.getKey(), field.getValue());
             }
         }
-        if (!inItsName && fields.get("Authorization") == null) {
+        if (!matchesToken && fields.get("Authorization") == null) {
             throw new IllegalArgumentException("an anonymous request cannot use an authenticated stream");
         }
         do {
             lastId = lastId == Integer.MAX_VALUE ? 1 : lastId + 1;
-        } while (underWay.containsKey(lastId));
+        } while (inFlight.containsKey(lastId));
         if (!exchange.beginSend()) {
             return;
         }
         try {
             exchange.endsAt =
                     out.add(new Frame.Request(lastId, request.method(), request.target(), fields, request.body()));
-        } catch (IllegalArgumentException unfit) {
+        } catch (IllegalArgumentException invalid) {
             exchange.onUnsent();
-            throw unfit;
+            throw invalid;
         }
         exchange.id = lastId;
-        underWay.put(lastId, exchange);
+        inFlight.put(lastId, exchange);
         polls += exchange.isPoll() ? 1 : 0;
         if (quietSince == 0) {
             quietSince = System.nanoTime();
         }
-        if (!hasPulse && !exchange.isPoll()) {
-            hasPulse = true;
-            link.links().timers().after(LOOK_NANOS, new LivenessCheck());
+        if (!checksLiveness && !exchange.isPoll()) {
+            checksLiveness = true;
+            link.links().timers().after(LIVENESS_NANOS, new LivenessCheck());
         }
         if (!exchange.carriedBy(this)) {
             forget(exchange);
@@ -161,7 +161,7 @@ final class ClientStream implements Exchange.Carrier {
         Throwable end = new EOFException("the connection was closed");
         try {
             InputStream in = connection.in();
-            FrameReader reader = new FrameReader(MOST_ANSWER_BYTES);
+            FrameReader reader = new FrameReader(MAX_RESPONSE_BYTES);
             byte[] chunk = new byte[READ_BYTES];
             System.arraycopy(first, 0, chunk, 0, first.length);
             for (int length = first.length; length >= 0; length = in.read(chunk)) {
@@ -171,8 +171,8 @@ final class ClientStream implements Exchange.Carrier {
             }
         } catch (IOException | RuntimeException | Error broken) {
             // Any failure, even an OutOfMemoryError, ends the only reader, so the stream must close.
-            Throwable why = out.fault();
-            end = why == null ? broken : why;
+            Throwable reason = out.fault();
+            end = reason == null ? broken : reason;
         }
         close(end);
     }
@@ -191,12 +191,12 @@ final class ClientStream implements Exchange.Carrier {
     }
 
     private void onFrame(Frame frame) throws IOException {
-        if (frame instanceof Frame.Response answer) {
-            onAnswer(answer);
+        if (frame instanceof Frame.Response response) {
+            onResponse(response);
         } else if (frame instanceof Frame.Limits limits) {
             synchronized (this) {
-                mostRequests = Math.max(1, limits.requests());
-                mostBytes = limits.bytes();
+                maxRequests = Math.max(1, limits.requests());
+                maxBytes = limits.bytes();
             }
             link.onServing();
         } else if (frame instanceof Frame.RingChanged ring) {
@@ -207,49 +207,50 @@ final class ClientStream implements Exchange.Carrier {
             out.add(new Frame.Pong(ping.id()));
             out.flush();
         } else if (frame instanceof Frame.Malformed malformed) {
-            throw new IOException("the response cannot be parsed: " + malformed.why());
+            throw new IOException("the response cannot be parsed: " + malformed.reason());
         }
     }
 
-    private void onAnswer(Frame.Response answer) {
+    private void onResponse(Frame.Response response) {
         Exchange exchange;
         boolean isLast;
-        boolean wereHeld;
+        boolean hadQueued;
         synchronized (this) {
-            wereHeld = !held.isEmpty();
-            exchange = underWay.remove(answer.id());
+            hadQueued = !queued.isEmpty();
+            exchange = inFlight.remove(response.id());
             if (exchange != null) {
                 out.onArrived(exchange.endsAt);
                 polls -= exchange.isPoll() ? 1 : 0;
             }
-            isLast = onRoom();
+            isLast = onSlotFreed();
         }
-        if (exchange != null && answer.status() == UNFIT_STATUS) {
+        if (exchange != null && response.status() == NEEDS_HTTP_STATUS) {
             // For example, too many headers for a frame. The idempotency key makes resending a write safe.
             link.sendPlain(exchange);
         } else if (exchange != null) {
-            exchange.answer(new RawAnswer(answer.status(), new ResponseHeaderMap(answer.fields()), answer.body()));
+            exchange.onResponse(
+                    new RawAnswer(response.status(), new ResponseHeaderMap(response.fields()), response.body()));
         }
         if (isLast) {
             close(new EOFException("the stream has ended"));
-        } else if (wereHeld) {
+        } else if (hadQueued) {
             out.flush();
         }
     }
 
     /** @return whether the stream is retired and its last request has ended */
-    private boolean onRoom() {
-        while (underWay.size() < mostRequests && !held.isEmpty()) {
-            Exchange next = held.remove();
+    private boolean onSlotFreed() {
+        while (inFlight.size() < maxRequests && !queued.isEmpty()) {
+            Exchange next = queued.remove();
             try {
                 if (!next.isDone()) {
                     add(next);
                 }
-            } catch (IllegalArgumentException unfit) {
+            } catch (IllegalArgumentException invalid) {
                 link.sendPlain(next);
             }
         }
-        return retired && underWay.isEmpty();
+        return retired && inFlight.isEmpty();
     }
 
     /** Retires the stream if no data has arrived for a while, because the connection may be silently dead. */
@@ -259,7 +260,7 @@ final class ClientStream implements Exchange.Carrier {
             long quiet = quietSince;
             if (!open
                     || retired
-                    || underWay.get(exchange.id) != exchange
+                    || inFlight.get(exchange.id) != exchange
                     || quiet == 0
                     || System.nanoTime() - quiet <= QUIET_NANOS) {
                 return;
@@ -273,13 +274,13 @@ final class ClientStream implements Exchange.Carrier {
     public void forget(Exchange exchange) {
         boolean isLast;
         synchronized (this) {
-            if (!open || underWay.get(exchange.id) != exchange) {
+            if (!open || inFlight.get(exchange.id) != exchange) {
                 return;
             }
-            underWay.remove(exchange.id);
+            inFlight.remove(exchange.id);
             polls -= exchange.isPoll() ? 1 : 0;
             out.add(new Frame.Cancel(exchange.id));
-            isLast = onRoom();
+            isLast = onSlotFreed();
         }
         if (isLast) {
             close(new EOFException("no data was received on the connection"));
@@ -300,8 +301,8 @@ final class ClientStream implements Exchange.Carrier {
         public void run() {
             boolean isDead;
             synchronized (ClientStream.this) {
-                hasPulse = open && underWay.size() > polls;
-                if (!hasPulse) {
+                checksLiveness = open && inFlight.size() > polls;
+                if (!checksLiveness) {
                     return;
                 }
                 long now = System.nanoTime();
@@ -309,9 +310,11 @@ final class ClientStream implements Exchange.Carrier {
                 if (quiet == 0) {
                     quietSince = now;
                 }
-                boolean isQuiet =
-                        quiet != 0 && now - quiet > LOOK_NANOS / 2 && out.hasRoom() && !connection.hasUnread();
-                isDead = isQuiet && pings == MOST_PINGS;
+                boolean isQuiet = quiet != 0
+                        && now - quiet > LIVENESS_NANOS / 2
+                        && out.fitsSocketBuffer()
+                        && !connection.hasUnread();
+                isDead = isQuiet && pings == MAX_PINGS;
                 pings = isQuiet ? pings + 1 : 0;
                 if (isQuiet) {
                     out.add(new Frame.Ping(pings));
@@ -321,7 +324,7 @@ final class ClientStream implements Exchange.Carrier {
                 out.fail(new IOException("the node did not respond to pings on the connection"));
             } else {
                 out.flush();
-                link.links().timers().after(LOOK_NANOS, this);
+                link.links().timers().after(LIVENESS_NANOS, this);
             }
         }
     }
@@ -334,7 +337,7 @@ final class ClientStream implements Exchange.Carrier {
         public void run() {
             boolean isIdle;
             synchronized (ClientStream.this) {
-                isIdle = underWay.isEmpty() && lastSeen == lastId;
+                isIdle = inFlight.isEmpty() && lastSeen == lastId;
                 lastSeen = lastId;
                 retired |= isIdle;
                 if (!open) {
@@ -354,30 +357,30 @@ final class ClientStream implements Exchange.Carrier {
     }
 
     synchronized boolean isCrowded() {
-        return underWay.size() >= CROWD;
+        return inFlight.size() >= CROWDED_REQUESTS;
     }
 
     synchronized int pending() {
-        return underWay.size() + held.size();
+        return inFlight.size() + queued.size();
     }
 
     /** Closes the stream and fails all its requests with the given cause. */
-    void close(Throwable why) {
+    void close(Throwable reason) {
         List<Exchange> ended;
         synchronized (this) {
             if (!open) {
                 return;
             }
             open = false;
-            ended = new ArrayList<>(underWay.values());
-            ended.addAll(held);
-            underWay.clear();
-            held.clear();
+            ended = new ArrayList<>(inFlight.values());
+            ended.addAll(queued);
+            inFlight.clear();
+            queued.clear();
         }
         connection.close();
         link.onEnd(this, ended.isEmpty() ? null : connection);
         for (Exchange exchange : ended) {
-            exchange.fail(why);
+            exchange.fail(reason);
         }
     }
 }

@@ -49,11 +49,11 @@ final class Connector {
                 socket.connect(new InetSocketAddress(InetAddress.getByName(address), at.port()), CONNECT_MILLIS);
             } catch (IOException unreachable) {
                 socket.close();
-                names.doubt(host, address);
+                names.markSuspect(host, address);
                 refused = unreachable;
                 continue;
             }
-            names.reached(host, address);
+            names.markReachable(host, address);
             Connection plain = new Connection(socket, socket, host, address, open);
             if (closed) {
                 // close() may have missed this connection, and a handshake could block indefinitely.
@@ -107,8 +107,8 @@ final class Connector {
     }
 
     /** Records that a connection broke or is unresponsive, so that other addresses of the host are preferred. */
-    void doubt(Connection connection) {
-        names.doubt(connection.host, connection.address);
+    void markSuspect(Connection connection) {
+        names.markSuspect(connection.host, connection.address);
     }
 
     /** Closes all connections, including those being opened. */

@@ -69,9 +69,9 @@ final class Exchange extends CompletableFuture<RawAnswer> implements Runnable {
         return sent;
     }
 
-    void answer(RawAnswer answer) {
+    void onResponse(RawAnswer response) {
         stopTimer();
-        complete(answer);
+        complete(response);
     }
 
     /** Fails the exchange with a timeout. */

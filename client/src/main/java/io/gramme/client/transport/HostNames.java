@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 final class HostNames {
     private final Executor threads;
     private final Lookup lookup;
-    private final DnsCache book = new DnsCache();
+    private final DnsCache cache = new DnsCache();
     private final Map<String, CompletableFuture<List<String>>> lookups = new HashMap<>();
 
     /** A DNS lookup, which may block. */
@@ -41,8 +41,8 @@ final class HostNames {
         boolean due;
         CompletableFuture<List<String>> running;
         synchronized (this) {
-            known = book.addresses(host);
-            due = book.beginLookup(host, System.nanoTime() / 1_000_000);
+            known = cache.addresses(host);
+            due = cache.beginLookup(host, System.nanoTime() / 1_000_000);
             if (due) {
                 lookups.put(host, new CompletableFuture<>());
             }
@@ -68,27 +68,27 @@ final class HostNames {
         } catch (UnknownHostException | RuntimeException unknown) {
             found.clear();
         } finally {
-            running.complete(found(host, found));
+            running.complete(onResolved(host, found));
         }
     }
 
-    private synchronized List<String> found(String host, List<String> addresses) {
-        book.found(host, addresses);
+    private synchronized List<String> onResolved(String host, List<String> addresses) {
+        cache.onResolved(host, addresses);
         lookups.remove(host);
-        return book.addresses(host);
+        return cache.addresses(host);
     }
 
     /** Records that an address of the host accepted a connection. */
-    synchronized void reached(String host, String address) {
+    synchronized void markReachable(String host, String address) {
         if (!DnsCache.isAddress(host)) {
-            book.reached(host, address);
+            cache.markReachable(host, address);
         }
     }
 
     /** Records that a connection to an address of the host was refused or broke. */
-    synchronized void doubt(String host, String address) {
+    synchronized void markSuspect(String host, String address) {
         if (!DnsCache.isAddress(host)) {
-            book.doubt(host, address);
+            cache.markSuspect(host, address);
         }
     }
 }

@@ -10,27 +10,27 @@ final class HttpHead {
 
     /** @throws IllegalArgumentException if the method or target contains a space, control or non-ASCII character */
     HttpHead(String method, String target, URI node) {
-        word(method);
+        appendToken(method);
         text.append(' ');
-        word(target);
+        appendToken(target);
         text.append(" HTTP/1.1\r\n");
         Authority at = Authority.of(node);
-        int usual = "https".equalsIgnoreCase(node.getScheme()) ? 443 : 80;
-        field("Host", at.port() == usual ? at.host() : at.host() + ":" + at.port());
+        int defaultPort = "https".equalsIgnoreCase(node.getScheme()) ? 443 : 80;
+        field("Host", at.port() == defaultPort ? at.host() : at.host() + ":" + at.port());
     }
 
-    private void word(String word) {
-        for (int i = 0; i < word.length(); i++) {
-            if (word.charAt(i) <= ' ' || word.charAt(i) > '~') {
-                throw new IllegalArgumentException("the request path is not percent-encoded: " + word);
+    private void appendToken(String token) {
+        for (int i = 0; i < token.length(); i++) {
+            if (token.charAt(i) <= ' ' || token.charAt(i) > '~') {
+                throw new IllegalArgumentException("the request path is not percent-encoded: " + token);
             }
         }
-        text.append(word);
+        text.append(token);
     }
 
     /** @throws IllegalArgumentException if the value contains a control character or is not ISO 8859-1 */
     HttpHead field(String name, String value) {
-        word(name);
+        appendToken(name);
         text.append(": ");
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);

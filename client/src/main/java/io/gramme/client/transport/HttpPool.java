@@ -12,31 +12,31 @@ import org.jspecify.annotations.Nullable;
  * at a time on a blocking thread; further requests are queued. Thread-safe.
  */
 final class HttpPool {
-    private static final int MOST_QUEUED = 4_096;
+    private static final int MAX_QUEUED = 4_096;
     private static final long IDLE_NANOS = 15_000_000_000L;
     /** A connection that has been idle for longer is checked before reuse, because the peer may have closed it. */
     private static final long FRESH_NANOS = 1_000_000_000L;
 
     private final Links links;
     private final URI node;
-    private final int most;
+    private final int maxConnections;
     private final Deque<Line> idle = new ArrayDeque<>();
     private final Deque<Exchange> queue = new ArrayDeque<>();
     private int busy;
     private boolean sweeps;
 
-    /** @param most the maximum number of connections */
-    HttpPool(Links links, URI node, int most) {
+    /** @param maxConnections the maximum number of connections */
+    HttpPool(Links links, URI node, int maxConnections) {
         this.links = links;
         this.node = node;
-        this.most = most;
+        this.maxConnections = maxConnections;
     }
 
     /** One connection and its current request. */
     private final class Line implements Exchange.Carrier {
         final Connection connection;
         final HttpReader in;
-        long restsSince;
+        long idleSince;
         private @Nullable Exchange carried;
 
         Line(Connection connection) throws IOException {
@@ -66,11 +66,11 @@ final class HttpPool {
                 throw new IOException("the request was abandoned");
             }
             connection.out().write(bytes);
-            return in.answer(request.method());
+            return in.readResponse(request.method());
         }
 
         boolean isOpen(long now) {
-            if (now - restsSince < FRESH_NANOS) {
+            if (now - idleSince < FRESH_NANOS) {
                 return true;
             }
             try {
@@ -97,9 +97,9 @@ final class HttpPool {
     void send(Exchange exchange) {
         boolean refused = false;
         synchronized (this) {
-            if (busy < most) {
+            if (busy < maxConnections) {
                 busy++;
-            } else if (queue.size() < MOST_QUEUED) {
+            } else if (queue.size() < MAX_QUEUED) {
                 queue.add(exchange);
                 return;
             } else {
@@ -107,8 +107,8 @@ final class HttpPool {
             }
         }
         if (refused) {
-            IOException why = new IOException("too many requests are queued for this node");
-            links.end(() -> exchange.fail(why));
+            IOException reason = new IOException("too many requests are queued for this node");
+            links.end(() -> exchange.fail(reason));
         } else {
             start(exchange);
         }
@@ -117,7 +117,7 @@ final class HttpPool {
     /** Sends a request unless it would have to wait for a connection, and returns whether it did. */
     boolean trySend(Exchange exchange) {
         synchronized (this) {
-            if (busy == most) {
+            if (busy == maxConnections) {
                 return false;
             }
             busy++;
@@ -131,8 +131,8 @@ final class HttpPool {
             synchronized (this) {
                 busy--;
             }
-            IOException why = links.noThread();
-            links.end(() -> exchange.fail(why));
+            IOException reason = links.noThread();
+            links.end(() -> exchange.fail(reason));
         }
     }
 
@@ -154,7 +154,7 @@ final class HttpPool {
         if (exchange.isDone()) {
             return;
         }
-        Line line = isFresh ? null : rested();
+        Line line = isFresh ? null : takeIdle();
         boolean reused = line != null;
         try {
             if (line == null) {
@@ -162,18 +162,18 @@ final class HttpPool {
             }
             line.carry(exchange);
             if (!exchange.carriedBy(line)) {
-                rest(line);
+                release(line);
                 return;
             }
-            RawAnswer answer = line.exchange(exchange);
-            rest(line);
-            exchange.answer(answer);
+            RawAnswer response = line.exchange(exchange);
+            release(line);
+            exchange.onResponse(response);
         } catch (IOException | RuntimeException | Error broken) {
             if (line == null) {
-                links.to(node).onAway();
+                links.to(node).onUnreachable();
             } else {
                 line.connection.close();
-                links.connector().doubt(line.connection);
+                links.connector().markSuspect(line.connection);
             }
             // The node may have just closed the idle connection; a read is safe to repeat.
             if (reused
@@ -186,7 +186,7 @@ final class HttpPool {
         }
     }
 
-    private @Nullable Line rested() {
+    private @Nullable Line takeIdle() {
         long now = System.nanoTime();
         while (true) {
             Line last;
@@ -201,13 +201,13 @@ final class HttpPool {
     }
 
     /** Returns a connection to the pool. Called before its exchange completes, so the next request can reuse it. */
-    private void rest(Line line) {
+    private void release(Line line) {
         line.carry(null);
-        if (!line.in.goesOn()) {
+        if (!line.in.isReusable()) {
             line.connection.close();
             return;
         }
-        line.restsSince = System.nanoTime();
+        line.idleSince = System.nanoTime();
         boolean first;
         synchronized (this) {
             idle.add(line);
@@ -223,7 +223,7 @@ final class HttpPool {
         long now = System.nanoTime();
         boolean more;
         synchronized (this) {
-            while (!idle.isEmpty() && now - idle.getFirst().restsSince >= IDLE_NANOS) {
+            while (!idle.isEmpty() && now - idle.getFirst().idleSince >= IDLE_NANOS) {
                 idle.removeFirst().connection.close();
             }
             more = !idle.isEmpty();

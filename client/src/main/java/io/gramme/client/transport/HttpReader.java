@@ -13,7 +13,7 @@ import java.util.Map;
 /** Reads consecutive HTTP/1.1 responses from a connection (RFC 9112). Not thread-safe. */
 final class HttpReader {
     /** A node accepts 64 KiB of request headers and returns their metadata in addition to its own headers. */
-    private static final int MOST_HEAD_BYTES = 128 << 10;
+    private static final int MAX_HEAD_BYTES = 128 << 10;
 
     private static final int FIRST_FINAL = 200;
     private static final int SWITCHING = 101;
@@ -24,7 +24,7 @@ final class HttpReader {
     private int at;
     private int end;
     private int headLeft;
-    private boolean goesOn = true;
+    private boolean keepAlive = true;
     /** In a streamed body, the bytes that remain of the current chunk, or of the body if it is not chunked. */
     private long streamLeft;
 
@@ -41,17 +41,17 @@ final class HttpReader {
     }
 
     /** Whether the connection can be reused. It cannot if unexpected extra bytes have arrived. */
-    boolean goesOn() {
-        return goesOn && at == end;
+    boolean isReusable() {
+        return keepAlive && at == end;
     }
 
     /** Returns the bytes received after the last response. */
-    byte[] rest() {
+    byte[] unreadBytes() {
         return Arrays.copyOfRange(bytes, at, end);
     }
 
     /** @param method the request's method; the response to a HEAD has no body */
-    RawAnswer answer(String method) throws IOException {
+    RawAnswer readResponse(String method) throws IOException {
         return withBody(head(), method);
     }
 
@@ -70,12 +70,12 @@ final class HttpReader {
     /** Waits for more of a streamed body and delivers what has arrived. Returns false at the end of the body. */
     boolean readSome(ResponseStream.Listener listener) throws IOException {
         if (chunked && streamLeft == 0) {
-            headLeft = MOST_HEAD_BYTES;
+            headLeft = MAX_HEAD_BYTES;
             if (afterChunk) {
-                line();
+                readLine();
             }
             afterChunk = true;
-            streamLeft = number(line(), 16);
+            streamLeft = number(readLine(), 16);
         }
         if (streamLeft == 0) {
             return false;
@@ -91,16 +91,16 @@ final class HttpReader {
     }
 
     private RawAnswer head() throws IOException {
-        headLeft = MOST_HEAD_BYTES;
+        headLeft = MAX_HEAD_BYTES;
         int status;
         Map<String, String> fields;
         do {
-            String first = line();
+            String first = readLine();
             status = status(first);
-            goesOn = !first.startsWith("HTTP/1.0");
+            keepAlive = !first.startsWith("HTTP/1.0");
             fields = fields();
         } while (status < FIRST_FINAL && status != SWITCHING);
-        goesOn &= !"close".equalsIgnoreCase(fields.get("connection"));
+        keepAlive &= !"close".equalsIgnoreCase(fields.get("connection"));
         return new RawAnswer(status, fields, NOTHING);
     }
 
@@ -125,7 +125,7 @@ final class HttpReader {
 
     private Map<String, String> fields() throws IOException {
         Map<String, String> fields = new HashMap<>();
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = readLine(); !line.isEmpty(); line = readLine()) {
             int colon = line.indexOf(':');
             if (colon > 0) {
                 fields.put(
@@ -140,16 +140,16 @@ final class HttpReader {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         String length = fields.get("content-length");
         if (fields.containsKey("transfer-encoding")) {
-            for (long chunk = number(line(), 16); chunk > 0; chunk = number(line(), 16)) {
+            for (long chunk = number(readLine(), 16); chunk > 0; chunk = number(readLine(), 16)) {
                 take(chunk, body);
-                line();
-                headLeft = MOST_HEAD_BYTES;
+                readLine();
+                headLeft = MAX_HEAD_BYTES;
             }
             fields();
         } else if (length != null) {
             take(number(length, 10), body);
         } else {
-            goesOn = false;
+            keepAlive = false;
             while (at < end || fill()) {
                 take(end - at, body);
             }
@@ -184,7 +184,7 @@ final class HttpReader {
     }
 
     /** Reads one line of the head, without its terminator. */
-    private String line() throws IOException {
+    private String readLine() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         while (true) {
             int from = at;
@@ -194,7 +194,7 @@ final class HttpReader {
             line.write(bytes, from, at - from);
             headLeft -= at - from;
             if (headLeft < 0) {
-                throw new IOException("the response headers exceed " + (MOST_HEAD_BYTES >> 10) + " KiB");
+                throw new IOException("the response headers exceed " + (MAX_HEAD_BYTES >> 10) + " KiB");
             }
             if (at < end) {
                 at++;

@@ -41,8 +41,8 @@ final class HttpStream implements ResponseStream {
         }
         reading = true;
         if (!links.run(this::read)) {
-            IOException why = links.noThread();
-            links.end(() -> end(why));
+            IOException reason = links.noThread();
+            links.end(() -> end(reason));
         }
     }
 
@@ -88,9 +88,9 @@ final class HttpStream implements ResponseStream {
         opened.out().write(head.with(request.body()));
         HttpReader in = new HttpReader(opened.in(), BUFFER_BYTES);
         reader = in;
-        RawAnswer answer = in.beginStream();
-        listener.onHead(answer);
-        return answer.status() == 200;
+        RawAnswer response = in.beginStream();
+        listener.onHead(response);
+        return response.status() == 200;
     }
 
     private void end(@Nullable Throwable failure) {

@@ -21,30 +21,30 @@ import org.jspecify.annotations.Nullable;
  */
 final class Links implements ThreadFactory, Executor {
     /** The number of links above which idle ones are evicted. */
-    private static final int MOST_LINKS = 1_024;
+    private static final int MAX_LINKS = 1_024;
 
-    private static final int THREAD_REST_SECONDS = 5;
+    private static final int THREAD_IDLE_SECONDS = 5;
     /** The longest time that requests wait for woken callers to run. */
-    private static final long LONGEST_WAKING_NANOS = 10_000_000;
+    private static final long MAX_WAKING_NANOS = 10_000_000;
 
     private final Settings settings;
     private final TimerWheel timers = new TimerWheel("gramme-timer");
-    private final WakingCallers callers = new WakingCallers(task -> timers.after(LONGEST_WAKING_NANOS, task));
+    private final WakingCallers callers = new WakingCallers(task -> timers.after(MAX_WAKING_NANOS, task));
     private final AtomicInteger threads = new AtomicInteger();
     private final ThreadPoolExecutor io = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, THREAD_REST_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this);
+            0, Integer.MAX_VALUE, THREAD_IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), this);
     private final Connector connector;
     private final ConcurrentMap<URI, NodeLink> links = new ConcurrentHashMap<>();
-    private volatile WeakReference<@Nullable NodeNews> news = new WeakReference<>(null);
+    private volatile WeakReference<@Nullable NodeNews> nodeListener = new WeakReference<>(null);
 
     /**
      * The settings of one wire.
      *
      * @param connections the maximum number of HTTP connections per node
      * @param idleNanos an unused stream is closed after one to two times this period
-     * @param askAgainNanos the delay before requesting a stream again from a node that offered none
+     * @param upgradeRetryNanos the delay before requesting a stream again from a node that offered none
      */
-    record Settings(int connections, long idleNanos, long askAgainNanos) {}
+    record Settings(int connections, long idleNanos, long upgradeRetryNanos) {}
 
     Links(Settings settings, ClientTls tls, HostNames.Lookup lookup) {
         this.settings = settings;
@@ -68,13 +68,13 @@ final class Links implements ThreadFactory, Executor {
     }
 
     @Nullable
-    NodeNews news() {
-        return news.get();
+    NodeNews nodeListener() {
+        return nodeListener.get();
     }
 
     /** @param listener held weakly, because it references the wire */
-    void hear(NodeNews listener) {
-        news = new WeakReference<>(listener);
+    void setListener(NodeNews listener) {
+        nodeListener = new WeakReference<>(listener);
     }
 
     NodeLink to(URI node) {
@@ -82,12 +82,12 @@ final class Links implements ThreadFactory, Executor {
         if (known != null) {
             return known;
         }
-        if (links.size() >= MOST_LINKS) {
+        if (links.size() >= MAX_LINKS) {
             links.values().removeIf(NodeLink::isIdle);
         }
-        NodeLink made = new NodeLink(this, node, settings.connections());
-        NodeLink before = links.putIfAbsent(node, made);
-        return before == null ? made : before;
+        NodeLink created = new NodeLink(this, node, settings.connections());
+        NodeLink before = links.putIfAbsent(node, created);
+        return before == null ? created : before;
     }
 
     @Override
@@ -124,14 +124,14 @@ final class Links implements ThreadFactory, Executor {
      * Delivers a request's failure. It always runs, and never on the requesting thread, which may hold locks that the
      * callback needs.
      */
-    void end(Runnable telling) {
-        if (run(telling)) {
+    void end(Runnable completion) {
+        if (run(completion)) {
             return;
         }
         if (io.isShutdown()) {
-            newThread(telling).start();
+            newThread(completion).start();
         } else {
-            timers.after(0, telling);
+            timers.after(0, completion);
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.Set;
  */
 public final class NodeAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
-    private static final int LAST_PORT = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     private NodeAddress() {}
 
@@ -28,30 +28,30 @@ public final class NodeAddress {
         int colon = plain.indexOf("://");
         String named = colon < 0 ? "" : plain.substring(0, colon).toLowerCase(Locale.ROOT);
         String rest = colon < 0 ? plain : plain.substring(colon + 3);
-        String place = place(rest);
-        if (!place.startsWith("[") && place.indexOf(':') != place.lastIndexOf(':')) {
-            throw wrong(text, "put an IPv6 address in brackets, as in [::1]:7070");
+        String hostPort = hostPort(rest);
+        if (!hostPort.startsWith("[") && hostPort.indexOf(':') != hostPort.lastIndexOf(':')) {
+            throw invalid(text, "put an IPv6 address in brackets, as in [::1]:7070");
         }
         // Do not mistake http//host or http:/host for a host named http.
-        boolean mistyped = colon < 0 && !rest.endsWith(place) && !rest.endsWith(place + "/");
+        boolean mistyped = colon < 0 && !rest.endsWith(hostPort) && !rest.endsWith(hostPort + "/");
         if (mistyped || (colon >= 0 && !SCHEMES.contains(named))) {
-            throw wrong(text, "use the form http://127.0.0.1:7070");
+            throw invalid(text, "use the form http://127.0.0.1:7070");
         }
-        boolean hasPort = place.lastIndexOf(':') > place.lastIndexOf(']');
+        boolean hasPort = hostPort.lastIndexOf(':') > hostPort.lastIndexOf(']');
         try {
             URI address = URI.create(
-                    (colon < 0 ? scheme : named) + "://" + place + (colon < 0 && !hasPort ? ":" + port : ""));
-            if (Authority.of(address).port() <= LAST_PORT) {
+                    (colon < 0 ? scheme : named) + "://" + hostPort + (colon < 0 && !hasPort ? ":" + port : ""));
+            if (Authority.of(address).port() <= MAX_PORT) {
                 return address;
             }
         } catch (IllegalArgumentException broken) {
             // Reported below with a better message.
         }
-        throw wrong(text, "use the form http://127.0.0.1:7070");
+        throw invalid(text, "use the form http://127.0.0.1:7070");
     }
 
     /** Extracts the host and port, without user information or path. */
-    private static String place(String rest) {
+    private static String hostPort(String rest) {
         int end = 0;
         while (end < rest.length() && "/?#".indexOf(rest.charAt(end)) < 0) {
             end++;
@@ -59,7 +59,7 @@ public final class NodeAddress {
         return rest.substring(rest.lastIndexOf('@', end) + 1, end);
     }
 
-    private static IllegalArgumentException wrong(String text, String remedy) {
+    private static IllegalArgumentException invalid(String text, String remedy) {
         return new IllegalArgumentException("'" + Redaction.ofUrl(text) + "' is not a valid address: " + remedy);
     }
 }

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  * soon after an outage, because the node may have been upgraded. Requests do not wait for these retries.
  */
 final class NodeLink {
-    private static final int MOST_STREAMS = 2;
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final int MAX_STREAMS = 2;
+    private static final long UPGRADE_WAIT_NANOS = 1_000_000_000L;
     /** If opening a stream takes longer, as with a paused node, a second attempt starts in parallel. */
-    private static final long COMPANY_NANOS = 2_000_000_000L;
+    private static final long SLOW_OPEN_NANOS = 2_000_000_000L;
 
     /** The delay before retrying an upgrade request that got no response. */
     private static final long SILENCE_NANOS = 5_000_000_000L;
 
     private static final int SWITCHED = 101;
-    static final int MOST_WAITING = 256;
+    static final int MAX_WAITING = 256;
     private static final byte[] NOTHING = {};
 
     private final Links links;
@@ -38,17 +38,17 @@ final class NodeLink {
 
     private volatile ClientStream[] streams = {};
     private final Deque<Exchange> unsent = new ArrayDeque<>();
-    private boolean opens;
-    private long opensSince;
+    private boolean opening;
+    private long openingSince;
     private boolean isPlain;
     /** The earliest time to open a stream that no request depends on. */
-    private long asksAt = System.nanoTime();
+    private long nextUpgradeNanos = System.nanoTime();
 
     NodeLink(Links links, URI node, int connections) {
         this.links = links;
         this.node = node;
         this.http = new HttpPool(links, node, connections);
-        this.polls = new HttpPool(links, node, MOST_WAITING);
+        this.polls = new HttpPool(links, node, MAX_WAITING);
     }
 
     Links links() {
@@ -58,50 +58,50 @@ final class NodeLink {
     /** Sends a request. Never throws: every failure is reported through the exchange. */
     void send(Exchange exchange) {
         try {
-            give(exchange);
+            submit(exchange);
         } catch (RuntimeException | Error fault) {
             links.end(() -> exchange.fail(fault));
         }
     }
 
-    private void give(Exchange exchange) {
-        boolean isGiven = false;
-        while (!isGiven) {
+    private void submit(Exchange exchange) {
+        boolean submitted = false;
+        while (!submitted) {
             ClientStream stream = lightest();
-            isGiven = stream == null ? giveWithoutStream(exchange) : giveTo(stream, exchange);
+            submitted = stream == null ? submitWithoutStream(exchange) : submitTo(stream, exchange);
         }
     }
 
     /** @return false if that stream has ended */
-    private boolean giveTo(ClientStream stream, Exchange exchange) {
-        ClientStream.SubmitResult fate = stream.send(exchange);
-        switch (fate) {
+    private boolean submitTo(ClientStream stream, Exchange exchange) {
+        ClientStream.SubmitResult result = stream.send(exchange);
+        switch (result) {
             case TAKEN -> {
-                if (streams.length < MOST_STREAMS && stream.isCrowded() && claimOpening(false)) {
+                if (streams.length < MAX_STREAMS && stream.isCrowded() && claimOpening(false)) {
                     startOpening(exchange.request.headers());
                 }
             }
             case UNFIT -> sendPlain(exchange);
             case CLOSED -> drop(stream);
         }
-        return fate != ClientStream.SubmitResult.CLOSED;
+        return result != ClientStream.SubmitResult.CLOSED;
     }
 
     /** @return false if a stream has opened since the caller checked */
-    private boolean giveWithoutStream(Exchange exchange) {
+    private boolean submitWithoutStream(Exchange exchange) {
         boolean plain;
-        boolean asks;
+        boolean shouldOpen;
         synchronized (this) {
             if (streams.length > 0) {
                 return false;
             }
             plain = isPlain;
-            asks = claimOpening(!plain);
+            shouldOpen = claimOpening(!plain);
             if (!plain) {
                 unsent.add(exchange);
             }
         }
-        if (asks) {
+        if (shouldOpen) {
             startOpening(exchange.request.headers());
         }
         if (plain) {
@@ -118,13 +118,13 @@ final class NodeLink {
      */
     private synchronized boolean claimOpening(boolean isNeeded) {
         long now = System.nanoTime();
-        boolean isPaused = !isNeeded && now - asksAt < 0;
-        boolean hasJustBegun = opens && now - opensSince < COMPANY_NANOS;
-        if (isPaused || hasJustBegun || streams.length >= MOST_STREAMS) {
+        boolean isPaused = !isNeeded && now - nextUpgradeNanos < 0;
+        boolean justStarted = opening && now - openingSince < SLOW_OPEN_NANOS;
+        if (isPaused || justStarted || streams.length >= MAX_STREAMS) {
             return false;
         }
-        opens = true;
-        opensSince = now;
+        opening = true;
+        openingSince = now;
         return true;
     }
 
@@ -161,8 +161,8 @@ final class NodeLink {
 
     private void startOpening(Map<String, String> headers) {
         if (!links.run(new Opening(headers))) {
-            IOException why = links.noThread();
-            links.end(() -> settle(why));
+            IOException reason = links.noThread();
+            links.end(() -> settle(reason));
         }
     }
 
@@ -187,30 +187,30 @@ final class NodeLink {
             settle(refused);
             return;
         }
-        UpgradeTimeout patience = new UpgradeTimeout(connection);
-        Runnable cancel = links.timers().after(PATIENCE_NANOS, patience);
+        UpgradeTimeout timeout = new UpgradeTimeout(connection);
+        Runnable cancel = links.timers().after(UPGRADE_WAIT_NANOS, timeout);
         try {
             HttpReader in = new HttpReader(connection.in());
-            connection.out().write(question(headers));
-            int status = in.answer("GET").status();
+            connection.out().write(upgradeRequest(headers));
+            int status = in.readResponse("GET").status();
             cancel.run();
             if (status == SWITCHED) {
                 ClientStream stream = new ClientStream(this, connection, token(headers));
                 if (settle(stream)) {
-                    stream.read(in.rest());
+                    stream.read(in.unreadBytes());
                 }
                 return;
             }
-            settlePlain(status < 500 ? links.settings().askAgainNanos() : PATIENCE_NANOS);
+            settlePlain(status < 500 ? links.settings().upgradeRetryNanos() : UPGRADE_WAIT_NANOS);
         } catch (IOException | RuntimeException | Error broken) {
-            if (patience.isOver) {
+            if (timeout.isOver) {
                 // Waiting requests fail over to other nodes. Later ones use HTTP, in case a proxy blocks the upgrade.
                 settle(new IOException("no response to the client stream upgrade request"));
                 settlePlain(SILENCE_NANOS);
             } else if (TlsFault.of(broken).isPresent()) {
                 settle(broken);
             } else {
-                settlePlain(PATIENCE_NANOS);
+                settlePlain(UPGRADE_WAIT_NANOS);
             }
         } finally {
             cancel.run();
@@ -234,7 +234,7 @@ final class NodeLink {
         }
     }
 
-    private byte[] question(Map<String, String> headers) {
+    private byte[] upgradeRequest(Map<String, String> headers) {
         HttpHead head = new HttpHead("GET", Frame.PATH, node);
         head.field("Upgrade", Frame.PROTOCOL).field("Connection", "Upgrade");
         String token = token(headers);
@@ -257,9 +257,9 @@ final class NodeLink {
     /** Fails the waiting requests because the connection could not be opened. */
     private void settle(Throwable refused) {
         synchronized (this) {
-            asksAt = System.nanoTime() + PATIENCE_NANOS;
+            nextUpgradeNanos = System.nanoTime() + UPGRADE_WAIT_NANOS;
         }
-        for (Exchange exchange : taken()) {
+        for (Exchange exchange : takeUnsent()) {
             exchange.fail(refused);
         }
     }
@@ -269,7 +269,7 @@ final class NodeLink {
         boolean isUseful;
         synchronized (this) {
             isPlain = false;
-            isUseful = streams.length < MOST_STREAMS;
+            isUseful = streams.length < MAX_STREAMS;
             if (isUseful) {
                 ClientStream[] more = new ClientStream[streams.length + 1];
                 System.arraycopy(streams, 0, more, 0, streams.length);
@@ -277,7 +277,7 @@ final class NodeLink {
                 streams = more;
             }
         }
-        for (Exchange exchange : taken()) {
+        for (Exchange exchange : takeUnsent()) {
             send(exchange);
         }
         return isUseful;
@@ -286,16 +286,16 @@ final class NodeLink {
     private void settlePlain(long pauseNanos) {
         synchronized (this) {
             isPlain = true;
-            asksAt = System.nanoTime() + pauseNanos;
+            nextUpgradeNanos = System.nanoTime() + pauseNanos;
         }
         onServing();
-        for (Exchange exchange : taken()) {
+        for (Exchange exchange : takeUnsent()) {
             sendPlain(exchange);
         }
     }
 
-    private synchronized List<Exchange> taken() {
-        opens = false;
+    private synchronized List<Exchange> takeUnsent() {
+        opening = false;
         List<Exchange> taken = new ArrayList<>(unsent);
         unsent.clear();
         return taken;
@@ -312,7 +312,7 @@ final class NodeLink {
     void onEnd(ClientStream stream, @Nullable Connection lost) {
         drop(stream);
         if (lost != null) {
-            links.connector().doubt(lost);
+            links.connector().markSuspect(lost);
         }
     }
 
@@ -321,32 +321,32 @@ final class NodeLink {
     }
 
     /** Called when an HTTP connection is refused. The node may return with a newer version, so retry the upgrade. */
-    synchronized void onAway() {
-        asksAt = System.nanoTime();
+    synchronized void onUnreachable() {
+        nextUpgradeNanos = System.nanoTime();
     }
 
     void onRingChanged(String epoch) {
-        NodeNews news = links.news();
-        if (news != null) {
-            news.onRingChanged(node, epoch);
+        NodeNews listener = links.nodeListener();
+        if (listener != null) {
+            listener.onRingChanged(node, epoch);
         }
     }
 
     void onServing() {
-        NodeNews news = links.news();
-        if (news != null) {
-            news.onServing(node);
+        NodeNews listener = links.nodeListener();
+        if (listener != null) {
+            listener.onServing(node);
         }
     }
 
     void onDraining() {
-        NodeNews news = links.news();
-        if (news != null) {
-            news.onDraining(node);
+        NodeNews listener = links.nodeListener();
+        if (listener != null) {
+            listener.onDraining(node);
         }
     }
 
     synchronized boolean isIdle() {
-        return streams.length == 0 && !opens && http.isIdle() && polls.isIdle();
+        return streams.length == 0 && !opening && http.isIdle() && polls.isIdle();
     }
 }

@@ -25,7 +25,7 @@ public final class NodeLoad {
 
     private int pending;
     private double meanNanos;
-    private long answeredAt;
+    private long lastResponseNanos;
 
     /** Records that a request was sent. */
     public synchronized void onSend() {
@@ -37,7 +37,7 @@ public final class NodeLoad {
         pending--;
         double faded = latency(nowNanos);
         meanNanos = faded + (elapsedNanos - faded) * GAIN;
-        answeredAt = nowNanos;
+        lastResponseNanos = nowNanos;
     }
 
     /** Records a rejected or unanswered request, whose duration does not reflect the node's speed. */
@@ -51,21 +51,21 @@ public final class NodeLoad {
     }
 
     private synchronized double latency(long nowNanos) {
-        if (nowNanos - answeredAt < FRESH_NANOS) {
+        if (nowNanos - lastResponseNanos < FRESH_NANOS) {
             return meanNanos;
         }
-        return meanNanos * Math.pow(0.5, Math.max(0, nowNanos - answeredAt) / HALF_LIFE_NANOS);
+        return meanNanos * Math.pow(0.5, Math.max(0, nowNanos - lastResponseNanos) / HALF_LIFE_NANOS);
     }
 
     /** No node is slow compared with one that has not responded recently, which may be slower still or down. */
-    private boolean isSlowBeside(NodeLoad other, long nowNanos) {
+    private boolean isSlowComparedTo(NodeLoad other, long nowNanos) {
         double own = latency(nowNanos);
         double others = other.latency(nowNanos);
-        return other.hasAnsweredLately(nowNanos) && own > SLOW_TIMES * others && own - others > SLOW_NANOS;
+        return other.respondedRecently(nowNanos) && own > SLOW_TIMES * others && own - others > SLOW_NANOS;
     }
 
-    private synchronized boolean hasAnsweredLately(long nowNanos) {
-        return meanNanos > 0 && nowNanos - answeredAt < HALF_LIFE_NANOS;
+    private synchronized boolean respondedRecently(long nowNanos) {
+        return meanNanos > 0 && nowNanos - lastResponseNanos < HALF_LIFE_NANOS;
     }
 
     /**
@@ -91,9 +91,9 @@ public final class NodeLoad {
 
     /** Whether this node should receive the next request rather than the other. */
     public boolean isLighter(NodeLoad other, long nowNanos) {
-        if (isSlowBeside(other, nowNanos)) {
+        if (isSlowComparedTo(other, nowNanos)) {
             return false;
         }
-        return pending() <= other.pending() || other.isSlowBeside(this, nowNanos);
+        return pending() <= other.pending() || other.isSlowComparedTo(this, nowNanos);
     }
 }

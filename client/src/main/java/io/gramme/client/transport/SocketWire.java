@@ -25,14 +25,14 @@ public final class SocketWire implements Wire {
     private static final int MIN_CONNECTIONS = 8;
     private static final int MAX_CONNECTIONS = 64;
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(60);
-    private static final long ASK_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long UPGRADE_RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Links links;
     private final Guard guard;
     private final Cleaner.Cleanable cleanable;
     /** Keeps the listener alive as long as the wire, because the wire's threads reference it only weakly. */
     @SuppressWarnings("FieldCanBeLocal")
-    private @Nullable NodeNews news;
+    private @Nullable NodeNews nodeListener;
 
     /** @param maxInFlightPerNode the limit on requests in flight per node; must be positive */
     public SocketWire(int maxInFlightPerNode) {
@@ -50,7 +50,7 @@ public final class SocketWire implements Wire {
                 new Links.Settings(
                         Math.min(MAX_CONNECTIONS, Math.max(MIN_CONNECTIONS, maxInFlightPerNode)),
                         IDLE_NANOS,
-                        ASK_AGAIN_NANOS),
+                        UPGRADE_RETRY_NANOS),
                 tls,
                 new HostNames.Lookup() {
                     @Override
@@ -87,7 +87,7 @@ public final class SocketWire implements Wire {
 
     @Override
     public CompletableFuture<RawAnswer> send(URI node, RawRequest request, Duration timeout) {
-        Exchange exchange = begun(node, request, timeout);
+        Exchange exchange = startExchange(node, request, timeout);
         if (!exchange.isDone()) {
             links.to(node).send(exchange);
         }
@@ -96,7 +96,7 @@ public final class SocketWire implements Wire {
 
     @Override
     public CompletableFuture<RawAnswer> exchange(URI node, RawRequest request, Duration timeout) {
-        Exchange exchange = begun(node, request, timeout);
+        Exchange exchange = startExchange(node, request, timeout);
         if (!exchange.isDone()) {
             links.to(node).sendPlain(exchange);
         }
@@ -110,7 +110,7 @@ public final class SocketWire implements Wire {
         return stream;
     }
 
-    private Exchange begun(URI node, RawRequest request, Duration timeout) {
+    private Exchange startExchange(URI node, RawRequest request, Duration timeout) {
         Exchange exchange = new Exchange(node, request);
         if (guard.closed.get()) {
             exchange.fail(new IOException("the client is closed"));
@@ -128,8 +128,8 @@ public final class SocketWire implements Wire {
 
     @Override
     public void hear(NodeNews listener) {
-        news = listener;
-        links.hear(listener);
+        nodeListener = listener;
+        links.setListener(listener);
     }
 
     @Override

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamWriter {
     /** The number of unacknowledged bytes that a socket is certain to buffer. */
-    private static final long SURE_BYTES = 32 << 10;
+    private static final long MIN_BUFFER_BYTES = 32 << 10;
 
     /** The maximum number of writes that one caller performs, including those for other threads. */
-    private static final int MOST_WRITES = 8;
+    private static final int MAX_WRITES = 8;
 
     private final Links links;
     private final Connection connection;
     private final OutputStream out;
     private final FrameWriter frames = new FrameWriter();
-    private final Turn ofCaller = new Turn(false);
-    private final Turn ofWire = new Turn(true);
+    private final Turn callerFlush = new Turn(false);
+    private final Turn wireFlush = new Turn(true);
     /** Whether a write is running or scheduled. Stays true after a failure. */
     private boolean writes;
     /** The bytes written to the socket, and the number of those known to have arrived. */
@@ -57,27 +57,27 @@ final class StreamWriter {
     }
 
     /** Whether the socket can buffer the whole queue, even if the node reads nothing. */
-    synchronized boolean hasRoom() {
-        return written + frames.length() - arrived <= SURE_BYTES;
+    synchronized boolean fitsSocketBuffer() {
+        return written + frames.length() - arrived <= MIN_BUFFER_BYTES;
     }
 
     /** Flushes on this thread or on a {@linkplain WakingCallers waking} caller's. Never blocks. */
     void flushAsCaller() {
-        if (beginTurn()) {
-            links.callers().afterThem(ofCaller);
+        if (claimFlush()) {
+            links.callers().runAfterCallers(callerFlush);
         }
     }
 
     /** Flushes on one of the wire's threads. */
     void flush() {
-        if (beginTurn()) {
+        if (claimFlush()) {
             handOver();
         }
     }
 
     /** Closes the connection. The reader thread fails the requests, because this one may hold locks that they need. */
-    void fail(Throwable why) {
-        fault = why;
+    void fail(Throwable reason) {
+        fault = reason;
         connection.close();
     }
 
@@ -87,7 +87,7 @@ final class StreamWriter {
         return fault;
     }
 
-    private synchronized boolean beginTurn() {
+    private synchronized boolean claimFlush() {
         return !writes && hasMore();
     }
 
@@ -97,7 +97,7 @@ final class StreamWriter {
     }
 
     private synchronized byte @Nullable [] take(boolean mayBlock) {
-        if (!mayBlock && !hasRoom()) {
+        if (!mayBlock && !fitsSocketBuffer()) {
             return null;
         }
         byte[] taken = frames.take();
@@ -106,7 +106,7 @@ final class StreamWriter {
     }
 
     private void handOver() {
-        if (!links.run(ofWire)) {
+        if (!links.run(wireFlush)) {
             fail(links.noThread());
         }
     }
@@ -124,7 +124,7 @@ final class StreamWriter {
             try {
                 int count = 0;
                 do {
-                    byte[] bytes = mayBlock || count++ < MOST_WRITES ? take(mayBlock) : null;
+                    byte[] bytes = mayBlock || count++ < MAX_WRITES ? take(mayBlock) : null;
                     if (bytes == null) {
                         handOver();
                         return;

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Responses arrive in batches, and most callers immediately send another request. If the last of them writes for all,
  * requests leave in batches too, and so do the node's replica messages and fsyncs. Thread-safe.
  *
- * <p>A write is deferred until no caller is waking or {@value #MOST_AWAITED} callers have run; it never waits for a
+ * <p>A write is deferred until no caller is waking or {@value #MAX_AWAITED} callers have run; it never waits for a
  * response. If the callers do not run, for example under a debugger, a timer flushes and resets the count.
  */
 final class WakingCallers {
     /** Bounds the wait, because in a busy application some caller is always waking. */
-    static final int MOST_AWAITED = 32;
+    static final int MAX_AWAITED = 32;
 
     private final UnaryOperator<Runnable> timer;
     private final List<Runnable> writes = new ArrayList<>();
@@ -52,7 +52,7 @@ final class WakingCallers {
      *
      * @param write must neither block nor throw
      */
-    void afterThem(Runnable write) {
+    void runAfterCallers(Runnable write) {
         if (!defer(write)) {
             write.run();
         }
@@ -63,7 +63,7 @@ final class WakingCallers {
             if (waking == 0) {
                 return false;
             }
-            awaited = MOST_AWAITED;
+            awaited = MAX_AWAITED;
             cancelTimer = timer.apply(this::onOverdue);
         }
         writes.add(write);

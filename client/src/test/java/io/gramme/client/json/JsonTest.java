@@ -24,7 +24,7 @@ class JsonTest {
     }
 
     @Test
-    void readsWhatJacksonReads() throws IOException {
+    void parsesLikeJackson() throws IOException {
         for (int seed = 0; seed < 10_000; seed++) {
             JsonNode node = node(new SplittableRandom(seed), 4);
             String text = seed % 2 == 0 ? node.toString() : node.toPrettyString();
@@ -59,39 +59,39 @@ class JsonTest {
         }
     }
 
-    private static void compare(Json json, JsonNode node, String what) throws IOException {
-        assertThat(json.text("-")).as(what).isEqualTo(node.isValueNode() ? node.asText("-") : "-");
-        assertThat(json.number(-7)).as(what).isEqualTo(node.isInt() ? node.intValue() : -7);
-        assertThat(json.truth(true)).as(what).isEqualTo(!node.isBoolean() || node.booleanValue());
-        assertThat(JACKSON.readTree(json.raw())).as(what).isEqualTo(JACKSON.readTree(node.toString()));
+    private static void compare(Json json, JsonNode node, String description) throws IOException {
+        assertThat(json.text("-")).as(description).isEqualTo(node.isValueNode() ? node.asText("-") : "-");
+        assertThat(json.number(-7)).as(description).isEqualTo(node.isInt() ? node.intValue() : -7);
+        assertThat(json.truth(true)).as(description).isEqualTo(!node.isBoolean() || node.booleanValue());
+        assertThat(JACKSON.readTree(json.raw())).as(description).isEqualTo(JACKSON.readTree(node.toString()));
         List<Json> items = json.items();
-        assertThat(items).as(what).hasSize(node.isArray() ? node.size() : 0);
+        assertThat(items).as(description).hasSize(node.isArray() ? node.size() : 0);
         for (int i = 0; i < items.size(); i++) {
-            compare(items.get(i), node.get(i), what);
+            compare(items.get(i), node.get(i), description);
         }
         for (var member : node.properties()) {
-            compare(json.at(member.getKey()), member.getValue(), what);
+            compare(json.at(member.getKey()), member.getValue(), description);
         }
         assertThat(json.at("no such member").isMissing()).isTrue();
     }
 
     @Test
-    void refusesWhatIsNoDocumentOrNotAllOfOne() {
+    void rejectsInvalidAndIncompleteDocuments() {
         for (String wrong : List.of("", " ", "<html>", "{\"a\":1", "[1,2", "\"a", "{} {}", "]", "nul", "OK", "a:b")) {
             assertThatThrownBy(() -> json(wrong)).as(wrong).isInstanceOf(IOException.class);
         }
     }
 
-    /** Somebody's stored value may be as deep as it likes. */
+    /** A stored value may be nested to any depth. */
     @Test
-    void isNoDeeperThanTheDocument() throws IOException {
+    void parsesDeepNestingWithoutStackOverflow() throws IOException {
         byte[] deep = new byte[200_000];
         Arrays.fill(deep, 0, 100_000, (byte) '[');
         Arrays.fill(deep, 100_000, 200_000, (byte) ']');
         assertThat(Json.of(deep).items()).hasSize(1);
     }
 
-    /** Whatever comes, it ends, and without an exception that nobody expects. */
+    /** Parsing terminates on any input, and throws no unexpected exception. */
     @Test
     void damagedDocumentsAreRefusedOrReadInPart() {
         String whole = "{\"type\":\"a\\u00e4\",\"required\":2,\"rows\":[[0,1],[1,2]],\"x\":{\"y\":null}}";
@@ -107,7 +107,7 @@ class JsonTest {
                 json.at("x").at("y").text("");
                 json.at("rows").items().forEach(row -> row.items().forEach(one -> one.number(0)));
             } catch (IOException refused) {
-                // as it may
+                // Rejecting the document is allowed.
             }
         }
     }

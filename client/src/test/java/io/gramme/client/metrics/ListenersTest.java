@@ -19,7 +19,7 @@ class ListenersTest {
     private final SimpleMeterRegistry micrometer = new SimpleMeterRegistry();
     private final MetricRegistry dropwizard = new MetricRegistry();
 
-    private static void tell(ClientListener listener) {
+    private static void emitEvents(ClientListener listener) {
         listener.onAttempt(NODE, "GET", 0, Duration.ofMillis(30));
         listener.onRetry("GET");
         listener.onHedge();
@@ -30,7 +30,7 @@ class ListenersTest {
 
     @Test
     void micrometerHasTimersWithTags() {
-        tell(new MicrometerListener(micrometer, Tags.of("client", "orders")));
+        emitEvents(new MicrometerListener(micrometer, Tags.of("client", "orders")));
         Timer requests = micrometer
                 .get("gramme.client.requests")
                 .tags("client", "orders", "operation", "get", "result", "ok")
@@ -49,8 +49,8 @@ class ListenersTest {
 
     @Test
     void dropwizardHasTimersByName() {
-        tell(new DropwizardListener(dropwizard));
-        tell(new DropwizardListener(dropwizard, "orders"));
+        emitEvents(new DropwizardListener(dropwizard));
+        emitEvents(new DropwizardListener(dropwizard, "orders"));
         assertThat(dropwizard.getTimers())
                 .containsOnlyKeys(
                         "io.gramme.client.GrammeClient.requests.get.ok",
@@ -65,21 +65,21 @@ class ListenersTest {
     }
 
     @Test
-    void endlessNewNodesCountAsOthers() {
+    void nodesBeyondTheLimitCountAsOthers() {
         MicrometerListener listener = new MicrometerListener(micrometer);
-        for (int host = 0; host < 3 * Meters.MOST; host++) {
+        for (int host = 0; host < 3 * Meters.MAX_METERS; host++) {
             listener.onAttempt(URI.create("http://host-" + host + ":7070"), "GET", 200, Duration.ofMillis(1));
         }
         long meters = micrometer.getMeters().stream()
                 .map(Meter::getId)
                 .filter(id -> id.getName().equals("gramme.client.attempts"))
                 .count();
-        assertThat(meters).isEqualTo(Meters.MOST + 1);
+        assertThat(meters).isEqualTo(Meters.MAX_METERS + 1);
         assertThat(micrometer
                         .get("gramme.client.attempts")
                         .tags("node", "other")
                         .timer()
                         .count())
-                .isEqualTo(2 * Meters.MOST);
+                .isEqualTo(2 * Meters.MAX_METERS);
     }
 }

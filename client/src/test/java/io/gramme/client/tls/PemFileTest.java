@@ -11,10 +11,10 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys and certificates as openssl writes them and people save them. The keys are openssl's and open nothing. */
+/** Keys and certificates as OpenSSL writes them and users save them. The test keys protect nothing. */
 class PemFileTest {
     @TempDir
-    Path folder;
+    Path dir;
 
     private static Path file(String name) {
         return Path.of("src/test/resources/tls", name);
@@ -46,21 +46,21 @@ class PemFileTest {
     }
 
     @Test
-    void readsWhatEditorsAndBrowsersMadeOfIt() throws IOException {
+    void readsFilesAlteredByEditorsAndBrowsers() throws IOException {
         String text = text("ec.crt");
-        Path windows = folder.resolve("windows.crt");
+        Path windows = dir.resolve("windows.crt");
         Files.writeString(
-                windows, "\ufeffSubject: somebody\r\n" + text.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+                windows, "\ufeffSubject: example\r\n" + text.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
         assertThat(PemFile.read(windows).certificates())
                 .isEqualTo(PemFile.read(file("ec.crt")).certificates());
         String base64 = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
-        Path binary = Files.write(folder.resolve("ec.cer"), Base64.getDecoder().decode(base64));
+        Path binary = Files.write(dir.resolve("ec.cer"), Base64.getDecoder().decode(base64));
         assertThat(PemFile.read(binary).certificates())
                 .isEqualTo(PemFile.read(file("ec.crt")).certificates());
     }
 
     @Test
-    void saysWhatAFileIsThatIsNotTheWantedOne() throws IOException {
+    void explainsWhyAFileIsUnusable() throws IOException {
         for (String locked : new String[] {"ec-locked.key", "ec-locked-old.key"}) {
             assertThatThrownBy(() -> PemFile.read(file(locked)).key())
                     .as(locked)
@@ -71,10 +71,10 @@ class PemFileTest {
                 .hasMessageContaining("contains no private key, only CERTIFICATE");
         assertThatThrownBy(() -> PemFile.read(file("ec-pkcs8.key")).certificates())
                 .hasMessageContaining("contains no certificate, only PRIVATE KEY");
-        Path letter = Files.writeString(folder.resolve("letter"), "dear");
+        Path letter = Files.writeString(dir.resolve("letter"), "dear");
         assertThatThrownBy(() -> PemFile.read(letter).certificates()).hasMessageContaining("not a PEM file");
         String damaged = text("ec.crt").replaceFirst("(?m)^M[A-Za-z0-9+/]{8}", "M");
         assertThatThrownBy(() -> PemFile.of("cut.crt", damaged).certificates()).hasMessageContaining("cut.crt");
-        assertThatThrownBy(() -> PemFile.read(folder.resolve("none"))).hasMessageContaining("does not exist");
+        assertThatThrownBy(() -> PemFile.read(dir.resolve("none"))).hasMessageContaining("does not exist");
     }
 }

@@ -10,10 +10,10 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** What the JDK and Netty say of a failed handshake, for people. */
+/** Translates the handshake errors of the JDK and Netty into readable descriptions. */
 class TlsFaultTest {
     @Test
-    void alertsOfAServerAreAboutWhatTheClientShows() {
+    void serverAlertsReferToTheClientCertificate() {
         Map.of(
                         "certificate_required", TlsFault.CERTIFICATE_WANTED,
                         "bad_certificate", TlsFault.CERTIFICATE_REFUSED,
@@ -27,7 +27,7 @@ class TlsFaultTest {
     }
 
     @Test
-    void theCauseBeneathSaysMoreThanTheWrapping() {
+    void prefersTheCauseToTheWrappingException() {
         SSLException thrown = new SSLException("PKIX path validation failed: validity check failed");
         thrown.initCause(new CertificateExpiredException("NotAfter: ..."));
         assertThat(TlsFault.of(thrown)).contains(TlsFault.EXPIRED);
@@ -38,7 +38,7 @@ class TlsFaultTest {
     }
 
     @Test
-    void aFaultIsKnownByItsWordsInALongerMessage() {
+    void recognizesAFaultByItsDescriptionInALongerMessage() {
         assertThat(TlsFault.told("https://10.0.0.1:7070: " + TlsFault.OTHER_NAME.words() + " [request -]"))
                 .isEqualTo(TlsFault.OTHER_NAME);
         assertThat(TlsFault.told("Connection refused")).isNull();

@@ -13,25 +13,25 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** OpenTelemetry whose spans stay here, in the order of their ends. */
+/** An OpenTelemetry instance that keeps its spans in memory, in the order in which they end. */
 public final class Spans implements OpenTelemetry, SpanExporter {
     private final List<SpanData> ended = new CopyOnWriteArrayList<>();
     private final SdkTracerProvider provider = SdkTracerProvider.builder()
             .addSpanProcessor(SimpleSpanProcessor.create(this))
             .build();
 
-    /** The application's own. */
+    /** Returns the application's tracer. */
     public Tracer application() {
         return provider.get("application");
     }
 
-    /** Those that have ended, by name. */
+    /** Returns the ended spans with the given name. */
     public List<SpanData> named(String name) {
         return ended.stream().filter(span -> span.getName().equals(name)).toList();
     }
 
-    /** The only one of that name. */
-    public SpanData one(String name) {
+    /** Returns the only span with the given name. */
+    public SpanData single(String name) {
         List<SpanData> all = named(name);
         if (all.size() != 1) {
             throw new AssertionError(all.size() + " spans are called " + name + " among " + names());

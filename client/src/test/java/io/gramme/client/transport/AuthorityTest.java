@@ -16,16 +16,16 @@ class AuthorityTest {
         "http://my_host,my_host,80",
         "https://db.example/x,db.example,443",
         "http://[::1]:7070,[::1],7070",
-        "http://somebody:secret@db.example:7070,db.example,7070",
+        "http://user:secret@db.example:7070,db.example,7070",
         "http://db.example:,db.example,80",
         "http://127.0.0.1:7070,127.0.0.1,7070"
     })
-    void namesTheHostWhateverItIsCalled(String address, String host, int port) {
+    void extractsAnyFormOfHostName(String address, String host, int port) {
         assertThat(Authority.of(URI.create(address))).isEqualTo(new Authority(host, port));
     }
 
     @Test
-    void anAddressWithoutAHostIsNone() {
+    void rejectsAnAddressWithoutAHost() {
         GrammeClient.Builder builder = GrammeClient.builder();
         builder.endpoint("http://gramme_n1:7070");
         for (String wrong : new String[] {"", "file:///x", "http:/x", "//db.example:7070"}) {

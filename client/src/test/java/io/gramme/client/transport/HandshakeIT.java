@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Test;
 class HandshakeIT {
     private static final Path KEYS = Path.of("src/test/resources/tls");
 
-    private final CountDownLatch begun = new CountDownLatch(1);
-    private final CountDownLatch goOn = new CountDownLatch(1);
+    private final CountDownLatch checkStarted = new CountDownLatch(1);
+    private final CountDownLatch release = new CountDownLatch(1);
 
     /** TLS handshakes can take seconds on a busy machine. */
     @Test
@@ -55,43 +55,44 @@ class HandshakeIT {
         server.start();
         try (SocketWire wire = new SocketWire(8, new ClientTls(new SlowFactory(), null))) {
             URI node = URI.create("https://127.0.0.1:" + server.getAddress().getPort());
-            CompletableFuture<RawAnswer> answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), NEVER);
-            assertThat(begun.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            CompletableFuture<RawAnswer> response = wire.send(node, RawRequest.of("GET", "/", Map.of()), NEVER);
+            assertThat(checkStarted.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
             CompletableFuture<Void> other = new CompletableFuture<>();
             wire.after(Duration.ofMillis(1), () -> other.complete(null));
             assertThat(other).succeedsWithin(WAIT_LIMIT);
-            assertThat(answer).isNotDone();
-            goOn.countDown();
-            assertThat(answer)
+            assertThat(response).isNotDone();
+            release.countDown();
+            assertThat(response)
                     .succeedsWithin(WAIT_LIMIT)
                     .extracting(RawAnswer::status)
                     .isEqualTo(204);
         } finally {
-            goOn.countDown();
+            release.countDown();
             server.stop(0);
         }
     }
 
     @Test
     void requestsGoOverAnEncryptedStream() throws Exception {
-        goOn.countDown();
+        release.countDown();
         SSLContext own = ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
                 .context();
         try (TestNode node = new TestNode(
                         TestNode.Offers.STREAMS,
-                        request -> TestNode.answer(request, 200, request.target()),
+                        request -> TestNode.response(request, 200, request.target()),
                         own.getServerSocketFactory(),
                         "127.0.0.1",
                         0);
                 SocketWire trusting = new SocketWire(8, new ClientTls(new SlowFactory(), null));
-                SocketWire usual = new SocketWire(8)) {
+                SocketWire defaultWire = new SocketWire(8)) {
             URI address = URI.create("https://127.0.0.1:" + node.port());
             RawRequest get = RawRequest.of("GET", "/secret", Map.of());
-            RawAnswer answer = trusting.send(address, get, WAIT_LIMIT).join();
-            assertThat(answer.body()).asString().isEqualTo("/secret");
+            RawAnswer response = trusting.send(address, get, WAIT_LIMIT).join();
+            assertThat(response.body()).asString().isEqualTo("/secret");
             assertThat(node.streams).hasSize(1);
-            assertThat(usual.send(address, get, WAIT_LIMIT))
+            assertThat(defaultWire.send(address, get, WAIT_LIMIT))
                     .failsWithin(WAIT_LIMIT)
                     .withThrowableOfType(ExecutionException.class)
                     .havingCause()
@@ -104,22 +105,22 @@ class HandshakeIT {
     /** If the client waited for the first handshake to time out, the first request would fail with it. */
     @Test
     void aStalledHandshakeDoesNotBlockAnotherConnection() throws Exception {
-        goOn.countDown();
+        release.countDown();
         SSLContext own = ClientTls.USUAL
                 .showing(KEYS.resolve("ec.crt"), KEYS.resolve("ec-pkcs8.key"))
                 .context();
         try (TestNode node = new TestNode(
                         TestNode.Offers.STREAMS,
-                        request -> TestNode.answer(request, 200, request.target()),
+                        request -> TestNode.response(request, 200, request.target()),
                         own.getServerSocketFactory(),
                         "127.0.0.1",
                         0);
                 SocketWire wire = new SocketWire(8, new ClientTls(new SlowFactory(), null))) {
-            node.standsStill = true;
+            node.paused = true;
             URI address = URI.create("https://127.0.0.1:" + node.port());
             CompletableFuture<RawAnswer> first = send(wire, address, "/first", NEVER);
             until("the node has accepted the connection that it ignores", () -> node.connections.get() == 1);
-            node.standsStill = false;
+            node.paused = false;
             until("a later request opens another connection", () -> {
                 send(wire, address, "/later", Duration.ofMillis(5));
                 return first.isDone();
@@ -148,26 +149,26 @@ class HandshakeIT {
         }
     }
 
-    /** Trusts everybody, when the test lets it. */
+    /** Trusts every certificate, but blocks until the test releases it. */
     private final class Slow extends X509ExtendedTrustManager {
-        private void look() {
-            begun.countDown();
-            await(goOn);
+        private void awaitRelease() {
+            checkStarted.countDown();
+            await(release);
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-            look();
+            awaitRelease();
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {
-            look();
+            awaitRelease();
         }
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String type) {
-            look();
+            awaitRelease();
         }
 
         @Override

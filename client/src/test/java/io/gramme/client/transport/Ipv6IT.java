@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that has an IPv6 address alone. */
+/** A node that has only an IPv6 address. */
 class Ipv6IT {
     private HttpServer server;
 
@@ -45,9 +45,9 @@ class Ipv6IT {
 
     private String get(SocketWire wire, String host) {
         URI node = URI.create("http://" + host + ":" + server.getAddress().getPort());
-        RawAnswer answer =
+        RawAnswer response =
                 wire.send(node, RawRequest.of("GET", "/", Map.of()), WAIT_LIMIT).join();
-        return new String(answer.body(), StandardCharsets.UTF_8);
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -65,7 +65,7 @@ class Ipv6IT {
     }
 
     @Test
-    void isReachedThoughItsNameBeginsWithAnAddressOfOneLinkAlone() {
+    void isReachedIfItsNameResolvesToALinkLocalAddressFirst() {
         try (SocketWire wire = Wires.wire(
                 host -> new InetAddress[] {InetAddress.getByName("fe80::1%1"), InetAddress.getByName("::1")})) {
             assertThat(get(wire, "n1.example")).startsWith("n1.example:");

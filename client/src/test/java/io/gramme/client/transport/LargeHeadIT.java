@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LargeHeadIT {
-    /** As much metadata as the head of a request has room for. */
+    /** A response with as much metadata as fits in the head of a request. */
     @Test
     void metadataThatANodeAcceptsIsRead() throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -25,10 +25,10 @@ class LargeHeadIT {
         server.start();
         try (SocketWire wire = new SocketWire(8)) {
             URI node = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-            RawAnswer answer = wire.send(node, RawRequest.of("GET", "/", Map.of()), Wires.WAIT_LIMIT)
+            RawAnswer response = wire.send(node, RawRequest.of("GET", "/", Map.of()), Wires.WAIT_LIMIT)
                     .join();
-            assertThat(answer.status()).isEqualTo(204);
-            assertThat(answer.header("gramme-meta-2999")).isEqualTo("x");
+            assertThat(response.status()).isEqualTo(204);
+            assertThat(response.header("gramme-meta-2999")).isEqualTo("x");
         } finally {
             server.stop(0);
         }

@@ -14,23 +14,23 @@ class ManyLongPollsIT {
     private static final RawRequest POLL = RawRequest.of("GET", "/poll", Map.of("Prefer", "wait=20"));
 
     private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicInteger answered = new AtomicInteger();
+    private final AtomicInteger responded = new AtomicInteger();
 
     private Frame.Response respondUnlessWaiting(Frame.Request request) {
         if (request.fields().get("prefer") != null) {
             waiting.incrementAndGet();
             return null;
         }
-        return TestNode.answer(request, 200, "");
+        return TestNode.response(request, 200, "");
     }
 
     private void sendPolls(Wire wire, TestNode node, int count) throws InterruptedException {
         // This response arrives after the stream's limits.
         assertThat(Wires.send(wire, node.address(), "/first", NEVER)).succeedsWithin(WAIT_LIMIT);
         for (int i = 0; i < count; i++) {
-            wire.send(node.address(), POLL, NEVER).thenRun(answered::incrementAndGet);
+            wire.send(node.address(), POLL, NEVER).thenRun(responded::incrementAndGet);
         }
-        Wires.until("every poll has reached the node", () -> waiting.get() + answered.get() == count);
+        Wires.until("every poll has reached the node", () -> waiting.get() + responded.get() == count);
         assertThat(Wires.send(wire, node.address(), "/last", NEVER)).succeedsWithin(WAIT_LIMIT);
     }
 
@@ -49,8 +49,8 @@ class ManyLongPollsIT {
     void doesNotQueueBehindOtherLongPollsOverHttp() throws Exception {
         try (TestNode node = new TestNode(TestNode.Offers.HTTP, this::respondUnlessWaiting);
                 SocketWire wire = Wires.wire(NEVER, NEVER)) {
-            sendPolls(wire, node, NodeLink.MOST_WAITING + 20);
-            assertThat(waiting).hasValue(NodeLink.MOST_WAITING);
+            sendPolls(wire, node, NodeLink.MAX_WAITING + 20);
+            assertThat(waiting).hasValue(NodeLink.MAX_WAITING);
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that the client knows by its host name, while the name comes to stand for other addresses. */
+/** A node that the client addresses by a host name whose IP addresses change. */
 class MovingNodeIT {
     private volatile List<String> known = List.of();
     private final AtomicInteger lookups = new AtomicInteger();
@@ -61,10 +61,10 @@ class MovingNodeIT {
     }
 
     private String get(String host, int port) {
-        RawAnswer answer = wire.send(
+        RawAnswer response = wire.send(
                         URI.create("http://" + host + ":" + port), RawRequest.of("GET", "/", Map.of()), WAIT_LIMIT)
                 .join();
-        return new String(answer.body(), StandardCharsets.UTF_8);
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -91,14 +91,14 @@ class MovingNodeIT {
     }
 
     @Test
-    void isReachedAtTheAddressThatAnswersOfSeveral() throws Exception {
+    void isReachedAtWhicheverOfItsAddressesResponds() throws Exception {
         int port = serve("127.0.0.3", 0);
         known = List.of("127.0.0.4", "127.0.0.3");
         assertThat(get("n1.example", port)).endsWith("127.0.0.3");
     }
 
     @Test
-    void isNamedWhenNothingKnowsItsName() {
+    void theErrorNamesAnUnresolvableHost() {
         assertThatThrownBy(() -> get("n9.example", 7070))
                 .hasMessageContaining("n9.example")
                 .hasMessageContaining("host name");

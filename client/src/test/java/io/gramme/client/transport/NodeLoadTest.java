@@ -19,14 +19,14 @@ class NodeLoadTest {
         }
     }
 
-    private static void answer(NodeLoad node, int times, long millis, long now) {
+    private static void respond(NodeLoad node, int times, long millis, long now) {
         for (int i = 0; i < times; i++) {
             node.onSend();
             node.onAnswer(millis * MILLI, now);
         }
     }
 
-    /** Whichever of the two chance names first. */
+    /** The choice must not depend on which of the two nodes is drawn first. */
     private NodeLoad lighter() {
         NodeLoad chosen = lighter(one, other);
         assertThat(lighter(other, one)).isSameAs(chosen);
@@ -38,7 +38,7 @@ class NodeLoadTest {
     }
 
     @Test
-    void ofTwoAlikeTheOneThatOwesLess() {
+    void prefersTheNodeWithFewerPendingRequests() {
         send(one, 3);
         send(other, 2);
         assertThat(lighter()).isSameAs(other);
@@ -49,32 +49,32 @@ class NodeLoadTest {
     }
 
     @Test
-    void aSlowOneIsSparedThoughItOwesLess() {
-        answer(one, 50, 1, now);
-        answer(other, 50, 20, now);
+    void avoidsASlowNodeEvenWithFewerPendingRequests() {
+        respond(one, 50, 1, now);
+        respond(other, 50, 20, now);
         send(one, 30);
         assertThat(lighter()).isSameAs(one);
     }
 
     @Test
-    void aSlowOneIsTriedAgainSoon() {
-        answer(one, 50, 1, now);
-        answer(other, 50, 20, now);
+    void retriesASlowNodeSoon() {
+        respond(one, 50, 1, now);
+        respond(other, 50, 20, now);
         send(one, 1);
         now += 1_500 * MILLI;
-        answer(one, 50, 1, now);
+        respond(one, 50, 1, now);
         assertThat(lighter()).isSameAs(one);
         now += 1_500 * MILLI;
-        answer(one, 50, 1, now);
+        respond(one, 50, 1, now);
         assertThat(lighter()).isSameAs(other);
-        answer(other, 3, 20, now);
+        respond(other, 3, 20, now);
         assertThat(lighter()).isSameAs(one);
     }
 
     @Test
-    void whatItRefusesIsNoSignOfSpeed() {
-        answer(one, 50, 1, now);
-        answer(other, 50, 20, now);
+    void refusalsDoNotLowerTheLatency() {
+        respond(one, 50, 1, now);
+        respond(other, 50, 20, now);
         send(one, 1);
         for (int i = 0; i < 100; i++) {
             other.onSend();
@@ -84,35 +84,35 @@ class NodeLoadTest {
     }
 
     @Test
-    void amongQuickOnesLatencySaysNothing() {
-        answer(one, 50, 0, now);
-        answer(other, 50, 1, now);
+    void ignoresLatencyAmongFastNodes() {
+        respond(one, 50, 0, now);
+        respond(other, 50, 1, now);
         send(one, 1);
         assertThat(lighter()).isSameAs(other);
     }
 
     @Test
-    void besideOneThatHasNotAnsweredOfLateNobodyIsSlow() {
-        answer(one, 50, 20, now);
+    void ignoresLatencyIfTheOtherNodeHasNoRecentResponse() {
+        respond(one, 50, 20, now);
         send(other, 1);
         assertThat(lighter()).isSameAs(one);
-        answer(other, 50, 1, now);
+        respond(other, 50, 1, now);
         assertThat(lighter()).isSameAs(other);
         now += 1_000 * MILLI;
-        answer(one, 50, 20, now);
+        respond(one, 50, 20, now);
         assertThat(lighter()).isSameAs(one);
     }
 
     @Test
-    void whereAllAreSlowNobodyIs() {
-        answer(one, 50, 30, now);
-        answer(other, 50, 100, now);
+    void ignoresLatencyIfAllNodesAreSlow() {
+        respond(one, 50, 30, now);
+        respond(other, 50, 100, now);
         send(one, 1);
         assertThat(lighter()).isSameAs(other);
     }
 
     @Test
-    void ofOneThatOneAndOfNoneNone() {
+    void returnsTheOnlyNodeOrNullIfThereIsNone() {
         assertThat(NodeLoad.lighter(List.of(one), node -> node, 0.9, 0.9, now)).isSameAs(one);
         assertThat(NodeLoad.<NodeLoad>lighter(List.of(), node -> node, 0, 0, now))
                 .isNull();

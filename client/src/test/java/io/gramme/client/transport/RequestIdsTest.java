@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 class RequestIdsTest {
     @Test
-    void noneIsGivenTwiceAndAllLookLikeUuids() {
-        Set<String> given = new HashSet<>();
+    void idsAreUniqueAndFormattedAsUuids() {
+        Set<String> issued = new HashSet<>();
         for (int i = 0; i < 100_000; i++) {
-            given.add(RequestIds.next());
+            issued.add(RequestIds.next());
         }
-        assertThat(given).hasSize(100_000).allMatch(id -> id.length() == 36);
+        assertThat(issued).hasSize(100_000).allMatch(id -> id.length() == 36);
     }
 }

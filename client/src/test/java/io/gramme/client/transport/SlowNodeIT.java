@@ -36,7 +36,7 @@ class SlowNodeIT {
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 SocketWire wire = new SocketWire(REQUESTS);
                 TestNode other = new TestNode(
-                        TestNode.Offers.STREAMS, request -> TestNode.answer(request, 200, request.target()))) {
+                        TestNode.Offers.STREAMS, request -> TestNode.response(request, 200, request.target()))) {
             URI node = URI.create("http://127.0.0.1:" + server.getLocalPort());
             wire.prepare(node, Map.of());
             try (Socket slow = server.accept()) {
@@ -65,8 +65,8 @@ class SlowNodeIT {
         }
         slow.getOutputStream().write(YES.getBytes(StandardCharsets.US_ASCII));
         slow.getInputStream().read();
-        FrameWriter answer = new FrameWriter();
-        answer.write(new Frame.Response(1, 204, new Fields(), new byte[0]));
-        slow.getOutputStream().write(answer.take());
+        FrameWriter response = new FrameWriter();
+        response.write(new Frame.Response(1, 204, new Fields(), new byte[0]));
+        slow.getOutputStream().write(response.take());
     }
 }

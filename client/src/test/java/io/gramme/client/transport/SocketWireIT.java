@@ -50,7 +50,7 @@ class SocketWireIT {
                 offers,
                 request -> request.target().startsWith("/silent")
                         ? null
-                        : TestNode.answer(
+                        : TestNode.response(
                                 request,
                                 200,
                                 request.method()
@@ -98,9 +98,9 @@ class SocketWireIT {
             String name = "/" + t + "-";
             threads.add(new Thread(() -> {
                 for (int i = 0; i < 200; i++) {
-                    String answer = get(node, name + i);
-                    if (!answer.equals("GET" + name + i)) {
-                        wrong.add(answer);
+                    String response = get(node, name + i);
+                    if (!response.equals("GET" + name + i)) {
+                        wrong.add(response);
                     }
                 }
             }));
@@ -121,7 +121,7 @@ class SocketWireIT {
         for (int i = 0; i < 50; i++) {
             lost.add(send(wire, node.address(), "/silent", WAIT_LIMIT));
         }
-        node.streams.get(0).sendHalf(new Frame.RingChanged("a ring that nobody hears of"));
+        node.streams.get(0).sendHalf(new Frame.RingChanged("a truncated frame"));
         for (CompletableFuture<RawAnswer> one : lost) {
             WireException failure = failure(one);
             assertThat(failure.sent()).isTrue();
@@ -134,8 +134,8 @@ class SocketWireIT {
     @Test
     void neverRunsFailureCallbacksOnTheSendingThread() throws Exception {
         Thread here = Thread.currentThread();
-        boolean[] asks = {false};
-        List<String> told = new CopyOnWriteArrayList<>();
+        boolean[] sending = {false};
+        List<String> failures = new CopyOnWriteArrayList<>();
         for (int round = 0; round < 20; round++) {
             TestNode node = node(Offers.STREAMS);
             get(node, "/");
@@ -144,19 +144,19 @@ class SocketWireIT {
                 if (i == 100) {
                     node.close();
                 }
-                asks[0] = true;
+                sending[0] = true;
                 CompletableFuture<RawAnswer> one = send(wire, node.address(), "/silent", WAIT_LIMIT);
-                asks[0] = false;
+                sending[0] = false;
                 all.add(one);
-                one.whenComplete((answer, failure) -> {
-                    if (Thread.currentThread() == here && asks[0]) {
-                        told.add(String.valueOf(failure));
+                one.whenComplete((response, failure) -> {
+                    if (Thread.currentThread() == here && sending[0]) {
+                        failures.add(String.valueOf(failure));
                     }
                 });
             }
             all.forEach(Wires::failure);
         }
-        assertThat(told).isEmpty();
+        assertThat(failures).isEmpty();
     }
 
     @ParameterizedTest
@@ -192,18 +192,18 @@ class SocketWireIT {
     @Test
     void switchesToStreamsAfterANodeIsUpgraded() throws Exception {
         TestNode node = node(Offers.HTTP);
-        try (SocketWire patient = wire(NEVER, Duration.ofMillis(50))) {
-            assertThat(text(send(patient, node.address(), "/old", WAIT_LIMIT).join()))
+        try (SocketWire retrying = wire(NEVER, Duration.ofMillis(50))) {
+            assertThat(text(send(retrying, node.address(), "/old", WAIT_LIMIT).join()))
                     .isEqualTo("GET/old");
             assertThat(node.plain).hasValue(1);
             node.offers = Offers.STREAMS;
             until("a request uses a stream", () -> {
                 int plain = node.plain.get();
-                send(patient, node.address(), "/again", WAIT_LIMIT).join();
+                send(retrying, node.address(), "/again", WAIT_LIMIT).join();
                 return node.plain.get() == plain;
             });
             int before = node.plain.get();
-            send(patient, node.address(), "/new", WAIT_LIMIT).join();
+            send(retrying, node.address(), "/new", WAIT_LIMIT).join();
             assertThat(node.plain).hasValue(before);
         }
     }
@@ -218,7 +218,7 @@ class SocketWireIT {
         until(
                 "a connection is refused",
                 () -> send(wire, old.address(), "/", WAIT_LIMIT)
-                        .handle((answer, failure) -> failure instanceof WireException refused && !refused.sent())
+                        .handle((response, failure) -> failure instanceof WireException refused && !refused.sent())
                         .join());
         TestNode upgraded = node(Offers.STREAMS, old.port());
         until("a stream is opened", () -> {
@@ -252,7 +252,7 @@ class SocketWireIT {
             all.add(send(wire, node.address(), "/late", NEVER));
         }
         for (CompletableFuture<RawAnswer> one : all) {
-            assertThat(one.handle((answer, failure) -> "ended")).succeedsWithin(WAIT_LIMIT);
+            assertThat(one.handle((response, failure) -> "ended")).succeedsWithin(WAIT_LIMIT);
         }
         closes.join();
         until("its threads end", () -> threads("gramme-io") + threads("gramme-timer") == 0);
@@ -267,9 +267,9 @@ class SocketWireIT {
 
     @Test
     void closesIdleConnections() throws Exception {
-        try (SocketWire hasty = wire(Duration.ofMillis(50), NEVER)) {
+        try (SocketWire shortIdle = wire(Duration.ofMillis(50), NEVER)) {
             for (int i = 0; i < 30; i++) {
-                send(hasty, node(Offers.STREAMS).address(), "/", WAIT_LIMIT).join();
+                send(shortIdle, node(Offers.STREAMS).address(), "/", WAIT_LIMIT).join();
             }
             assertThat(threads("gramme-io"))
                     .as("one for each connection and a few more")
@@ -277,7 +277,7 @@ class SocketWireIT {
             for (TestNode node : nodes) {
                 until("it is closed", node.streams::isEmpty);
             }
-            assertThat(text(send(hasty, nodes.get(0).address(), "/again", WAIT_LIMIT)
+            assertThat(text(send(shortIdle, nodes.get(0).address(), "/again", WAIT_LIMIT)
                             .join()))
                     .isEqualTo("GET/again");
         }
@@ -290,7 +290,7 @@ class SocketWireIT {
                 Offers.STREAMS,
                 request -> request.target().equals("/silent")
                         ? null
-                        : TestNode.answer(request, 200, self[0].cancels.size() + " cancelled"));
+                        : TestNode.response(request, 200, self[0].cancels.size() + " cancelled"));
         self[0] = node;
         nodes.add(node);
         node.limits = new Frame.Limits(2, 1_000);
@@ -309,29 +309,30 @@ class SocketWireIT {
     @Test
     void deliversTheNodesNotifications() throws Exception {
         TestNode node = node(Offers.STREAMS);
-        List<String> heard = new CopyOnWriteArrayList<>();
+        List<String> events = new CopyOnWriteArrayList<>();
         wire.hear(new NodeNews() {
             @Override
             public void onRingChanged(URI from, String epoch) {
-                heard.add(from + " " + epoch);
+                events.add(from + " " + epoch);
             }
 
             @Override
             public void onDraining(URI from) {
-                heard.add(from + " stops");
+                events.add(from + " stops");
             }
 
             @Override
             public void onServing(URI from) {
-                heard.add(from + " serves");
+                events.add(from + " serves");
             }
         });
         wire.prepare(node.address(), Map.of());
         until("it is connected before anything is asked", () -> node.streams.size() == 1);
         node.streams.get(0).send(new Frame.RingChanged("7"));
         node.streams.get(0).send(new Frame.Draining());
-        until("all is heard", () -> heard.size() == 3);
-        assertThat(heard).containsExactly(node.address() + " serves", node.address() + " 7", node.address() + " stops");
+        until("all is heard", () -> events.size() == 3);
+        assertThat(events)
+                .containsExactly(node.address() + " serves", node.address() + " 7", node.address() + " stops");
     }
 
     /** The node may have reached its connection limit. */
@@ -350,7 +351,7 @@ class SocketWireIT {
         assertThat(node.connections).hasValue(2);
     }
 
-    /** The caller was told that the request was not sent. */
+    /** The failure has already reported the request as unsent. */
     @ParameterizedTest
     @EnumSource(names = {"STREAMS", "HTTP"})
     void neverSendsARequestThatTimedOutBeforeConnecting(Offers offers) throws Exception {
@@ -385,7 +386,7 @@ class SocketWireIT {
         List<String> names = new CopyOnWriteArrayList<>();
         TestNode node = new TestNode(Offers.STREAMS, request -> {
             names.add(request.id() + " " + request.fields().get("Authorization"));
-            return TestNode.answer(request, 200, "");
+            return TestNode.response(request, 200, "");
         });
         nodes.add(node);
         for (Map<String, String> headers : List.of(
@@ -401,7 +402,7 @@ class SocketWireIT {
     @Test
     void fetchesAResponseThatFitsNoFrameOverHttp() throws Exception {
         TestNode node = new TestNode(
-                Offers.STREAMS, request -> TestNode.answer(request, request.id() == 0 ? 200 : 406, "whole"));
+                Offers.STREAMS, request -> TestNode.response(request, request.id() == 0 ? 200 : 406, "whole"));
         nodes.add(node);
         assertThat(get(node, "/")).isEqualTo("whole");
         assertThat(node.plain).hasValue(1);

@@ -38,7 +38,8 @@ class StreamLivenessIT {
     void connect() throws IOException {
         node = new TestNode(
                 Offers.STREAMS,
-                request -> request.target().equals("/silent") ? null : TestNode.answer(request, 200, request.target()));
+                request ->
+                        request.target().equals("/silent") ? null : TestNode.response(request, 200, request.target()));
         assertServed();
         stream = node.streams.get(0);
     }

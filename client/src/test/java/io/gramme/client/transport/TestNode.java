@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import javax.net.ServerSocketFactory;
 
-/** As much of a node as a wire sees: HTTP/1.1 and, if it is to, client streams. What it answers is the test's. */
+/** A fake node that speaks HTTP/1.1 and, optionally, client streams. The test supplies its responses. */
 public final class TestNode implements AutoCloseable {
-    /** What a node says to the question for a stream: yes, or as an older one, or as a proxy may. */
+    /** How the node responds to a stream upgrade: it accepts, or responds like an older node or a proxy. */
     public enum Offers {
         STREAMS,
         HTTP,
@@ -34,36 +34,36 @@ public final class TestNode implements AutoCloseable {
     final List<Stream> streams = new CopyOnWriteArrayList<>();
     final List<Frame> cancels = new CopyOnWriteArrayList<>();
     volatile Offers offers;
-    /** Whether it takes new connections and does nothing with them. */
-    volatile boolean standsStill;
+    /** Whether the node accepts new connections but never serves them. */
+    volatile boolean paused;
 
     volatile Frame.Limits limits = new Frame.Limits(1_000, 1 << 20);
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final Function<Frame.Request, Frame.Response> answers;
+    private final Function<Frame.Request, Frame.Response> handler;
     private final ServerSocket server;
 
-    /** @param answers gives {@code null} to say nothing; on the connection's thread */
-    public TestNode(Offers offers, Function<Frame.Request, Frame.Response> answers) throws IOException {
-        this(offers, answers, ServerSocketFactory.getDefault(), "127.0.0.1", 0);
+    /** @param handler returns {@code null} to send no response; runs on the connection's thread */
+    public TestNode(Offers offers, Function<Frame.Request, Frame.Response> handler) throws IOException {
+        this(offers, handler, ServerSocketFactory.getDefault(), "127.0.0.1", 0);
     }
 
     TestNode(
             Offers offers,
-            Function<Frame.Request, Frame.Response> answers,
+            Function<Frame.Request, Frame.Response> handler,
             ServerSocketFactory sockets,
             String address,
             int port)
             throws IOException {
         this.offers = offers;
-        this.answers = request -> {
+        this.handler = request -> {
             targets.add(request.target());
-            return answers.apply(request);
+            return handler.apply(request);
         };
         this.server = sockets.createServerSocket(port, 200, InetAddress.getByName(address));
         start(this::accept);
     }
 
-    static Frame.Response answer(Frame.Request request, int status, String body) {
+    static Frame.Response response(Frame.Request request, int status, String body) {
         return new Frame.Response(request.id(), status, new Fields(), body.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -91,7 +91,7 @@ public final class TestNode implements AutoCloseable {
                     socket.close();
                 }
                 // Read first, so that a test may change the flag once it sees the connection counted.
-                boolean ignored = standsStill;
+                boolean ignored = paused;
                 connections.incrementAndGet();
                 if (ignored) {
                     continue;
@@ -100,7 +100,7 @@ public final class TestNode implements AutoCloseable {
                     try (socket) {
                         serve(socket);
                     } catch (IOException gone) {
-                        // the client's affair
+                        // The client handles the broken connection.
                     } finally {
                         sockets.remove(socket);
                     }
@@ -113,14 +113,14 @@ public final class TestNode implements AutoCloseable {
 
     private void serve(Socket socket) throws IOException {
         PushbackInputStream in = new PushbackInputStream(socket.getInputStream());
-        for (String first = line(in); !first.isEmpty(); first = line(in)) {
-            String[] words = first.split(" ");
+        for (String first = readLine(in); !first.isEmpty(); first = readLine(in)) {
+            String[] parts = first.split(" ");
             Fields fields = new Fields();
-            for (String line = line(in); !line.isEmpty(); line = line(in)) {
+            for (String line = readLine(in); !line.isEmpty(); line = readLine(in)) {
                 int colon = line.indexOf(':');
                 fields.add(line.substring(0, colon), line.substring(colon + 1).strip());
             }
-            if (words[1].equals(Frame.PATH) && offers != Offers.PROXY) {
+            if (parts[1].equals(Frame.PATH) && offers != Offers.PROXY) {
                 if (offers == Offers.STREAMS) {
                     socket.getOutputStream()
                             .write(
@@ -135,25 +135,25 @@ public final class TestNode implements AutoCloseable {
             String length = fields.get("content-length");
             byte[] body = in.readNBytes(length == null ? 0 : Integer.parseInt(length));
             plain.incrementAndGet();
-            Frame.Response answer = answers.apply(new Frame.Request(0, words[0], words[1], fields, body));
-            if (answer != null) {
-                write(socket, answer);
+            Frame.Response reply = handler.apply(new Frame.Request(0, parts[0], parts[1], fields, body));
+            if (reply != null) {
+                write(socket, reply);
             }
         }
     }
 
-    private static void write(Socket socket, Frame.Response answer) throws IOException {
-        StringBuilder head = new StringBuilder("HTTP/1.1 " + answer.status() + " So\r\n");
-        answer.fields()
+    private static void write(Socket socket, Frame.Response reply) throws IOException {
+        StringBuilder head = new StringBuilder("HTTP/1.1 " + reply.status() + " So\r\n");
+        reply.fields()
                 .forEach((name, value) ->
                         head.append(name).append(": ").append(value).append("\r\n"));
-        head.append("Content-Length: ").append(answer.body().length).append("\r\n\r\n");
+        head.append("Content-Length: ").append(reply.body().length).append("\r\n\r\n");
         OutputStream out = socket.getOutputStream();
         out.write(head.toString().getBytes(StandardCharsets.ISO_8859_1));
-        out.write(answer.body());
+        out.write(reply.body());
     }
 
-    private static String line(PushbackInputStream in) throws IOException {
+    private static String readLine(PushbackInputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
             line.append((char) next);
@@ -161,11 +161,11 @@ public final class TestNode implements AutoCloseable {
         return line.toString().strip();
     }
 
-    /** One client stream as the node has it. */
+    /** The node's side of one client stream. */
     final class Stream {
         private final Socket socket;
         private final FrameWriter frames = new FrameWriter();
-        /** As when something between has forgotten the connection. */
+        /** Simulates a firewall or proxy that has silently dropped the connection. */
         volatile boolean isDead;
 
         Stream(Socket socket) {
@@ -197,9 +197,9 @@ public final class TestNode implements AutoCloseable {
                 send(new Frame.Pong(ping.id()));
                 pings.incrementAndGet();
             } else if (frame instanceof Frame.Request request) {
-                Frame.Response answer = answers.apply(request);
-                if (answer != null) {
-                    send(answer);
+                Frame.Response reply = handler.apply(request);
+                if (reply != null) {
+                    send(reply);
                 }
             } else if (frame instanceof Frame.Cancel) {
                 cancels.add(frame);
@@ -211,7 +211,7 @@ public final class TestNode implements AutoCloseable {
             socket.getOutputStream().write(frames.take());
         }
 
-        /** As a process that is killed in the middle of its answer. */
+        /** Simulates a process that is killed in the middle of a response. */
         synchronized void sendHalf(Frame frame) throws IOException {
             frames.write(frame);
             byte[] bytes = frames.take();
@@ -220,7 +220,7 @@ public final class TestNode implements AutoCloseable {
         }
     }
 
-    /** Ends all connections and takes none any more. */
+    /** Closes all connections and stops accepting new ones. */
     @Override
     public void close() throws IOException {
         server.close();

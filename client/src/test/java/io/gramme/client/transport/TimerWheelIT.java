@@ -25,7 +25,7 @@ class TimerWheelIT {
         wheel.close();
     }
 
-    /** Many threads make and cancel timers of all lengths, also of more than a turn of the wheel. */
+    /** Many threads schedule and cancel timers with various delays, some longer than one rotation of the wheel. */
     @Test
     void eachRunsOnceAndNotEarlyUnlessItIsCancelled() throws Exception {
         CountDownLatch left = new CountDownLatch(TIMERS / 2);
@@ -67,7 +67,7 @@ class TimerWheelIT {
     }
 
     @Test
-    void aTaskThatFailsHoldsUpNoOther() throws Exception {
+    void aFailingTaskDoesNotBlockOthers() throws Exception {
         CountDownLatch ran = new CountDownLatch(1);
         wheel.after(0, () -> {
             throw new OutOfMemoryError("as the test wants it");

@@ -22,11 +22,11 @@ class WakingCallersTest {
     }
 
     private void write(String name) {
-        callers.afterThem(() -> written.add(name));
+        callers.runAfterCallers(() -> written.add(name));
     }
 
     @Test
-    void aWriteLeavesAtOnceWhenNobodyIsWaking() {
+    void writesAtOnceWhenNoCallerIsWaking() {
         write("a");
         wake(1);
         callers.onRunning();
@@ -48,10 +48,10 @@ class WakingCallersTest {
     }
 
     @Test
-    void aWriteLeavesThoughSomebodyIsAlwaysWaking() {
+    void writesEventuallyEvenIfACallerIsAlwaysWaking() {
         wake(1);
         write("a");
-        for (int i = 0; i < WakingCallers.MOST_AWAITED; i++) {
+        for (int i = 0; i < WakingCallers.MAX_AWAITED; i++) {
             assertThat(written).isEmpty();
             wake(1);
             callers.onRunning();

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What goes wrong in the application's process, and costs no other request more than a repetition. */
+/** Faults in the application's process, which cost other requests at most a retry. */
 @Timeout(120)
 class WireFaultsIT {
     private final SocketWire wire = Wires.wire(NEVER, NEVER);
@@ -39,7 +39,7 @@ class WireFaultsIT {
                 Offers.STREAMS,
                 request -> request.target().equals("/silent")
                         ? null
-                        : TestNode.answer(request, 200, request.method() + request.target()));
+                        : TestNode.response(request, 200, request.method() + request.target()));
     }
 
     @AfterEach
@@ -52,9 +52,9 @@ class WireFaultsIT {
         return text(send(wire, node.address(), target, WAIT_LIMIT).join());
     }
 
-    /** As when there is no memory for a large answer. */
+    /** For example, when there is no memory for a large response. */
     @Test
-    void whoCannotReadAnAnswerEndsTheStreamForAll() throws Exception {
+    void anErrorInTheReaderFailsAllRequestsOnTheStream() throws Exception {
         wire.hear(new NodeNews() {
             @Override
             public void onRingChanged(URI from, String epoch) {
@@ -68,15 +68,15 @@ class WireFaultsIT {
             public void onServing(URI from) {}
         });
         get("/");
-        CompletableFuture<RawAnswer> underWay = send(wire, node.address(), "/silent", WAIT_LIMIT);
+        CompletableFuture<RawAnswer> inFlight = send(wire, node.address(), "/silent", WAIT_LIMIT);
         node.streams.get(0).send(new Frame.RingChanged("7"));
-        assertThat(failure(underWay).timeout()).isFalse();
+        assertThat(failure(inFlight).timeout()).isFalse();
         assertThat(get("/next")).isEqualTo("GET/next");
     }
 
-    /** A request of which there is no room for a copy, say. */
+    /** For example, when there is no memory to copy the request. */
     @Test
-    void whatCannotBeWrittenFailsAlone() throws Exception {
+    void aRequestThatCannotBeWrittenFailsAlone() throws Exception {
         get("/");
         Map<String, String> broken = new AbstractMap<>() {
             @Override
@@ -97,14 +97,14 @@ class WireFaultsIT {
         }
     }
 
-    /** It had to wait for its turn before anybody saw that. */
+    /** The request is queued first, so the error appears only when it is dequeued. */
     @Test
-    void whatNoFrameCanCarryHurtsNobodyElse() throws Exception {
+    void aQueuedRequestThatCannotBeEncodedFailsAlone() throws Exception {
         node.limits = new Frame.Limits(1, 1 << 20);
         get("/");
         CompletableFuture<RawAnswer> first = send(wire, node.address(), "/silent", NEVER);
-        RawRequest odd = RawRequest.of("GET", "/odd", Map.of("Gramme-Meta-Name", "\u0416"));
-        CompletableFuture<RawAnswer> second = wire.send(node.address(), odd, WAIT_LIMIT);
+        RawRequest unencodable = RawRequest.of("GET", "/odd", Map.of("Gramme-Meta-Name", "\u0416"));
+        CompletableFuture<RawAnswer> second = wire.send(node.address(), unencodable, WAIT_LIMIT);
         CompletableFuture<RawAnswer> third = send(wire, node.address(), "/next", WAIT_LIMIT);
         timeOut(wire, first, Duration.ZERO);
         assertThat(failure(first).timeout()).isTrue();
@@ -112,28 +112,28 @@ class WireFaultsIT {
         assertThat(text(third.join())).isEqualTo("GET/next");
     }
 
-    /** Applications have a proxy for the world outside: nodes were never reached through it. */
+    /** Applications configure a proxy for external traffic. The client has never used it to reach nodes. */
     @Test
-    void aProxyOfTheWholeProcessIsNotAsked() throws Exception {
-        List<URI> asked = new CopyOnWriteArrayList<>();
-        ProxySelector usual = ProxySelector.getDefault();
+    void ignoresTheDefaultProxySelector() throws Exception {
+        List<URI> selected = new CopyOnWriteArrayList<>();
+        ProxySelector original = ProxySelector.getDefault();
         ProxySelector.setDefault(new ProxySelector() {
             @Override
             public List<Proxy> select(URI uri) {
-                asked.add(uri);
-                return usual.select(uri);
+                selected.add(uri);
+                return original.select(uri);
             }
 
             @Override
             public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {
-                usual.connectFailed(uri, proxy, failure);
+                original.connectFailed(uri, proxy, failure);
             }
         });
         try {
             get("/");
         } finally {
-            ProxySelector.setDefault(usual);
+            ProxySelector.setDefault(original);
         }
-        assertThat(asked).noneMatch(uri -> uri.getPort() == node.port());
+        assertThat(selected).noneMatch(uri -> uri.getPort() == node.port());
     }
 }

@@ -56,10 +56,10 @@ public final class Wires {
                 .actual();
     }
 
-    static void until(String what, BooleanSupplier condition) throws InterruptedException {
+    static void until(String description, BooleanSupplier condition) throws InterruptedException {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - start).as(what).isLessThan(WAIT_LIMIT.toNanos());
+            assertThat(System.nanoTime() - start).as(description).isLessThan(WAIT_LIMIT.toNanos());
             Thread.sleep(5);
         }
     }

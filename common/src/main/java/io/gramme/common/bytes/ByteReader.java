@@ -45,8 +45,8 @@ public class ByteReader<X extends Exception> {
         return varint(Long.MAX_VALUE);
     }
 
-    /** Reads a varint and rejects values above {@code most}. */
-    public final long varint(long most) throws X {
+    /** Reads a varint and rejects values above {@code max}. */
+    public final long varint(long max) throws X {
         long value = 0;
         int start = at;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -56,8 +56,8 @@ public class ByteReader<X extends Exception> {
                 if (next == 0 && shift > 0) {
                     throw malformed.apply("overlong number at byte " + start);
                 }
-                if (value > most) {
-                    throw malformed.apply("number " + value + " at byte " + start + ", at most " + most);
+                if (value > max) {
+                    throw malformed.apply("number " + value + " at byte " + start + ", at most " + max);
                 }
                 return value;
             }
@@ -65,9 +65,9 @@ public class ByteReader<X extends Exception> {
         throw malformed.apply("number of more than 63 bits at byte " + start);
     }
 
-    /** Reads a varint of at most {@code most}, as an int. */
-    public final int upTo(int most) throws X {
-        return (int) varint(most);
+    /** Reads a varint of at most {@code max}, as an int. */
+    public final int upTo(int max) throws X {
+        return (int) varint(max);
     }
 
     /** Reads a count of elements of at least {@code bytesEach} bytes, and checks that they fit in the rest. */
@@ -75,9 +75,9 @@ public class ByteReader<X extends Exception> {
         return upTo(remaining() / bytesEach);
     }
 
-    /** As {@link #count(int)}, for at most {@code most} elements. */
-    public final int count(int most, int bytesEach) throws X {
-        return upTo(Math.min(most, remaining() / bytesEach));
+    /** As {@link #count(int)}, for at most {@code max} elements. */
+    public final int count(int max, int bytesEach) throws X {
+        return upTo(Math.min(max, remaining() / bytesEach));
     }
 
     /** Reads two bytes as an unsigned number. */
@@ -115,8 +115,8 @@ public class ByteReader<X extends Exception> {
     }
 
     /** Reads a varint length, then that many bytes of UTF-8. */
-    public final String text(int mostBytes) throws X {
-        return utf8(count(mostBytes, 1));
+    public final String text(int maxBytes) throws X {
+        return utf8(count(maxBytes, 1));
     }
 
     /** Reads {@code length} bytes of UTF-8. */

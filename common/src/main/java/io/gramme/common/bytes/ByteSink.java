@@ -17,7 +17,7 @@ public final class ByteSink {
 
     /** Writes the low byte of the value. */
     public ByteSink raw(int value) {
-        room(1);
+        ensureCapacity(1);
         bytes[size++] = (byte) value;
         return this;
     }
@@ -26,7 +26,7 @@ public final class ByteSink {
         if (value < 0) {
             throw new IllegalArgumentException("negative varint " + value);
         }
-        room(9);
+        ensureCapacity(9);
         long rest = value;
         while (rest >= 0x80) {
             bytes[size++] = (byte) (rest | 0x80);
@@ -45,7 +45,7 @@ public final class ByteSink {
     }
 
     public ByteSink fixed64(long value) {
-        room(8);
+        ensureCapacity(8);
         for (int shift = 56; shift >= 0; shift -= 8) {
             bytes[size++] = (byte) (value >>> shift);
         }
@@ -58,7 +58,7 @@ public final class ByteSink {
     }
 
     public ByteSink slice(byte[] array, int offset, int length) {
-        room(length);
+        ensureCapacity(length);
         System.arraycopy(array, offset, bytes, size, length);
         size += length;
         return this;
@@ -94,7 +94,7 @@ public final class ByteSink {
         return this;
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(size + more, bytes.length + (bytes.length >> 1)));
         }

@@ -11,7 +11,7 @@ import java.util.Map;
  * after one of its addresses fails. Cached addresses stay in use during a lookup and after a failed one, so a DNS
  * outage does not make nodes unreachable.
  *
- * <p>{@code now} is a monotonic clock in milliseconds. The cache holds the {@link #MOST_NAMES} most recently used
+ * <p>{@code now} is a monotonic clock in milliseconds. The cache holds the {@link #MAX_NAMES} most recently used
  * names. Not thread-safe.
  */
 public final class DnsCache {
@@ -20,9 +20,9 @@ public final class DnsCache {
     /** The minimum interval between lookups of one name, even if its addresses keep failing. */
     public static final long SPACING_MILLIS = 1_000;
     /** The maximum number of cached names. */
-    public static final int MOST_NAMES = 4_096;
+    public static final int MAX_NAMES = 4_096;
     /** The maximum number of addresses per name. */
-    public static final int MOST_ADDRESSES = 16;
+    public static final int MAX_ADDRESSES = 16;
 
     /** How long a {@linkplain #suggest suggested} address is kept although lookups do not return it. */
     public static final long SUGGESTION_MILLIS = 120_000;
@@ -34,8 +34,8 @@ public final class DnsCache {
         /** In the order to try them. */
         private List<String> addresses = List.of();
 
-        private long lookedUpMillis = Long.MIN_VALUE / 2;
-        private boolean lookingUp;
+        private long lastLookupMillis = Long.MIN_VALUE / 2;
+        private boolean lookupPending;
         private boolean distrusted = true;
         /** The result of the last successful lookup. */
         private List<String> resolved = List.of();
@@ -81,34 +81,34 @@ public final class DnsCache {
         }
     }
 
-    /** Returns true if a lookup is due. The caller must then perform it and call {@link #found}. */
+    /** Returns true if a lookup is due. The caller must then perform it and call {@link #onResolved}. */
     public boolean beginLookup(String name, long now) {
         Entry entry = entry(name);
-        long age = now - entry.lookedUpMillis;
-        boolean due = !entry.lookingUp && age >= (entry.distrusted ? SPACING_MILLIS : FRESH_MILLIS);
+        long age = now - entry.lastLookupMillis;
+        boolean due = !entry.lookupPending && age >= (entry.distrusted ? SPACING_MILLIS : FRESH_MILLIS);
         if (due) {
-            entry.lookingUp = true;
-            entry.lookedUpMillis = now;
+            entry.lookupPending = true;
+            entry.lastLookupMillis = now;
             entry.distrusted = false;
         }
         return due;
     }
 
     /** Whether a lookup of the name is in progress. */
-    public boolean isLookedUp(String name) {
-        return entry(name).lookingUp;
+    public boolean isLookupPending(String name) {
+        return entry(name).lookupPending;
     }
 
     /** Records the result of a lookup. An empty result keeps the cached addresses. */
-    public void found(String name, List<String> addresses) {
+    public void onResolved(String name, List<String> addresses) {
         Entry entry = entry(name);
-        entry.lookingUp = false;
+        entry.lookupPending = false;
         if (addresses.isEmpty()) {
             entry.distrusted = true;
         } else {
             entry.resolved = List.copyOf(addresses);
         }
-        merge(entry, entry.lookedUpMillis);
+        merge(entry, entry.lastLookupMillis);
     }
 
     private static void merge(Entry entry, long now) {
@@ -125,7 +125,7 @@ public final class DnsCache {
         if (suggests) {
             merged.add(entry.suggested);
         }
-        entry.addresses = merged.stream().limit(MOST_ADDRESSES).toList();
+        entry.addresses = merged.stream().limit(MAX_ADDRESSES).toList();
     }
 
     /** Whether the suggested address is in use because the name's own addresses were tried before it. */
@@ -134,7 +134,7 @@ public final class DnsCache {
     }
 
     /** Records that an address responded, so that it is tried first from now on. */
-    public void reached(String name, String address) {
+    public void markReachable(String name, String address) {
         Entry entry = entry(name);
         if (!entry.addresses.isEmpty() && !entry.addresses.get(0).equals(address)) {
             entry.addresses = moved(entry.addresses, address, true);
@@ -145,14 +145,14 @@ public final class DnsCache {
      * Records that an address did not respond, or that the wrong node did. The address moves to the end of the list,
      * and the name is looked up again soon.
      */
-    public void doubt(String name, String address) {
+    public void markSuspect(String name, String address) {
         Entry entry = entry(name);
         entry.distrusted = true;
         entry.addresses = moved(entry.addresses, address, false);
     }
 
     /** Schedules an early lookup of the name. The cached addresses stay in use. */
-    public void doubt(String name) {
+    public void markSuspect(String name) {
         entry(name).distrusted = true;
     }
 
@@ -169,7 +169,7 @@ public final class DnsCache {
         if (known != null) {
             return known;
         }
-        if (entries.size() >= MOST_NAMES) {
+        if (entries.size() >= MAX_NAMES) {
             entries.remove(entries.keySet().iterator().next());
         }
         Entry fresh = new Entry();

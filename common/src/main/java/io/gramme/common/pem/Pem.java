@@ -30,7 +30,7 @@ public final class Pem {
     private static final Pattern HEADER = Pattern.compile("(?m)^.*:.*$");
     private static final String ENCRYPTED = "ENCRYPTED ";
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
-    private static final int LINE = 64;
+    private static final int LINE_LENGTH = 64;
     private static final int VERSION_TAG = 0xa0;
     private static final int SEQUENCE_TAG = 0x30;
 
@@ -164,9 +164,10 @@ public final class Pem {
         }
     }
 
-    private static PemFault missing(List<Block> blocks, String wanted) {
+    private static PemFault missing(List<Block> blocks, String expected) {
         List<String> types = blocks.stream().map(Block::type).distinct().toList();
-        return new PemFault(types.isEmpty() ? NO_TEXT : "contains no " + wanted + ", only " + String.join(", ", types));
+        return new PemFault(
+                types.isEmpty() ? NO_TEXT : "contains no " + expected + ", only " + String.join(", ", types));
     }
 
     public static String text(X509Certificate certificate) {
@@ -183,7 +184,7 @@ public final class Pem {
 
     /** @param type the label after BEGIN */
     public static String text(String type, byte[] der) {
-        String lines = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der);
+        String lines = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";
     }
 }

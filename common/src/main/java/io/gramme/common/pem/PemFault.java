@@ -4,11 +4,11 @@ package io.gramme.common.pem;
 public final class PemFault extends Exception {
     private static final long serialVersionUID = 1;
 
-    public PemFault(String words) {
-        super(words, null, false, false);
+    public PemFault(String description) {
+        super(description, null, false, false);
     }
 
-    public String words() {
+    public String description() {
         return String.valueOf(getMessage());
     }
 }

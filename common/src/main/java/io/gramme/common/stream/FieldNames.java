@@ -37,12 +37,12 @@ final class FieldNames {
             "www-authenticate");
 
     /** The common spellings, which avoid a case-insensitive search. */
-    private static final Map<String, Integer> USUAL = new HashMap<>();
+    private static final Map<String, Integer> COMMON_SPELLINGS = new HashMap<>();
 
     static {
         for (int i = 0; i < NAMES.size(); i++) {
-            USUAL.put(NAMES.get(i), i + 1);
-            USUAL.put(capitalised(NAMES.get(i)), i + 1);
+            COMMON_SPELLINGS.put(NAMES.get(i), i + 1);
+            COMMON_SPELLINGS.put(capitalised(NAMES.get(i)), i + 1);
         }
     }
 
@@ -61,9 +61,9 @@ final class FieldNames {
 
     /** The name's code, starting at 1, or 0 if it has none. */
     static int code(String name) {
-        Integer usual = USUAL.get(name);
-        if (usual != null) {
-            return usual;
+        Integer common = COMMON_SPELLINGS.get(name);
+        if (common != null) {
+            return common;
         }
         int length = name.length();
         for (int i = 0; i < NAMES.size(); i++) {

@@ -43,9 +43,9 @@ public final class Fields {
 
     /** The first value of a name, or {@code null}. */
     public @Nullable String get(CharSequence name) {
-        String wanted = name.toString();
+        String target = name.toString();
         for (int i = 0; i < all.size(); i += 2) {
-            if (isSame(all.get(i), wanted)) {
+            if (isSame(all.get(i), target)) {
                 return all.get(i + 1);
             }
         }

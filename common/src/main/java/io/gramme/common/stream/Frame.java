@@ -45,5 +45,5 @@ public sealed interface Frame {
     record Unknown(int kind, int id) implements Frame {}
 
     /** Marks unparsable input. Nothing after it can be read. */
-    record Malformed(String why) implements Frame {}
+    record Malformed(String reason) implements Frame {}
 }

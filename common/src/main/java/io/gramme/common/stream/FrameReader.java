@@ -9,20 +9,20 @@ public final class FrameReader {
     private static final int LENGTH_BYTES = 4;
     private static final byte[] NOTHING = {};
 
-    private final int most;
+    private final int maxBytes;
     /** The current chunk, consumed up to {@link #at}, or the start of a frame retained between chunks. */
     private byte[] bytes = NOTHING;
 
     /** Whether {@link #bytes} is this reader's own buffer rather than a borrowed chunk. */
-    private boolean own;
+    private boolean ownsBuffer;
 
     private int at;
     private int end;
     private boolean broken;
 
-    /** @param most the maximum size of a frame, excluding its length field */
-    public FrameReader(int most) {
-        this.most = most;
+    /** @param maxBytes the maximum size of a frame, excluding its length field */
+    public FrameReader(int maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /**
@@ -34,7 +34,7 @@ public final class FrameReader {
     public void feed(byte[] chunk, int length) {
         if (at == end) {
             bytes = chunk;
-            own = false;
+            ownsBuffer = false;
             at = 0;
             end = length;
             return;
@@ -54,39 +54,39 @@ public final class FrameReader {
         int left = end - at;
         if (left >= LENGTH_BYTES) {
             int length = number(at, LENGTH_BYTES);
-            if (length < 0 || length > most) {
-                return broken("a frame of " + Integer.toUnsignedString(length) + " bytes, at most " + most);
+            if (length < 0 || length > maxBytes) {
+                return broken("a frame of " + Integer.toUnsignedString(length) + " bytes, at most " + maxBytes);
             }
             if (left - LENGTH_BYTES >= length) {
                 Content content = new Content(at + LENGTH_BYTES, at + LENGTH_BYTES + length);
                 at = content.end;
                 try {
                     return content.frame();
-                } catch (Unreadable why) {
-                    return broken(why.getMessage());
+                } catch (Unreadable reason) {
+                    return broken(reason.getMessage());
                 }
             }
         }
-        keepRest(left);
+        keepRemaining(left);
         return null;
     }
 
-    private void keepRest(int left) {
-        if (own && at == 0 && left > 0) {
+    private void keepRemaining(int left) {
+        if (ownsBuffer && at == 0 && left > 0) {
             return;
         }
         bytes = left == 0 ? NOTHING : Arrays.copyOfRange(bytes, at, end);
-        own = true;
+        ownsBuffer = true;
         at = 0;
         end = left;
     }
 
-    private Frame broken(String why) {
+    private Frame broken(String reason) {
         broken = true;
         bytes = NOTHING;
         at = 0;
         end = 0;
-        return new Frame.Malformed(why);
+        return new Frame.Malformed(reason);
     }
 
     private int number(int from, int size) {
@@ -101,8 +101,8 @@ public final class FrameReader {
     private static final class Unreadable extends Exception {
         private static final long serialVersionUID = 1;
 
-        Unreadable(String why) {
-            super(why, null, false, false);
+        Unreadable(String reason) {
+            super(reason, null, false, false);
         }
 
         @Override
@@ -125,8 +125,10 @@ public final class FrameReader {
             int kind = number(1, "its kind");
             int id = number(4, "its id");
             return switch (kind) {
-                case FrameWriter.REQUEST -> new Frame.Request(id, method(), text("its target"), fields(), rest());
-                case FrameWriter.ANSWER -> new Frame.Response(id, number(2, "its status"), fields(), rest());
+                case FrameWriter.REQUEST ->
+                    new Frame.Request(id, method(), text("its target"), fields(), remainingBytes());
+                case FrameWriter.RESPONSE ->
+                    new Frame.Response(id, number(2, "its status"), fields(), remainingBytes());
                 case FrameWriter.CANCEL -> whole(new Frame.Cancel(id));
                 case FrameWriter.PING -> whole(new Frame.Ping(id));
                 case FrameWriter.PONG -> whole(new Frame.Pong(id));
@@ -166,29 +168,29 @@ public final class FrameReader {
             return fields;
         }
 
-        private String text(String what) throws Unreadable {
-            return text(number(2, what), what);
+        private String text(String description) throws Unreadable {
+            return text(number(2, description), description);
         }
 
-        private String text(int length, String what) throws Unreadable {
-            int start = take(length, what);
+        private String text(int length, String description) throws Unreadable {
+            int start = take(length, description);
             return new String(bytes, start, length, StandardCharsets.ISO_8859_1);
         }
 
-        private int number(int size, String what) throws Unreadable {
-            return FrameReader.this.number(take(size, what), size);
+        private int number(int size, String description) throws Unreadable {
+            return FrameReader.this.number(take(size, description), size);
         }
 
-        private int take(int length, String what) throws Unreadable {
+        private int take(int length, String description) throws Unreadable {
             if (length > end - from) {
-                throw new Unreadable("a frame ends before " + what);
+                throw new Unreadable("a frame ends before " + description);
             }
             int start = from;
             from += length;
             return start;
         }
 
-        private byte[] rest() {
+        private byte[] remainingBytes() {
             return Arrays.copyOfRange(bytes, from, end);
         }
     }

@@ -9,7 +9,7 @@ public final class FrameWriter {
     static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
 
     static final int REQUEST = 1;
-    static final int ANSWER = 2;
+    static final int RESPONSE = 2;
     static final int CANCEL = 3;
     static final int PING = 4;
     static final int PONG = 5;
@@ -17,22 +17,22 @@ public final class FrameWriter {
     static final int RING_CHANGED = 7;
     static final int DRAINING = 8;
 
-    private static final int LONGEST = 0xffff;
-    private static final int LONGEST_NAME = 0xff;
-    private static final int MOST_FIELDS = 0xff;
-    private static final int KEPT_BYTES = 1 << 16;
+    private static final int MAX_TEXT_LENGTH = 0xffff;
+    private static final int MAX_NAME_LENGTH = 0xff;
+    private static final int MAX_FIELDS = 0xff;
+    private static final int RETAINED_BYTES = 1 << 16;
 
-    private final int kept;
+    private final int retainedBytes;
     private byte[] bytes = new byte[0];
     private int end;
 
     public FrameWriter() {
-        this(KEPT_BYTES);
+        this(RETAINED_BYTES);
     }
 
-    /** @param kept the largest buffer, in bytes, to retain for reuse; typically the size of one batch */
-    public FrameWriter(int kept) {
-        this.kept = kept;
+    /** @param retainedBytes the largest buffer, in bytes, to retain for reuse; typically the size of one batch */
+    public FrameWriter(int retainedBytes) {
+        this.retainedBytes = retainedBytes;
     }
 
     /**
@@ -46,7 +46,7 @@ public final class FrameWriter {
         end += 4;
         boolean whole = false;
         try {
-            room(0);
+            ensureCapacity(0);
             content(frame);
             whole = true;
         } finally {
@@ -72,11 +72,11 @@ public final class FrameWriter {
             text(request.target());
             fields(request.fields());
             put(request.body());
-        } else if (frame instanceof Frame.Response answer) {
-            head(ANSWER, answer.id());
-            putShort(answer.status());
-            fields(answer.fields());
-            put(answer.body());
+        } else if (frame instanceof Frame.Response response) {
+            head(RESPONSE, response.id());
+            putShort(response.status());
+            fields(response.fields());
+            put(response.body());
         } else if (frame instanceof Frame.Cancel cancel) {
             head(CANCEL, cancel.id());
         } else if (frame instanceof Frame.Ping ping) {
@@ -103,15 +103,15 @@ public final class FrameWriter {
     }
 
     private void fields(Fields fields) {
-        if (fields.size() > MOST_FIELDS) {
-            throw new IllegalArgumentException(fields.size() + " header fields, at most " + MOST_FIELDS);
+        if (fields.size() > MAX_FIELDS) {
+            throw new IllegalArgumentException(fields.size() + " header fields, at most " + MAX_FIELDS);
         }
         put(fields.size());
         fields.forEach((name, value) -> {
             int code = FieldNames.code(name);
             put(code);
             if (code == 0) {
-                if (name.isEmpty() || name.length() > LONGEST_NAME) {
+                if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
                     throw new IllegalArgumentException("a header field name is empty or too long: " + name);
                 }
                 put(name.length());
@@ -122,8 +122,9 @@ public final class FrameWriter {
     }
 
     private void text(String text) {
-        if (text.length() > LONGEST) {
-            throw new IllegalArgumentException("a string of " + text.length() + " characters, at most " + LONGEST);
+        if (text.length() > MAX_TEXT_LENGTH) {
+            throw new IllegalArgumentException(
+                    "a string of " + text.length() + " characters, at most " + MAX_TEXT_LENGTH);
         }
         putShort(text.length());
         latin(text);
@@ -131,7 +132,7 @@ public final class FrameWriter {
 
     private void latin(String text) {
         int length = text.length();
-        room(length);
+        ensureCapacity(length);
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c > 0xff) {
@@ -142,7 +143,7 @@ public final class FrameWriter {
     }
 
     private void put(int value) {
-        room(1);
+        ensureCapacity(1);
         bytes[end++] = (byte) value;
     }
 
@@ -157,12 +158,12 @@ public final class FrameWriter {
     }
 
     private void put(byte[] more) {
-        room(more.length);
+        ensureCapacity(more.length);
         System.arraycopy(more, 0, bytes, end, more.length);
         end += more.length;
     }
 
-    private void room(int more) {
+    private void ensureCapacity(int more) {
         if (end + more > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(end + more, Math.max(512, 2 * bytes.length)));
         }
@@ -181,14 +182,14 @@ public final class FrameWriter {
     }
 
     /** Passes the buffer to the taker without copying, then clears it. The taker must not retain it. */
-    public void lendTo(FrameSink taker) {
-        taker.take(bytes, end);
+    public void drainTo(FrameSink sink) {
+        sink.take(bytes, end);
         forget();
     }
 
     private void forget() {
         end = 0;
-        if (bytes.length > kept) {
+        if (bytes.length > retainedBytes) {
             bytes = new byte[0];
         }
     }

@@ -45,12 +45,12 @@ public final class FileErrors {
     private FileErrors() {}
 
     /** Describes the error. A message that is already descriptive is returned unchanged. */
-    public static String words(IOException fault) {
-        return words("the file", fault);
+    public static String describe(IOException fault) {
+        return describe("the file", fault);
     }
 
     /** @param file the name to use if the exception does not name the file */
-    public static String words(String file, IOException fault) {
+    public static String describe(String file, IOException fault) {
         if (fault instanceof CharacterCodingException) {
             return file + " is not UTF-8 text: save it again as UTF-8";
         }
@@ -64,7 +64,7 @@ public final class FileErrors {
             return meaning(message.substring(0, open), message.substring(open + 2, message.length() - 1));
         }
         if (fault.getCause() instanceof FileSystemException cause && cause.getMessage() != null) {
-            return message.replace(cause.getMessage(), words(file, cause));
+            return message.replace(cause.getMessage(), describe(file, cause));
         }
         return MEANINGS.containsKey(message) ? meaning(file, message) : message;
     }
@@ -76,7 +76,7 @@ public final class FileErrors {
     public static IOException ofSecretFile(String file, IOException fault) {
         return hidesName(file, fault)
                 ? new IOException(Redaction.NOT_A_FILE)
-                : new IOException(words(file, fault), fault);
+                : new IOException(describe(file, fault), fault);
     }
 
     private static boolean hidesName(String file, IOException fault) {

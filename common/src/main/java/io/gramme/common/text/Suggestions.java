@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /** Suggests corrections for a mistyped word, by single-character edits and swaps of adjacent characters. */
 public final class Suggestions {
-    private static final int MOST = 3;
+    private static final int MAX_SUGGESTIONS = 3;
 
     private Suggestions() {}
 
@@ -31,12 +31,12 @@ public final class Suggestions {
      */
     public static List<String> closest(String word, Collection<String> names) {
         String typed = word.toLowerCase(Locale.ROOT);
-        int near = Math.max(1, typed.length() / 3);
+        int maxDistance = Math.max(1, typed.length() / 3);
         return names.stream()
-                .filter(name -> distance(typed, name) <= near || (typed.length() > 2 && name.startsWith(typed)))
+                .filter(name -> distance(typed, name) <= maxDistance || (typed.length() > 2 && name.startsWith(typed)))
                 .sorted(Comparator.<String>comparingInt(name -> distance(typed, name))
                         .thenComparing(Comparator.naturalOrder()))
-                .limit(MOST)
+                .limit(MAX_SUGGESTIONS)
                 .toList();
     }
 

@@ -93,7 +93,7 @@ public final class Units {
     }
 
     /** Parses a boolean: {@code true}, {@code yes}, {@code on}, {@code 1}, or their opposites. */
-    public static boolean truth(String text) {
+    public static boolean parseBoolean(String text) {
         return switch (text.strip().toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1" -> true;
             case "false", "no", "off", "0" -> false;

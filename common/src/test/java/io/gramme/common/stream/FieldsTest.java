@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class FieldsTest {
     @Test
-    void findsANameInAnyCaseAndReplacesAllOfIt() {
+    void findsANameInAnyCaseAndReplacesAllItsValues() {
         Fields fields = new Fields().add("ETag", "1").add("Accept", "*/*").add("etag", "2");
         assertThat(fields.get("eTAG")).isEqualTo("1");
         assertThat(fields.get("vary")).isNull();

@@ -16,15 +16,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
-    private static final int MOST = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     /** One frame of each kind, by its name in {@code client-stream.txt}. */
     private static Map<String, Frame> samples() {
-        Fields asked = new Fields().add("Accept", "*/*").add("Gramme-Meta-Note", "b\u00e9b\u00e9");
-        Fields answered = new Fields().add("etag", "\"3f\"").add("gramme-ring-epoch", "7");
+        Fields requestFields = new Fields().add("Accept", "*/*").add("Gramme-Meta-Note", "b\u00e9b\u00e9");
+        Fields responseFields = new Fields().add("etag", "\"3f\"").add("gramme-ring-epoch", "7");
         Map<String, Frame> samples = new LinkedHashMap<>();
-        samples.put("request", new Frame.Request(1, "PUT", "/v1/kv/cart/alice?w=2", asked, bytes("milk")));
-        samples.put("answer", new Frame.Response(1, 204, answered, bytes("")));
+        samples.put("request", new Frame.Request(1, "PUT", "/v1/kv/cart/alice?w=2", requestFields, bytes("milk")));
+        samples.put("answer", new Frame.Response(1, 204, responseFields, bytes("")));
         samples.put("answer-with-body", new Frame.Response(-2, 200, new Fields(), bytes("milk")));
         samples.put("cancel", new Frame.Cancel(2));
         samples.put("ping", new Frame.Ping(3));
@@ -47,20 +47,24 @@ class FrameTest {
         return writer.take();
     }
 
-    /** As text, since arrays are equal to themselves alone, and names come back in lower case where they have a number. */
+    /**
+     * Frames are compared as text, because arrays compare by identity and well-known field names are decoded in lower
+     * case.
+     */
     private static String text(Frame frame) {
         if (frame instanceof Frame.Request request) {
             return "request " + request.id() + request.method() + request.target()
                     + request.fields().toString().toLowerCase(java.util.Locale.ROOT) + Arrays.toString(request.body());
         }
-        if (frame instanceof Frame.Response answer) {
-            return "answer " + answer.id() + " " + answer.status() + answer.fields() + Arrays.toString(answer.body());
+        if (frame instanceof Frame.Response response) {
+            return "answer " + response.id() + " " + response.status() + response.fields()
+                    + Arrays.toString(response.body());
         }
         return frame.toString();
     }
 
     private static List<String> read(byte[] bytes, Random cuts) {
-        FrameReader reader = new FrameReader(MOST);
+        FrameReader reader = new FrameReader(MAX_BYTES);
         List<String> read = new ArrayList<>();
         int at = 0;
         while (at < bytes.length) {
@@ -77,7 +81,7 @@ class FrameTest {
     }
 
     @Test
-    void hasTheBytesThatOtherClientsWereWrittenFor() throws IOException {
+    void matchesTheGoldenBytesThatOtherClientsRelyOn() throws IOException {
         Map<String, String> golden = new LinkedHashMap<>();
         try (InputStream in = FrameTest.class.getResourceAsStream("/client-stream.txt")) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.US_ASCII).split("\n")) {
@@ -91,7 +95,7 @@ class FrameTest {
     }
 
     @Test
-    void findsAllFramesHoweverTheirBytesAreCut() {
+    void readsAllFramesHoweverTheirBytesAreSplit() {
         Random random = new Random(23);
         for (int round = 0; round < 10_000; round++) {
             List<Frame> frames = new ArrayList<>();
@@ -107,7 +111,7 @@ class FrameTest {
     }
 
     @Test
-    void answersAnyBytesWithFramesOrOneWordOfWhatIsWrong() {
+    void corruptInputYieldsFramesAndAtMostOneFinalError() {
         Random random = new Random(24);
         int broken = 0;
         for (int round = 0; round < 20_000; round++) {
@@ -127,7 +131,7 @@ class FrameTest {
     }
 
     @Test
-    void refusesAFrameThatAnnouncesTooMuchBeforeItComes() {
+    void rejectsAnOversizedFrameBeforeItsBodyArrives() {
         FrameReader reader = new FrameReader(1_000);
         reader.feed(HexFormat.of().parseHex("000003e9"), 4);
         assertThat(reader.next()).isEqualTo(new Frame.Malformed("a frame of 1001 bytes, at most 1000"));
@@ -136,7 +140,7 @@ class FrameTest {
     }
 
     @Test
-    void keepsAFrameOfAKindThatALaterReleaseMayKnow() {
+    void readsAFrameOfAnUnknownKindAndContinues() {
         FrameReader reader = new FrameReader(1_000);
         reader.feed(HexFormat.of().parseHex("00000007630000000901020000000504000000ff"), 20);
         assertThat(reader.next()).isEqualTo(new Frame.Unknown(0x63, 9));
@@ -163,9 +167,9 @@ class FrameTest {
         assertThat(writer.take()).isEqualTo(written(new Frame.Ping(1)));
     }
 
-    /** As when there is no memory for its body: half a frame would be read as one together with what follows. */
+    /** For example, when there is no memory for the body. A partial frame would be read together with the next one. */
     @Test
-    void whatCannotBeWrittenLeavesNothingBehind() {
+    void aFailedWriteLeavesNoPartialFrame() {
         FrameWriter writer = new FrameWriter();
         writer.write(new Frame.Ping(1));
         assertThatThrownBy(() -> writer.write(new Frame.Request(2, "PUT", "/a", new Fields(), null)))

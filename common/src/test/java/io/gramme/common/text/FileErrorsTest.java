@@ -20,29 +20,29 @@ class FileErrorsTest {
     private static final String USER = System.getProperty("user.name");
 
     @TempDir
-    Path folder;
+    Path dir;
 
     private static String of(ThrowingCallable action) {
-        return FileErrors.words(catchThrowableOfType(IOException.class, action));
+        return FileErrors.describe(catchThrowableOfType(IOException.class, action));
     }
 
-    /** What Java really throws here. */
+    /** Uses the exceptions that Java actually throws on this platform. */
     @Test
-    void realFaultsAreToldInWords() throws IOException {
-        Path file = Files.writeString(folder.resolve("file"), "x");
-        Path none = folder.resolve("none/file");
+    void describesRealFileErrors() throws IOException {
+        Path file = Files.writeString(dir.resolve("file"), "x");
+        Path none = dir.resolve("none/file");
         assertThat(of(() -> Files.readString(none))).isEqualTo(none + " does not exist, or its directory does not");
         assertThat(of(() -> new FileInputStream(none.toFile()).close())).isEqualTo(none + " does not exist");
-        assertThat(of(() -> Files.readString(folder))).contains("is a directory, not a file");
+        assertThat(of(() -> Files.readString(dir))).contains("is a directory, not a file");
         assertThat(of(() -> Files.list(file).close())).isEqualTo(file + " is a file, not a directory");
         assertThat(of(() -> Files.createDirectory(file))).isEqualTo(file + " already exists and is a file");
-        assertThat(of(() -> Files.delete(folder))).isEqualTo(folder + " is not empty");
+        assertThat(of(() -> Files.delete(dir))).isEqualTo(dir + " is not empty");
         assertThat(of(() -> Files.readString(file.resolve("below")))).contains("one of its components is a file");
-        assertThat(of(() -> Files.writeString(folder.resolve("n".repeat(300)), "")))
+        assertThat(of(() -> Files.writeString(dir.resolve("n".repeat(300)), "")))
                 .endsWith("the name is too long");
         Files.write(file, "caf\u00e9".getBytes(StandardCharsets.ISO_8859_1));
         IOException encoding = catchThrowableOfType(IOException.class, () -> Files.readString(file));
-        assertThat(FileErrors.words("gramme.yaml", encoding))
+        assertThat(FileErrors.describe("gramme.yaml", encoding))
                 .isEqualTo("gramme.yaml is not UTF-8 text: save it again as UTF-8");
     }
 
@@ -52,22 +52,22 @@ class FileErrorsTest {
         "Read-only file system, /d cannot be written: its file system is mounted read-only",
         "Something new, /d: Something new"
     })
-    void whatTheSystemSaysIsTranslated(String reason, String words) {
-        assertThat(FileErrors.words(new FileSystemException("/d", null, reason)))
-                .isEqualTo(words);
-        assertThat(FileErrors.words("/d", new IOException(reason)))
-                .isEqualTo(reason.equals("Something new") ? reason : words);
+    void translatesOperatingSystemMessages(String reason, String description) {
+        assertThat(FileErrors.describe(new FileSystemException("/d", null, reason)))
+                .isEqualTo(description);
+        assertThat(FileErrors.describe("/d", new IOException(reason)))
+                .isEqualTo(reason.equals("Something new") ? reason : description);
     }
 
     @Test
     void aBarePathInsideAMessageIsReplaced() {
         AccessDeniedException denied = new AccessDeniedException("/data/lock");
-        String words = "/data/lock cannot be opened by this user (" + USER + "): permission denied";
-        assertThat(FileErrors.words(denied)).isEqualTo(words);
-        assertThat(FileErrors.words(new IOException("the index: /data/lock", denied)))
-                .isEqualTo("the index: " + words);
-        assertThat(FileErrors.words(new IOException("good words", denied))).isEqualTo("good words");
-        assertThat(FileErrors.words(new IOException("a path with X in $1 stays")))
+        String description = "/data/lock cannot be opened by this user (" + USER + "): permission denied";
+        assertThat(FileErrors.describe(denied)).isEqualTo(description);
+        assertThat(FileErrors.describe(new IOException("the index: /data/lock", denied)))
+                .isEqualTo("the index: " + description);
+        assertThat(FileErrors.describe(new IOException("good words", denied))).isEqualTo("good words");
+        assertThat(FileErrors.describe(new IOException("a path with X in $1 stays")))
                 .isEqualTo("a path with X in $1 stays");
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One way to write a time and a size. */
+/** The shared syntax of durations and sizes. */
 class UnitsTest {
     @ParameterizedTest
     @CsvSource({
@@ -31,7 +31,7 @@ class UnitsTest {
         "0s,0",
         "1.5ms,1"
     })
-    void times(String text, long millis) {
+    void parsesDurations(String text, long millis) {
         assertThat(Units.millis(text)).isEqualTo(millis);
     }
 
@@ -50,38 +50,38 @@ class UnitsTest {
         "100B,100",
         "0,0"
     })
-    void sizes(String text, long bytes) {
+    void parsesSizes(String text, long bytes) {
         assertThat(Units.bytes(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @CsvSource({"4MiB/s,4194304", "4 mb / S,4194304", "4MB,4194304", "512/s,512"})
-    void rates(String text, long bytes) {
+    void parsesRates(String text, long bytes) {
         assertThat(Units.bytesPerSecond(text)).isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @CsvSource({"99.9%,99900,99.9%", "99.999 %,99999,99.999%", "90,90000,90%", "100.000%,100000,100%"})
-    void percentages(String text, int thousandths, String shown) {
+    void parsesAndFormatsPercentages(String text, int thousandths, String formatted) {
         assertThat(Units.thousandthsOfPercent(text)).isEqualTo(thousandths);
-        assertThat(Units.percent(thousandths)).isEqualTo(shown);
+        assertThat(Units.percent(thousandths)).isEqualTo(formatted);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"101%", "99.9999%", "-1%", "99ms", ""})
-    void whatIsNoPercentageIsRefused(String text) {
+    void rejectsAnInvalidPercentage(String text) {
         assertThatThrownBy(() -> Units.thousandthsOfPercent(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void truths() {
+    void parsesBooleans() {
         for (String yes : new String[] {"true", "True", "TRUE", "Yes", "yes", "on", "1", " true "}) {
-            assertThat(Units.truth(yes)).as(yes).isTrue();
+            assertThat(Units.parseBoolean(yes)).as(yes).isTrue();
         }
         for (String no : new String[] {"false", "False", "No", "OFF", "0"}) {
-            assertThat(Units.truth(no)).as(no).isFalse();
+            assertThat(Units.parseBoolean(no)).as(no).isFalse();
         }
-        assertThatThrownBy(() -> Units.truth("maybe")).hasMessage("it is neither true nor false");
+        assertThatThrownBy(() -> Units.parseBoolean("maybe")).hasMessage("it is neither true nor false");
     }
 
     @ParameterizedTest
@@ -99,20 +99,20 @@ class UnitsTest {
                 "0.1ms|it is less than the smallest unit",
                 "999999999999999999d|it is too large"
             })
-    void whatIsNoTimeIsToldWhy(String text, String why) {
+    void rejectsAnInvalidDurationWithAReason(String text, String reason) {
         assertThatThrownBy(() -> Units.millis(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(why);
+                .hasMessage(reason);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"4Mbps", "4 MiB/m", "x", "", "10%"})
-    void whatIsNoRateIsRefused(String text) {
+    void rejectsAnInvalidRate(String text) {
         assertThatThrownBy(() -> Units.bytesPerSecond(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void whatIsShownCanBeTypedInAgain() {
+    void formattedValuesCanBeParsedAgain() {
         assertThat(Units.time(1_800_000)).isEqualTo("30m");
         assertThat(Units.time(90_000)).isEqualTo("90s");
         assertThat(Units.time(1_500)).isEqualTo("1500ms");

@@ -64,7 +64,7 @@ class OrdersIT {
         order("carol", 13);
         assertThat(run(0, first.get(10).replace("older orders: ", ""))).isEqualTo(lines(2, 1));
         assertThat(run(14, "checkout carol")).containsExactly("the cart is empty");
-        assertThat(run(0, "orders nobody")).isEmpty();
+        assertThat(run(0, "orders unknown")).isEmpty();
     }
 
     @Test

@@ -32,7 +32,7 @@ final class BucketLevels implements ServiceLevels {
         Integer answered = own.answered();
         Integer latency = own.latencyMillis();
         return new ServiceLevel(
-                answered == null ? standard.answered() : answered,
+                answered == null ? standard.availability() : answered,
                 latency == null ? standard.latencyNanos() : latency * MILLI,
                 true);
     }

@@ -91,7 +91,7 @@ final class ClusterSettings {
     }
 
     /** Returns the profile that this node advertises. The configured weight is converted to hundredths. */
-    static NodeProfile card(GrammeConfig config, Addresses advertised, FeatureLevel speaks) {
+    static NodeProfile profile(GrammeConfig config, Addresses advertised, FeatureLevel supportedLevel) {
         int weight = (int) Math.max(1, Math.round(config.node().weight() * 100));
         return new NodeProfile(
                 config.cluster().name(),
@@ -100,7 +100,7 @@ final class ClusterSettings {
                 config.node().zone(),
                 weight,
                 advertised,
-                speaks);
+                supportedLevel);
     }
 
     /** Returns the initial members and the number required for bootstrap. */
@@ -125,7 +125,7 @@ final class ClusterSettings {
     }
 
     /** Returns this node's configured values for the settings that bootstrap uses. */
-    static RingStore.ConfiguredShape wish(GrammeConfig config) {
+    static RingStore.ConfiguredShape configuredShape(GrammeConfig config) {
         return new RingStore.ConfiguredShape(
                 config.replication().partitions(), config.replication().n());
     }

@@ -21,7 +21,7 @@ import javax.net.ssl.X509TrustManager;
  * health checks of containers and supervisors, which know neither the node's ports nor its certificate.
  */
 final class HealthCommand {
-    private static final int PATIENCE_MILLIS = 4000;
+    private static final int TIMEOUT_MILLIS = 4000;
     private static final int READY = 0;
     private static final int NOT_READY = 1;
 
@@ -29,15 +29,15 @@ final class HealthCommand {
 
     /** Prints the node's response. Returns exit code 0 if it is ready, and 1 if it is not or does not respond. */
     static int run(GrammeConfig config, PrintStream out) {
-        URI asked = URI.create((config.tls().isOn() ? "https://" : "http://")
-                + here(config.listen().admin()) + "/health/ready");
+        URI uri = URI.create((config.tls().isOn() ? "https://" : "http://")
+                + localAddress(config.listen().admin()) + "/health/ready");
         try {
-            HttpURLConnection connection = (HttpURLConnection) asked.toURL().openConnection(Proxy.NO_PROXY);
-            connection.setConnectTimeout(PATIENCE_MILLIS);
-            connection.setReadTimeout(PATIENCE_MILLIS);
+            HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
             if (connection instanceof HttpsURLConnection secured) {
                 // Accept any certificate, even an expired one: the node is local and no secret is sent.
-                secured.setSSLSocketFactory(takingAnyCertificate().getSocketFactory());
+                secured.setSSLSocketFactory(trustingAnyCertificate().getSocketFactory());
                 secured.setHostnameVerifier((host, session) -> true);
             }
             int status = connection.getResponseCode();
@@ -46,19 +46,19 @@ final class HealthCommand {
             }
             return status == HttpURLConnection.HTTP_OK ? READY : NOT_READY;
         } catch (IOException | GeneralSecurityException silent) {
-            out.println("no response from " + asked + ": " + silent.getMessage());
+            out.println("no response from " + uri + ": " + silent.getMessage());
             return NOT_READY;
         }
     }
 
-    private static Address here(Address listener) {
+    private static Address localAddress(Address listener) {
         if (!listener.isWildcard()) {
             return listener;
         }
         return new Address(listener.host().indexOf(':') < 0 ? "127.0.0.1" : "::1", listener.port());
     }
 
-    private static SSLContext takingAnyCertificate() throws GeneralSecurityException {
+    private static SSLContext trustingAnyCertificate() throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new AnyCertificate()}, null);
         return context;

@@ -79,7 +79,7 @@ public final class Main {
         Logging.install(new Log(LogLevel.WARN, LogFormat.TEXT), System.err);
         List<String> rest = new ArrayList<>(List.of(arguments));
         String command = rest.isEmpty() ? "" : rest.remove(0);
-        if (asksForHelp(arguments)) {
+        if (isHelpRequest(arguments)) {
             System.out.println(USES);
             return;
         }
@@ -95,7 +95,7 @@ public final class Main {
         }
     }
 
-    static boolean asksForHelp(String... arguments) {
+    static boolean isHelpRequest(String... arguments) {
         return arguments.length > 0 && HELP.contains(arguments[arguments.length - 1]);
     }
 
@@ -124,7 +124,7 @@ public final class Main {
                     running -> hangup.setAction(() -> reload.apply(running)));
             return OK;
         } catch (IOException fault) {
-            System.err.println("gramme: " + FileErrors.words(fault));
+            System.err.println("gramme: " + FileErrors.describe(fault));
             return FAILED;
         } catch (InvalidPathException unreadable) {
             System.err.println("gramme: node.dataDir " + loaded.config().node().dataDir()
@@ -146,10 +146,10 @@ public final class Main {
 
     private static int config(List<String> arguments, PrintStream out) {
         List<String> rest = new ArrayList<>(arguments);
-        String what = rest.isEmpty() ? "" : rest.remove(0);
+        String subcommand = rest.isEmpty() ? "" : rest.remove(0);
         boolean origin = rest.remove(SHOW_ORIGIN);
-        if (!what.equals("check") && !what.equals("print")) {
-            return usage("'config " + what + "' is neither 'config check' nor 'config print'");
+        if (!subcommand.equals("check") && !subcommand.equals("print")) {
+            return usage("'config " + subcommand + "' is neither 'config check' nor 'config print'");
         }
         ConfigResult result = load(rest);
         if (result instanceof Rejected rejected) {
@@ -158,7 +158,7 @@ public final class Main {
         }
         Loaded loaded = (Loaded) result;
         loaded.warnings().forEach(warning -> System.err.println("warning: " + warning));
-        if (what.equals("check")) {
+        if (subcommand.equals("check")) {
             StartChecks start = StartChecks.of(loaded.config());
             start.warnings().forEach(warning -> System.err.println("warning: " + warning));
             if (!start.faults().isEmpty()) {
@@ -166,7 +166,10 @@ public final class Main {
                 return FAILED;
             }
         }
-        out.print(what.equals("print") ? ConfigPrinter.print(loaded.shown(), origin) : "the configuration is valid\n");
+        out.print(
+                subcommand.equals("print")
+                        ? ConfigPrinter.print(loaded.settings(), origin)
+                        : "the configuration is valid\n");
         return OK;
     }
 
@@ -193,7 +196,7 @@ public final class Main {
             file = file(name, parsed.file().isPresent());
         } catch (IOException fault) {
             return new Rejected(
-                    List.of(new Fault("configuration", name, "command line", FileErrors.words(name, fault))));
+                    List.of(new Fault("configuration", name, "command line", FileErrors.describe(name, fault))));
         }
         return ConfigLoader.load(new ConfigSources(
                 file,
@@ -207,13 +210,13 @@ public final class Main {
      * Reads a configuration file. The default file may be missing, but an unreadable file is an error; otherwise the
      * node would silently start with defaults.
      *
-     * @param wanted whether the file was named explicitly
+     * @param required whether the file was named explicitly
      */
-    static Optional<TextFile> file(String name, boolean wanted) throws IOException {
+    static Optional<TextFile> file(String name, boolean required) throws IOException {
         try {
             return Optional.of(new TextFile(name, text(name)));
         } catch (NoSuchFileException missing) {
-            if (wanted) {
+            if (required) {
                 throw missing;
             }
             return Optional.empty();

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberFile {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
-    private static final int MOST_PEERS = 16;
+    private static final int MAX_PEERS = 16;
 
     private final GrammeConfig config;
     private final Path file;
@@ -115,7 +115,7 @@ final class MemberFile {
         ring.members().activeInRing().stream()
                 .filter(member -> !member.id().equals(self))
                 .sorted(Comparator.comparing(member -> !ring.isLocal(member.index())))
-                .limit(MOST_PEERS)
+                .limit(MAX_PEERS)
                 .forEach(member ->
                         text.append("peer ").append(member.addresses().peer()).append('\n'));
         try {

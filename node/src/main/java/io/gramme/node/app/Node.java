@@ -128,8 +128,8 @@ public final class Node {
         String nonce = Integer.toHexString(ports.randomness().fork("tasks").nextInt(1 << 24));
         this.tasks = new Tasks(ports.clock(), nonce);
         NodeShard.Shared shared = shared();
-        this.shards =
-                new NodeShards(config, shared, membership, tasks, disk.doubts().orElse(new byte[0]));
+        this.shards = new NodeShards(
+                config, shared, membership, tasks, disk.untrusted().orElse(new byte[0]));
         this.moves = RebalancerWiring.make(
                 config,
                 ports,
@@ -177,29 +177,29 @@ public final class Node {
      */
     public void start(Addresses advertised, @Nullable FormerMembership former) {
         ports.control().loop().execute(() -> {
-            NodeProfile profile = ClusterSettings.card(config, advertised, ports.speaks());
+            NodeProfile profile = ClusterSettings.profile(config, advertised, ports.supportedLevel());
             membership.start(profile);
             counterRange.start();
             moves.listensAt(advertised);
-            KnownRing known = rings.keeper().known();
+            KnownRing known = rings.ringStore().known();
             if (known != null) {
                 onRing(known);
             }
             rings.start(
                     ClusterSettings.seeds(config, advertised),
-                    ClusterSettings.wish(config),
+                    ClusterSettings.configuredShape(config),
                     profile,
                     ClusterSettings.guard(config, advertised, former));
         });
     }
 
     private void connect() {
-        rings.keeper().onRing(this::onRing);
-        publisher.onRingWanted(rings::want);
+        rings.ringStore().onRing(this::onRing);
+        publisher.onRingRequested(rings::pullIfNewer);
         membership.listener(new Membership.Listener() {
             @Override
-            public void onRingHeard(NodeId member, Epoch epoch, long hash) {
-                rings.onRingHeard(member, epoch, hash);
+            public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
+                rings.onRingAnnounced(member, epoch, hash);
             }
 
             @Override
@@ -218,7 +218,7 @@ public final class Node {
         });
         // The event loops are already running. This may raise the identity, so the listener must be set first.
         shards.trust().begin();
-        activation.over(shards.all(), this::actors, open -> {
+        activation.attach(shards.all(), this::actors, open -> {
             fromSnapshot = open.wasRestored();
             shards.onStore(open);
         });
@@ -245,15 +245,15 @@ public final class Node {
     }
 
     private void checkForUnjoinedKeys() {
-        KnownRing known = rings.keeper().known();
+        KnownRing known = rings.ringStore().known();
         Engine open = engine();
         if (known != null && open != null && activation.isReady()) {
-            shards.seatless().look(known.ring(), open);
+            shards.unjoinedData().check(known.ring(), open);
         }
     }
 
     private @Nullable ActorIdentity actors() {
-        KnownRing known = rings.keeper().known();
+        KnownRing known = rings.ringStore().known();
         return known == null ? null : ClusterSettings.actors(known.ring(), identity.current());
     }
 
@@ -361,7 +361,7 @@ public final class Node {
 
     /** Returns a shard's view of the access tokens, for use on its event loop. */
     public Supplier<AccessTokenTable> tokens(int shard) {
-        return maps.tokens().books(shard);
+        return maps.tokens().tables(shard);
     }
 
     /** Returns a shard's statistics of recent requests, for use on its event loop. */
@@ -457,7 +457,7 @@ public final class Node {
 
     /** Returns the holder of the newest ring, which notifies its listeners. Control loop only. */
     public RingStore ring() {
-        return rings.keeper();
+        return rings.ringStore();
     }
 
     /** Returns the ring components, which include bootstrap. */
@@ -492,7 +492,7 @@ public final class Node {
     }
 
     private void announceHello() {
-        KnownRing known = rings.keeper().known();
+        KnownRing known = rings.ringStore().known();
         if (known != null) {
             transport.announce(HelloFactory.under(known, identity, membership));
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the control loop.
  */
 final class NodeActivation {
-    private static final long STOCK_MILLIS = 5_000;
+    private static final long STATS_MILLIS = 5_000;
 
     private final GrammeConfig config;
     private final NodePorts ports;
@@ -45,7 +45,7 @@ final class NodeActivation {
      * @param acting supplies the actor identity in the newest ring, or {@code null} if the node is not a member
      * @param opened called once the store is open
      */
-    void over(List<NodeShard> all, Supplier<@Nullable ActorIdentity> acting, Consumer<Engine> opened) {
+    void attach(List<NodeShard> all, Supplier<@Nullable ActorIdentity> acting, Consumer<Engine> opened) {
         shards = all;
         actors = acting;
         onStore = opened;
@@ -103,7 +103,7 @@ final class NodeActivation {
                     if (acting == null || open == null) {
                         return false;
                     }
-                    shards.get(number).become(acting, open.shard(number));
+                    shards.get(number).activate(acting, open.shard(number));
                     return true;
                 },
                 all -> then.run());
@@ -113,17 +113,17 @@ final class NodeActivation {
         NodeStore open = store;
         if (open != null && !ready && !stopping) {
             ready = true;
-            takeStock(open.engine());
+            reportSize(open.engine());
             onReady.forEach(Runnable::run);
             onReady.clear();
         }
     }
 
     /** Periodically updates the engine's size metrics. */
-    private void takeStock(Engine engine) {
+    private void reportSize(Engine engine) {
         if (!stopping) {
-            engine.takeStock();
-            ports.control().timers().schedule(STOCK_MILLIS, () -> takeStock(engine));
+            engine.reportSize();
+            ports.control().timers().schedule(STATS_MILLIS, () -> reportSize(engine));
         }
     }
 

@@ -58,14 +58,14 @@ record NodeDisk(
         Optional<byte[]> buckets,
         Optional<byte[]> tokens,
         Optional<byte[]> horizons,
-        Optional<byte[]> doubts,
+        Optional<byte[]> untrusted,
         Saved tenures,
         byte[] lagReports,
         List<PromiseStore.Entry> promises) {
     static final String META = "meta";
     static final String LOCK = META + "/LOCK";
 
-    private static final long LEAST_FREE_BYTES = 1 << 20;
+    private static final long MIN_FREE_BYTES = 1 << 20;
 
     /** One metadata file of the directory. */
     enum Cell {
@@ -85,11 +85,11 @@ record NodeDisk(
         KEYS("keys", "the cluster's keys");
 
         private final String file;
-        private final String what;
+        private final String description;
 
-        Cell(String file, String what) {
+        Cell(String file, String description) {
             this.file = file;
-            this.what = what;
+            this.description = description;
         }
 
         /** Returns the file's name within {@link #META}. */
@@ -104,11 +104,11 @@ record NodeDisk(
         CellWriter writer(NodePorts ports) {
             return new CellWriter(
                             in(ports.files()),
-                            what,
+                            description,
                             ports.cells(),
                             ports.control().loop(),
                             (message, cause) -> ports.fatal().onFatal(message, cause))
-                    .waitingForRoom(ports.files(), ports.control().timers());
+                    .waitingForSpace(ports.files(), ports.control().timers());
         }
     }
 
@@ -128,7 +128,7 @@ record NodeDisk(
     /** Startup writes a few files. If the disk is full, reports that rather than just the failed file. */
     private static IOException explained(Files files, IOException fault) throws IOException {
         long free = files.space().freeBytes();
-        return free >= LEAST_FREE_BYTES
+        return free >= MIN_FREE_BYTES
                 ? fault
                 : new IOException(
                         "the disk of node.dataDir is full (" + free / 1024
@@ -140,8 +140,10 @@ record NodeDisk(
         Files files = ports.files();
         files.createDirectories(META);
         files.forceDirectory("");
-        Ring ring = RingService.readRing(Cell.RING.in(files), ports.speaks().number());
-        String difference = ring == null ? null : ClusterSettings.wish(config).differenceFrom(ring);
+        Ring ring =
+                RingService.readRing(Cell.RING.in(files), ports.supportedLevel().number());
+        String difference =
+                ring == null ? null : ClusterSettings.configuredShape(config).differenceFrom(ring);
         if (difference != null) {
             throw new IOException(difference + ": correct the file and start again");
         }

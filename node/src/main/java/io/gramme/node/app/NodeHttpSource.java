@@ -120,7 +120,7 @@ final class NodeHttpSource implements HttpAssembly.Source {
     }
 
     @Override
-    public String whyNoRing() {
+    public String noRingReason() {
         return node.rings().bootstrapStatus().text();
     }
 

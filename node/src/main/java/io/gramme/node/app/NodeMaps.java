@@ -43,7 +43,7 @@ final class NodeMaps {
 
     private static int replicas(ClusterViewPublisher publisher, GrammeConfig config) {
         Ring ring = publisher.current().ring();
-        return ring == null ? config.replication().n() : ring.regions().mostReplicas();
+        return ring == null ? config.replication().n() : ring.regions().maxReplicas();
     }
 
     private static int level(ClusterViewPublisher publisher) {

@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
  * @param runStores opens the store of sorted runs in a directory
  * @param engineSizes adjusts the configured engine sizes; the simulator shrinks them
  * @param spans receives the spans of traced requests; {@link Spans#NONE} if tracing is off
- * @param speaks the highest supported feature level; the simulator lowers it to model an older release
+ * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
  */
 public record NodePorts(
         Clock clock,
@@ -48,7 +48,7 @@ public record NodePorts(
         NodeMetrics metrics,
         FatalHandler fatal,
         UnaryOperator<EngineSettings> engineSizes,
-        FeatureLevel speaks,
+        FeatureLevel supportedLevel,
         Spans spans) {
     public NodePorts {
         clock = clock instanceof AgreedClock ? clock : new AgreedClock(clock);

@@ -75,14 +75,14 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
-    private static final int MOST_SHARDS = 16;
+    private static final int MAX_SHARDS = 16;
     private static final int READERS_PER_SHARD = 16;
-    private static final int MOST_READERS = 128;
+    private static final int MAX_READERS = 128;
     private static final int QUEUE = 1 << 16;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final int EXIT_FATAL = 1;
     /** The minimum peer connections per event loop, so that a low file limit never shuts members out. */
-    private static final int LEAST_PEERS = 32;
+    private static final int MIN_PEER_CONNECTIONS = 32;
 
     private final Loaded loaded;
     private final GrammeConfig config;
@@ -109,9 +109,9 @@ final class NodeProcess {
         this.background = thread("background");
         this.cells = thread("cells");
         this.config = loaded.config();
-        int shards = config.node().shards().orElseGet(NodeProcess::shardsOfThisMachine);
+        int shards = config.node().shards().orElseGet(NodeProcess::defaultShardCount);
         this.readers = new ReaderPool(
-                Math.min(MOST_READERS, READERS_PER_SHARD * shards),
+                Math.min(MAX_READERS, READERS_PER_SHARD * shards),
                 broken -> onFatal("a disk read threw an exception", broken));
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setPreferNativeTransport(true)
@@ -135,8 +135,8 @@ final class NodeProcess {
         }
     }
 
-    private static int shardsOfThisMachine() {
-        return Math.min(MOST_SHARDS, Integer.highestOneBit(Runtime.getRuntime().availableProcessors()));
+    private static int defaultShardCount() {
+        return Math.min(MAX_SHARDS, Integer.highestOneBit(Runtime.getRuntime().availableProcessors()));
     }
 
     private ThreadExecutor thread(String name) {
@@ -220,7 +220,7 @@ final class NodeProcess {
         /** Checks the certificate files without waiting for the next periodic check. */
         void checkCertificate() {
             if (certificate != null) {
-                background.execute(certificate::look);
+                background.execute(certificate::poll);
             }
         }
 
@@ -309,7 +309,7 @@ final class NodeProcess {
     private @Nullable Address listenWhileOpening(HttpServers servers, HttpTls tls) throws InterruptedException {
         try {
             if (config.tls().isOn()) {
-                tls.show(TlsFiles.read(config.tls(), Main::text, new ArrayList<>())
+                tls.install(TlsFiles.read(config.tls(), Main::text, new ArrayList<>())
                         .orElseThrow(IOException::new));
             }
             return listen("admin", config.listen().admin(), servers::listenAdmin);
@@ -336,9 +336,9 @@ final class NodeProcess {
     private void watch(CertificateWatch watch) {
         loops.get(0)
                 .schedule(
-                        CertificateWatch.LOOK_MILLIS,
+                        CertificateWatch.POLL_MILLIS,
                         () -> background.execute(() -> {
-                            watch.look();
+                            watch.poll();
                             watch(watch);
                         }));
     }
@@ -353,9 +353,9 @@ final class NodeProcess {
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
         OperatorRoutes.Settings settingsInForce =
-                new OperatorRoutes.Settings(loaded.shown(), Logging::level, Logging::newest);
+                new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::newest);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, settingsInForce);
-        metrics.standing(() -> ClusterHealthGauges.of(
+        metrics.clusterHealth(() -> ClusterHealthGauges.of(
                 source.views().current(), source.unjoinedWithKeys(), source.hints(), source.lag()));
         return source;
     }
@@ -366,9 +366,9 @@ final class NodeProcess {
     }
 
     private static Address listen(
-            String what, Address wanted, BiFunction<String, Integer, CompletionStage<Integer>> server)
+            String description, Address address, BiFunction<String, Integer, CompletionStage<Integer>> server)
             throws IOException, InterruptedException {
-        return new Address(wanted.host(), started(what, wanted, server.apply(wanted.host(), wanted.port())));
+        return new Address(address.host(), started(description, address, server.apply(address.host(), address.port())));
     }
 
     private String advertised(Address bound) {
@@ -379,15 +379,15 @@ final class NodeProcess {
                 .toString();
     }
 
-    private static <T> T started(String what, Address address, CompletionStage<T> listening)
+    private static <T> T started(String description, Address address, CompletionStage<T> listening)
             throws IOException, InterruptedException {
         try {
-            return listening.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return listening.toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException fault) {
             throw new IOException(
-                    "listen." + what + " " + address + " cannot be used: " + reason(fault.getCause()), fault);
+                    "listen." + description + " " + address + " cannot be used: " + reason(fault.getCause()), fault);
         } catch (TimeoutException slow) {
-            throw new IOException("listen." + what + " " + address + " did not open in time", slow);
+            throw new IOException("listen." + description + " " + address + " did not open in time", slow);
         }
     }
 
@@ -416,7 +416,7 @@ final class NodeProcess {
                 NodeMetrics.of(metrics),
                 NodeProcess::onFatal,
                 sizes -> sizes.fittingMemory(memory.heapBytes(), memory.directBytes()),
-                FeatureLevel.SPOKEN,
+                FeatureLevel.SUPPORTED,
                 traces == null ? Spans.NONE : traces.spans());
     }
 
@@ -445,7 +445,8 @@ final class NodeProcess {
                                 .putLong(challenges.nextLong())
                                 .array(),
                         metrics.transport(),
-                        TransportConfig.DEFAULTS.withConnections(Math.max(LEAST_PEERS, perLoop(shares.peers())))),
+                        TransportConfig.DEFAULTS.withConnections(
+                                Math.max(MIN_PEER_CONNECTIONS, perLoop(shares.peers())))),
                 shards,
                 names.get(Shards.CONTROL).datagrams(datagrams),
                 hello);
@@ -458,9 +459,9 @@ final class NodeProcess {
         boolean clean = false;
         try {
             node.drain();
-            servers.shutdown(Duration.ofSeconds(5)).toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            servers.shutdown(Duration.ofSeconds(5)).toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             node.stop(written::countDown);
-            clean = written.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            clean = written.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             LOG.info(
                     clean ? "{} stopped cleanly" : "{} is stopping without marking its data directory clean",
                     config.node().name());
@@ -480,7 +481,7 @@ final class NodeProcess {
                 traces.close();
             }
             readers.stop(Duration.ofSeconds(1));
-            vertx.close().toCompletionStage().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            vertx.close().toCompletionStage().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             for (ThreadExecutor each : List.of(writer, background, cells, adminWork)) {
                 each.stop(Duration.ofSeconds(1));
             }

@@ -85,7 +85,7 @@ final class NodeShard {
     private final Transport transport;
     private final ClusterViews views;
     private final Partitions partitions;
-    private final int[] own;
+    private final int[] owned;
     private final AdmissionGate gate;
     private final PeerClocks clocks;
     private final RecentRequests recent;
@@ -103,7 +103,7 @@ final class NodeShard {
     private ShardActorNumbers epochs = new ShardActorNumbers();
     private @Nullable ActorIdentity identity;
     private @Nullable RecordStore records;
-    private boolean asking;
+    private boolean refilling;
     private boolean drained;
 
     /** The dependencies that all shards of a node share. */
@@ -122,7 +122,7 @@ final class NodeShard {
     record Stores(QuarantineFiles quarantine, PurgeHorizonStore horizons, PromiseStore promises) {}
 
     /** The shard's storage and Merkle trees, the key for version hashes, and a task that reclaims freed space. */
-    record Store(Storage storage, Trees trees, SipHash versions, Runnable tidy) {}
+    record Store(Storage storage, Trees trees, SipHash versions, Runnable reclaimSpace) {}
 
     NodeShard(GrammeConfig config, Shared node, int number) {
         this.config = config;
@@ -134,7 +134,7 @@ final class NodeShard {
         this.views = node.publisher().views(number);
         this.partitions = new Partitions(config.replication().partitions());
         Shards division = new Shards(ports.shards().size());
-        this.own = IntStream.range(0, partitions.count())
+        this.owned = IntStream.range(0, partitions.count())
                 .filter(partition -> division.of(partition) == number)
                 .toArray();
         Randomness randomness = ports.randomness().fork("shard " + number);
@@ -175,7 +175,7 @@ final class NodeShard {
                         node.stores().quarantine().port(loop.loop()),
                         ports.metrics().purge(),
                         ports.metrics().antiEntropy()),
-                own);
+                owned);
         this.repair = newRepair(randomness.fork("repair"), Math.max(1, EXCHANGES / division.count()));
         this.handoff = newHandoff();
         coordinator.lastRepair(repair::lastRoundMillis);
@@ -310,14 +310,14 @@ final class NodeShard {
                         trust::restoredAt,
                         trust::hasClusterResumed,
                         this::alarm),
-                own);
+                owned);
         repair.onVoteLost(strong::onVoteLost);
         ShardParts parts =
                 new ShardParts(coordinator, repair.exchanges(), trust, horizon, this::hints, moves::isUnsettled);
-        ShardRegions rounds = RegionWiring.shard(config, node, number, parts, own);
+        ShardRegions rounds = RegionWiring.shard(config, node, number, parts, owned);
         regions = rounds;
         services = List.of(
-                new ShardService(store -> handoff.open(store.records(), own), handoff::onView, handoff::stop),
+                new ShardService(store -> handoff.open(store.records(), owned), handoff::onView, handoff::stop),
                 new ShardService(store -> openPurge(store, moves), IGNORES_VIEWS, purge::stop),
                 expiry(),
                 expiryEvents(),
@@ -344,9 +344,9 @@ final class NodeShard {
 
     private void openPurge(OpenStore store, ShardRebalancer moves) {
         purge.open(
-                new ShardPurge.Store(store.records(), store.trees(), store.tidy(), strong()::mayPurge),
+                new ShardPurge.Store(store.records(), store.trees(), store.reclaimSpace(), strong()::mayPurge),
                 moves::isUnsettled,
-                own);
+                owned);
     }
 
     private ExpiryService.Ports expiryPorts() {
@@ -360,12 +360,13 @@ final class NodeShard {
     }
 
     private ShardService expiry() {
-        ExpiryService expiry = new ExpiryService(expiryPorts(), partitions, own);
-        return new ShardService(store -> expiry.open(store.records(), store.tidy()), IGNORES_VIEWS, expiry::stop);
+        ExpiryService expiry = new ExpiryService(expiryPorts(), partitions, owned);
+        return new ShardService(
+                store -> expiry.open(store.records(), store.reclaimSpace()), IGNORES_VIEWS, expiry::stop);
     }
 
     private ShardService expiryEvents() {
-        ExpiryEvents events = new ExpiryEvents(expiryPorts(), node.buckets().editor(number)::withExpiryEvents, own);
+        ExpiryEvents events = new ExpiryEvents(expiryPorts(), node.buckets().editor(number)::withExpiryEvents, owned);
         return new ShardService(store -> events.open(store.records()), IGNORES_VIEWS, events::stop);
     }
 
@@ -395,7 +396,7 @@ final class NodeShard {
     private ShardService repairAndTrust() {
         return new ShardService(
                 store -> {
-                    repair.open(store.records(), store.trees(), partitions, own);
+                    repair.open(store.records(), store.trees(), partitions, owned);
                     trust.open(store.records(), openHints(), purge.ledgerCopy(store.records()));
                 },
                 (before, after) -> {
@@ -413,8 +414,8 @@ final class NodeShard {
     }
 
     /** Stops or resumes serving clients. The shard continues to serve as a replica. */
-    void rest(boolean resting) {
-        gate.rest(resting);
+    void setPaused(boolean paused) {
+        gate.setPaused(paused);
     }
 
     /** Permanently stops serving clients and stops background work. */
@@ -429,7 +430,7 @@ final class NodeShard {
      * Activates the shard under an actor identity, which all later dots use. Called once the node has joined the ring
      * and opened its store, and again for each new generation or start number.
      */
-    void become(ActorIdentity now, Store store) {
+    void activate(ActorIdentity now, Store store) {
         if (drained || now.equals(identity)) {
             // When draining, work started now would not finish before the store closes.
             return;
@@ -438,7 +439,7 @@ final class NodeShard {
         boolean first = identity == null;
         identity = now;
         epochs = new ShardActorNumbers();
-        asking = false;
+        refilling = false;
         RecordStore mine = new RecordStore(store.storage(), now, store.versions(), purge.ledger(store.storage()));
         mine.onMarkerEnded(ports.metrics().coordinator()::markerEnded);
         mine.takesLive(takesLive);
@@ -449,11 +450,11 @@ final class NodeShard {
             }
         });
         records = mine;
-        OpenStore open = new OpenStore(mine, store.trees(), store.tidy());
+        OpenStore open = new OpenStore(mine, store.trees(), store.reclaimSpace());
         services.forEach(service -> service.open().accept(open));
         if (first) {
             clocks.start();
-            refillNowAndThen();
+            refillPeriodically();
         } else {
             refill();
         }
@@ -471,14 +472,14 @@ final class NodeShard {
                 settings);
     }
 
-    private void refillNowAndThen() {
+    private void refillPeriodically() {
         refill();
-        loop.timers().schedule(REFILL_MILLIS, this::refillNowAndThen);
+        loop.timers().schedule(REFILL_MILLIS, this::refillPeriodically);
     }
 
     private void refill() {
-        if (!asking && epochs.isLow()) {
-            asking = true;
+        if (!refilling && epochs.isLow()) {
+            refilling = true;
             ShardActorNumbers filling = epochs;
             ports.control()
                     .loop()
@@ -490,7 +491,7 @@ final class NodeShard {
     @SuppressWarnings("ReferenceEquality") // a counter range granted to a replaced identity is void
     private void onGranted(ShardActorNumbers filling, Granted granted) {
         if (filling == epochs) {
-            asking = false;
+            refilling = false;
             filling.refill(granted);
             refill();
         }

@@ -49,14 +49,14 @@ final class NodeShards {
     private final NodeRepair repair;
     private final HintTotals hints;
     private final Drain drain;
-    private final UnjoinedDataDetector seatless;
+    private final UnjoinedDataDetector unjoinedData;
     private final NodeRequests requests;
     private final RejoinMonitor rejoins;
     private final NoticeService notices;
     private final NodeFeeds feeds;
 
-    /** @param doubts the untrusted partitions that an earlier process saved */
-    NodeShards(GrammeConfig config, NodeShard.Shared node, Membership membership, Tasks tasks, byte[] doubts) {
+    /** @param savedUntrusted the untrusted partitions that an earlier process saved */
+    NodeShards(GrammeConfig config, NodeShard.Shared node, Membership membership, Tasks tasks, byte[] savedUntrusted) {
         this.config = config;
         this.ports = node.ports();
         this.all = IntStream.range(0, ports.shards().size())
@@ -86,7 +86,7 @@ final class NodeShards {
                         .map(shard -> new NodeTrust.OfShard(
                                 shard.trust(), shard.loop().loop()))
                         .toList(),
-                doubts);
+                savedUntrusted);
         trust.onUntrusted(any -> membership.onCondition(Condition.UNTRUSTED, any));
         this.repair = new NodeRepair(
                 new NodeRepair.Ports(
@@ -99,8 +99,8 @@ final class NodeShards {
         repair.onStart(selected -> requestPushes(node.publisher().current(), selected));
         this.hints = new HintTotals(ports.loops(), this::hints);
         this.drain = new Drain(
-                new Drain.Ports(tasks, node.publisher(), ports.control().timers(), hints::view, this::turnClientsAway));
-        this.seatless = new UnjoinedDataDetector(ports.loops(), membership, node.events());
+                new Drain.Ports(tasks, node.publisher(), ports.control().timers(), hints::view, this::rejectClients));
+        this.unjoinedData = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
                 ports.clock(),
                 ports.control().timers(),
@@ -183,8 +183,8 @@ final class NodeShards {
                 shard -> all.get(shard).strong().status());
     }
 
-    private void turnClientsAway(boolean away) {
-        all.forEach(shard -> shard.loop().loop().execute(() -> shard.rest(away)));
+    private void rejectClients(boolean away) {
+        all.forEach(shard -> shard.loop().loop().execute(() -> shard.setPaused(away)));
     }
 
     /** Starts the services that need an open store. */
@@ -246,7 +246,7 @@ final class NodeShards {
     }
 
     /** Returns the check for data held by a node that is not a ring member. */
-    UnjoinedDataDetector seatless() {
-        return seatless;
+    UnjoinedDataDetector unjoinedData() {
+        return unjoinedData;
     }
 }

@@ -70,7 +70,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 storage.syncInterval().toMillis(),
                 base.preallocate(),
                 new LogSettings.DiskLimits(
-                        1 - storage.highWatermarkPercent() / 100.0, base.disk().mostReserveBytes()));
+                        1 - storage.highWatermarkPercent() / 100.0, base.disk().maxReserveBytes()));
         return EngineSettings.of(new Partitions(config.replication().partitions()), keys.trees(), shards)
                 .withLog(log);
     }

@@ -20,20 +20,20 @@ final class ObsoleteFiles {
 
     /** Removes the obsolete files. A failure only wastes disk space, so it is logged as a warning. */
     static void clear(Path dataDirectory) {
-        Path folder = dataDirectory.resolve(REHEARSAL);
-        if (!Files.isDirectory(folder)) {
+        Path directory = dataDirectory.resolve(REHEARSAL);
+        if (!Files.isDirectory(directory)) {
             return;
         }
-        try (Stream<Path> found = Files.walk(folder)) {
+        try (Stream<Path> found = Files.walk(directory)) {
             List<Path> all = found.sorted(Comparator.reverseOrder()).toList();
             for (Path path : all) {
                 Files.deleteIfExists(path);
             }
-            LOG.info("removed {}, which an earlier release left behind", folder);
+            LOG.info("removed {}, which an earlier release left behind", directory);
         } catch (IOException fault) {
             LOG.warn(
                     "cannot remove {}, which an earlier release left behind: {}; remove it manually",
-                    folder,
+                    directory,
                     fault.toString());
         }
     }

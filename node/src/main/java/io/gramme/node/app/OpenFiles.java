@@ -24,10 +24,10 @@ record OpenFiles(long limit, long open) {
     /** Reserved for new segments, new sorted runs and outgoing peer connections. */
     private static final int SPARE = 64;
 
-    private static final int LEAST_FREE = 4;
-    private static final int LEAST_ROOM = 32;
-    private static final int MOST_OPERATORS = 256;
-    private static final int MOST_PEERS = 1 << 14;
+    private static final int MIN_FREE = 4;
+    private static final int MIN_AVAILABLE = 32;
+    private static final int MAX_OPERATORS = 256;
+    private static final int MAX_PEERS = 1 << 14;
 
     /**
      * The limits on concurrent connections.
@@ -53,30 +53,30 @@ record OpenFiles(long limit, long open) {
      * Divides the remaining descriptors among the ports.
      *
      * @param stored the number of the store's files, all of which may be open at the same time
-     * @param wanted the value of {@code limits.connections}
+     * @param maxClients the value of {@code limits.connections}
      * @throws IOException if the limit is too low to run a node; the message gives the remedy
      */
-    Shares deal(long stored, int wanted) throws IOException {
-        long room = limit - open - stored - SPARE;
-        if (room < LEAST_ROOM) {
+    Shares allocate(long stored, int maxClients) throws IOException {
+        long available = limit - open - stored - SPARE;
+        if (available < MIN_AVAILABLE) {
             throw new IOException("the open file limit of this process is " + limit + ", but it needs at least "
-                    + (limit - room + LEAST_ROOM) + ": " + remedy());
+                    + (limit - available + MIN_AVAILABLE) + ": " + remedy());
         }
-        int operators = (int) Math.min(MOST_OPERATORS, room / 8);
-        int peers = (int) Math.min(MOST_PEERS, room / 4);
+        int operators = (int) Math.min(MAX_OPERATORS, available / 8);
+        int peers = (int) Math.min(MAX_PEERS, available / 4);
         // Leave room for 50% more, which are accepted briefly to receive an overload error.
-        long clients = (room - operators - peers) / 3 * 2;
-        return new Shares((int) Math.min(wanted, clients), operators, peers);
+        long clients = (available - operators - peers) / 3 * 2;
+        return new Shares((int) Math.min(maxClients, clients), operators, peers);
     }
 
-    /** Divides this process's descriptors, and logs a warning if fewer clients fit than {@code wanted}. */
-    static Shares shares(Path directory, int wanted) throws IOException {
-        Shares dealt = now().deal(stored(directory), wanted);
-        if (dealt.clients() < wanted) {
+    /** Divides this process's descriptors, and logs a warning if fewer clients fit than {@code maxClients}. */
+    static Shares shares(Path directory, int maxClients) throws IOException {
+        Shares dealt = now().allocate(stored(directory), maxClients);
+        if (dealt.clients() < maxClients) {
             LOG.warn(
                     "limits.connections is {}, but the open file limit is {}: accepting at most {} client connections;"
                             + " {}",
-                    wanted,
+                    maxClients,
                     now().limit(),
                     dealt.clients(),
                     remedy());
@@ -93,9 +93,9 @@ record OpenFiles(long limit, long open) {
     static long stored(Path directory) throws IOException {
         long files = 0;
         for (String part : List.of(SegmentFile.DIRECTORY, "index")) {
-            Path place = directory.resolve(part);
-            if (Files.isDirectory(place)) {
-                try (Stream<Path> found = Files.walk(place)) {
+            Path path = directory.resolve(part);
+            if (Files.isDirectory(path)) {
+                try (Stream<Path> found = Files.walk(path)) {
                     files += found.count();
                 }
             }
@@ -106,7 +106,7 @@ record OpenFiles(long limit, long open) {
     /** Prefixes an error message if descriptors are exhausted, so that the disk is not blamed. */
     String explain(String message) {
         // Counting descriptors needs one too, so a failed count (negative) also means exhaustion.
-        boolean exhausted = limit < Long.MAX_VALUE && (open < 0 || limit - open < LEAST_FREE);
+        boolean exhausted = limit < Long.MAX_VALUE && (open < 0 || limit - open < MIN_FREE);
         return exhausted
                 ? "this process has reached its limit of " + limit + " open files: " + remedy() + "; original error: "
                         + message

@@ -147,10 +147,10 @@ final class Readiness {
 
     private static String replacement(Ring ring, ClusterView view, Member member, NodeProfile own) {
         boolean nameTaken = ring.members().byName(own.name()).isPresent();
-        String shown = nameTaken ? ProvisionalNames.waiting(own.name(), view.self()) : own.name();
+        String displayName = nameTaken ? ProvisionalNames.waiting(own.name(), view.self()) : own.name();
         return "a plan that replaces " + member.name() + ": this node has the "
                 + (member.name().equals(own.name()) ? "name" : "address")
-                + " of that member but not its data; run gramme plan replace " + member.name() + " " + shown
+                + " of that member but not its data; run gramme plan replace " + member.name() + " " + displayName
                 + ", then gramme plan commit, or restart the node with its original data directory";
     }
 

@@ -52,7 +52,7 @@ final class RebalancerWiring {
                 NodeDisk.Cell.TENURES.writer(ports),
                 with.saved(),
                 () -> with.budget().state().fullBytesPerSecond(),
-                ports.speaks(),
+                ports.supportedLevel(),
                 config.upgrade().auto(),
                 ports.adminWorker());
         Rebalancer rebalancer = new Rebalancer(node, parts);
@@ -78,8 +78,8 @@ final class RebalancerWiring {
     }
 
     private static void monitorHandovers(NodePorts ports, With with, List<NodeShard> shards) {
-        RingProposer rings =
-                new RingProposer(with.rings().keeper(), with.rings().register(), with.membership(), with.publisher());
+        RingProposer rings = new RingProposer(
+                with.rings().ringStore(), with.rings().register(), with.membership(), with.publisher());
         BiConsumer<Ring, Runnable> end = (polled, onDone) -> {
             if (polled.equals(rings.ring())) {
                 rings.propose(ring -> HomeChanges.end(ring, rings.unreliable(ring)), proposed -> onDone.run());

@@ -30,7 +30,7 @@ record Reload(
                 logFile.reopen();
             }
         } catch (IOException fault) {
-            LOG.warn("log.file could not be reopened: {}", FileErrors.words(fault));
+            LOG.warn("log.file could not be reopened: {}", FileErrors.describe(fault));
         }
         running.checkCertificate();
         ConfigResult result = configuration.get();
@@ -47,7 +47,7 @@ record Reload(
     private static void reloadTokens(Node node, List<Token> tokens) {
         if (node.maps.tokens().reconfigure(tokens)) {
             node.events()
-                    .tell("reloaded the configured access tokens (" + tokens.size()
+                    .report("reloaded the configured access tokens (" + tokens.size()
                             + "); changes to other settings need a restart");
         } else {
             node.events()

@@ -51,7 +51,7 @@ final class RestoreTarget {
         }
         PosixFileAttributes before = Files.readAttributes(existing, PosixFileAttributes.class);
         if (!isOwnedByRoot(existing)) {
-            giveTo(before.owner(), before.group());
+            changeOwner(before.owner(), before.group());
             return Optional.of(before.owner().getName());
         }
         if (!belongsToPackage()) {
@@ -59,7 +59,7 @@ final class RestoreTarget {
         }
         try {
             UserPrincipalLookupService users = directory.getFileSystem().getUserPrincipalLookupService();
-            giveTo(users.lookupPrincipalByName(PACKAGE_USER), users.lookupPrincipalByGroupName(PACKAGE_USER));
+            changeOwner(users.lookupPrincipalByName(PACKAGE_USER), users.lookupPrincipalByGroupName(PACKAGE_USER));
         } catch (UserPrincipalNotFoundException notConfigured) {
             return Optional.empty();
         }
@@ -71,7 +71,7 @@ final class RestoreTarget {
         return Files.getAttribute(path, "unix:uid").equals(0);
     }
 
-    private void giveTo(UserPrincipal user, GroupPrincipal group) throws IOException {
+    private void changeOwner(UserPrincipal user, GroupPrincipal group) throws IOException {
         Path top = directory;
         while (!top.equals(existing)
                 && top.getParent() != null
@@ -101,8 +101,8 @@ final class RestoreTarget {
 
     /** Describes how to start the node, depending on the configuration that names this directory. */
     String nextStep() {
-        Path beside = directory.resolveSibling("gramme.yaml");
-        if (Files.exists(directory.resolveSibling("gramme.service")) && isConfiguredIn(beside)) {
+        Path adjacent = directory.resolveSibling("gramme.yaml");
+        if (Files.exists(directory.resolveSibling("gramme.service")) && isConfiguredIn(adjacent)) {
             return "start the node with systemctl if systemd runs it, otherwise with: gramme node start --dir "
                     + quoted(directory.resolveSibling("").toString());
         }

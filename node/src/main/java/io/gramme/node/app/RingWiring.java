@@ -15,12 +15,12 @@ final class RingWiring {
     record With(Membership membership, Membership.Parts parts, Transport control) {}
 
     static RingService make(GrammeConfig config, NodePorts ports, NodeDisk disk, With with) {
-        RingStore keeper = new RingStore(
+        RingStore ringStore = new RingStore(
                 new RingStore.Ports(
                         NodeDisk.Cell.RING.writer(ports),
-                        ClusterSettings.wish(config),
+                        ClusterSettings.configuredShape(config),
                         new Viewpoint(disk.identity().node(), config.node().region()),
-                        ports.speaks(),
+                        ports.supportedLevel(),
                         with.parts().events(),
                         ports.fatal()),
                 disk.ring());
@@ -32,7 +32,7 @@ final class RingWiring {
                         with.control(),
                         with.parts().publisher().controlViews()),
                 new RingService.Parts(
-                        keeper,
+                        ringStore,
                         with.parts().identity(),
                         with.membership(),
                         with.parts().events(),

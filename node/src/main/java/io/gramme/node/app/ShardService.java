@@ -18,7 +18,7 @@ record ShardService(Consumer<OpenStore> open, ClusterViews.Listener viewChanged,
     /**
      * The shard's store under the current actor identity.
      *
-     * @param tidy makes the store reclaim the space of removed records
+     * @param reclaimSpace makes the store reclaim the space of removed records
      */
-    record OpenStore(RecordStore records, Trees trees, Runnable tidy) {}
+    record OpenStore(RecordStore records, Trees trees, Runnable reclaimSpace) {}
 }

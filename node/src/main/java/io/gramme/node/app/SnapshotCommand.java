@@ -55,10 +55,10 @@ final class SnapshotCommand {
             return markRestored(path(arguments.get(1)), out, errors);
         }
         if (command.equals("export") && arguments.size() > 1) {
-            List<Path> folders = arguments.subList(1, arguments.size()).stream()
+            List<Path> directories = arguments.subList(1, arguments.size()).stream()
                     .map(SnapshotCommand::path)
                     .toList();
-            return export(folders, clock, out, errors);
+            return export(directories, clock, out, errors);
         }
         errors.println("usage: gramme snapshot restore SNAPSHOT DIRECTORY");
         errors.println("       gramme snapshot mark-restored DIRECTORY");
@@ -75,31 +75,32 @@ final class SnapshotCommand {
             errors.println("gramme: " + snapshot + " is not a directory");
             return FAILED;
         }
-        RestoreTarget place = new RestoreTarget(target);
+        RestoreTarget destination = new RestoreTarget(target);
         try {
             NioFiles from = new NioFiles(snapshot);
             NioFiles to = new NioFiles(target);
             Restore.copy(from, "", to);
-            tellWhatItIs(from, to, errors);
+            printSummary(from, to, errors);
             ClusterManifest.read(from, "")
-                    .ifPresent(manifest -> place.configuredName()
+                    .ifPresent(manifest -> destination
+                            .configuredName()
                             .filter(name -> !name.equals(manifest.node()))
                             .ifPresent(name -> errors.println("! this directory is configured for " + name
                                     + ", but now has the identity of " + manifest.node() + "; if " + manifest.node()
                                     + " is running, restore the part of " + name + " instead")));
         } catch (IOException fault) {
-            errors.println(
-                    "gramme: " + target + " could not be restored from " + snapshot + ": " + FileErrors.words(fault));
+            errors.println("gramme: " + target + " could not be restored from " + snapshot + ": "
+                    + FileErrors.describe(fault));
             return FAILED;
         }
         try {
-            place.handOver().ifPresent(user -> errors.println("the files now belong to the user " + user));
+            destination.handOver().ifPresent(user -> errors.println("the files now belong to the user " + user));
         } catch (IOException fault) {
             errors.println("gramme: " + target + " is restored, but its owner could not be changed: "
-                    + FileErrors.words(fault) + "; use chown -R to give it to the user who runs the node");
+                    + FileErrors.describe(fault) + "; use chown -R to give it to the user who runs the node");
             return FAILED;
         }
-        out.println(target + " is restored; " + place.nextStep());
+        out.println(target + " is restored; " + destination.nextStep());
         return OK;
     }
 
@@ -121,7 +122,7 @@ final class SnapshotCommand {
                             directory.resolve(Restore.MARK), FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setOwner(Files.getOwner(identity));
         } catch (IOException fault) {
-            errors.println("gramme: " + directory + " could not be marked: " + FileErrors.words(fault));
+            errors.println("gramme: " + directory + " could not be marked: " + FileErrors.describe(fault));
             return FAILED;
         }
         out.println(directory + " is marked as restored; mark every other rolled-back directory, then start the nodes");
@@ -139,7 +140,7 @@ final class SnapshotCommand {
         }
     }
 
-    private static void tellWhatItIs(NioFiles from, NioFiles to, PrintStream errors) throws IOException {
+    private static void printSummary(NioFiles from, NioFiles to, PrintStream errors) throws IOException {
         Ring ring = RingService.readRing(new DurableCell(to, NodeDisk.META, "ring"));
         if (ring == null) {
             errors.println(
@@ -154,7 +155,7 @@ final class SnapshotCommand {
                 ring.members().all().stream().map(Member::name).sorted().collect(Collectors.joining(", "));
         if (manifest.isEmpty()) {
             errors.println("! this is a snapshot of a single node; its cluster had the members " + members);
-        } else if (manifest.get().isComplete() && isOfOneRegion(ring, manifest.get())) {
+        } else if (manifest.get().isComplete() && isSingleRegion(ring, manifest.get())) {
             errors.println("this is the part of " + manifest.get().node() + " in a snapshot of one region, with "
                     + manifest.get().parts().stream()
                             .map(ClusterManifest.Part::node)
@@ -171,7 +172,7 @@ final class SnapshotCommand {
         }
     }
 
-    private static boolean isOfOneRegion(Ring ring, ClusterManifest manifest) {
+    private static boolean isSingleRegion(Ring ring, ClusterManifest manifest) {
         return ring.regions().isSeveral()
                 && ring.members().all().stream()
                                 .filter(member -> manifest.parts().stream()
@@ -182,20 +183,20 @@ final class SnapshotCommand {
                         == 1;
     }
 
-    private static List<SnapshotMerger.PartDirectory> parts(List<Path> folders) throws IOException {
+    private static List<SnapshotMerger.PartDirectory> parts(List<Path> directories) throws IOException {
         List<SnapshotMerger.PartDirectory> parts = new ArrayList<>();
-        for (Path folder : folders) {
-            if (!Files.isDirectory(folder)) {
-                throw new IOException(folder + " is not a directory");
+        for (Path directory : directories) {
+            if (!Files.isDirectory(directory)) {
+                throw new IOException(directory + " is not a directory");
             }
-            NioFiles files = new NioFiles(folder);
-            parts.add(new SnapshotMerger.PartDirectory(folder.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
+            NioFiles files = new NioFiles(directory);
+            parts.add(new SnapshotMerger.PartDirectory(directory.toString(), files, NodeDisk.Cell.BUCKETS.in(files)));
         }
         return parts;
     }
 
-    private static int export(List<Path> folders, Clock clock, PrintStream out, PrintStream errors) {
-        try (SnapshotMerger snapshot = SnapshotMerger.open(parts(folders), clock)) {
+    private static int export(List<Path> directories, Clock clock, PrintStream out, PrintStream errors) {
+        try (SnapshotMerger snapshot = SnapshotMerger.open(parts(directories), clock)) {
             snapshot.warnings().forEach(warning -> errors.println("! " + warning));
             ExportLines lines = new ExportLines();
             AtomicLong keys = new AtomicLong();
@@ -221,7 +222,7 @@ final class SnapshotCommand {
             }
             return OK;
         } catch (IOException fault) {
-            errors.println("gramme: " + FileErrors.words(fault));
+            errors.println("gramme: " + FileErrors.describe(fault));
             return FAILED;
         }
     }

@@ -83,7 +83,7 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
                 ServerContext.of(files.get().credentials(), files.get().clientCa(), provider);
             }
         } catch (PemFault rejected) {
-            refuse("tls.cert", tls.cert().orElseThrow(), rejected.words());
+            refuse("tls.cert", tls.cert().orElseThrow(), rejected.description());
         }
     }
 

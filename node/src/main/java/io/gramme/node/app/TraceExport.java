@@ -31,11 +31,11 @@ final class TraceExport {
     /** OpenTelemetry's {@code service.name}, which is the same for all nodes. */
     private static final String SERVICE = "gramme";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
     private final ThreadExecutor thread = new ThreadExecutor(
             "traces",
-            2 * SpanQueue.MOST_WAITING,
+            2 * SpanQueue.MAX_WAITING,
             broken -> LOG.error("trace export has stopped until the node is restarted", broken));
     private final SpanQueue queue;
 
@@ -69,7 +69,7 @@ final class TraceExport {
     void close() throws InterruptedException {
         CountDownLatch sent = new CountDownLatch(1);
         queue.flush(sent::countDown);
-        if (!sent.await(PATIENCE.toSeconds(), TimeUnit.SECONDS) || !thread.stop(Duration.ofSeconds(1))) {
+        if (!sent.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS) || !thread.stop(Duration.ofSeconds(1))) {
             LOG.warn("the last traces were not sent");
         }
     }

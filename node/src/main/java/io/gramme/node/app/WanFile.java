@@ -18,7 +18,7 @@ final class WanFile {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
 
     /** {@code gramme local cut} waits for several of these intervals. */
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private final Path file;
     private volatile WanLayout layout;
@@ -47,7 +47,7 @@ final class WanFile {
 
     private void follow(Timers timers, Executor reader) {
         timers.schedule(
-                LOOK_MILLIS,
+                POLL_MILLIS,
                 () -> reader.execute(() -> {
                     try {
                         layout = read();

@@ -52,7 +52,7 @@ class AbsentMemberPurgeSimTest {
     /** Writes the key and returns its record. */
     private KeyRecord put() {
         scene.put(0, key, "deleted");
-        return Objects.requireNonNull(scene.held(0, key));
+        return Objects.requireNonNull(scene.storedRecord(0, key));
     }
 
     private void dieWithHintForNodeTwo(KeyRecord copy) {
@@ -69,14 +69,14 @@ class AbsentMemberPurgeSimTest {
     }
 
     private void assertNothingIsLeft() {
-        assertThat(scene.isGone(key)).as("no owner has a record").isTrue();
+        assertThat(scene.isPurged(key)).as("no owner has a record").isTrue();
         assertThat(IntStream.range(0, 3)).as("no ledger entry").noneMatch(node -> scene.isListed(node, key));
         assertThat(scene.read(2, key, 3)).isInstanceOf(ReadResult.NotFound.class);
     }
 
     @Test
     void purgesThePartitionsThatTheMemberDoesNotOwnAndKeepsTheLedgerUntilItReturns() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         Key owned = keyWhereAbsentNodeOwns(true);
         scene.put(0, owned, "deleted");
         dieWithHintForNodeTwo(put());
@@ -84,9 +84,9 @@ class AbsentMemberPurgeSimTest {
         scene.run(Duration.ofSeconds(20));
         scene.delete(0, owned);
         scene.run(PURGE_AND_EXPIRY);
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
         assertThat(IntStream.range(0, 3)).allMatch(node -> scene.isListed(node, key));
-        assertThat(scene.isGone(owned)).as("an owner is down").isFalse();
+        assertThat(scene.isPurged(owned)).as("an owner is down").isFalse();
 
         scene.restart(ABSENT);
         scene.run(Duration.ofSeconds(30));
@@ -96,11 +96,11 @@ class AbsentMemberPurgeSimTest {
 
     @Test
     void keepsAWriteThatOnlyTheMemberHad() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         dieWithHintForNodeTwo(concurrentWith(put()));
         scene.delete(0, key);
         scene.run(PURGE_AND_EXPIRY);
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
 
         scene.restart(ABSENT);
         scene.run(Duration.ofSeconds(30));
@@ -110,7 +110,7 @@ class AbsentMemberPurgeSimTest {
 
     @Test
     void keepsALastWriterWinsTombstoneForTheMembersEarlierWrites() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         Node first = scene.nodes.get(0).node;
         first.control().execute(() -> first.bucketEditor(0).replace(key.bucket(), LastWriterSimTest.LWW, edited -> {}));
         scene.run(Duration.ofSeconds(3));
@@ -128,7 +128,8 @@ class AbsentMemberPurgeSimTest {
 
     /** Purges the key while the member is down, and returns the owners' disks from before it was written. */
     private List<SimFiles> purgeWithLongLedger(String repairInterval) throws Exception {
-        scene = PurgeScene.of(31, 4, FeatureLevel.SPOKEN, "repair.ledgerKeep", "1d", "repair.interval", repairInterval);
+        scene = PurgeScene.of(
+                31, 4, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1d", "repair.interval", repairInterval);
         key = keyWhereAbsentNodeOwns(false);
         List<SimFiles> backups = IntStream.range(0, 3)
                 .mapToObj(node -> scene.nodes.get(node).spec.files.image(Crash.syncedOnly()))
@@ -136,7 +137,7 @@ class AbsentMemberPurgeSimTest {
         dieWithHintForNodeTwo(put());
         scene.delete(0, key);
         scene.run(PURGE);
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
         return backups;
     }
 
@@ -151,8 +152,8 @@ class AbsentMemberPurgeSimTest {
 
     private void loseEntry(int node) {
         Storage storage = scene.records(node).storage();
-        Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
-        storage.remove(room.reservation(), Space.LEDGER, key, durability -> {});
+        Storage.Reserved reserved = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, 0);
+        storage.remove(reserved.reservation(), Space.LEDGER, key, durability -> {});
     }
 
     @Test
@@ -171,7 +172,7 @@ class AbsentMemberPurgeSimTest {
 
     @Test
     void copiesEveryLedgerPageAfterDamage() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         int partition = scene.ring().partition(key);
         List<Key> keys = IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> Key.of("cart", "x".repeat(500) + i))
@@ -207,7 +208,7 @@ class AbsentMemberPurgeSimTest {
                 .orElseThrow();
         IntStream.range(0, 3).filter(node -> node != replaced).forEach(this::loseEntry);
         SimCluster.Spec spec = new SimCluster.Spec("n5", 7472, PurgeScene.PORTS);
-        spec.speaks = FeatureLevel.SPOKEN;
+        spec.maxLevel = FeatureLevel.SUPPORTED;
         SimCluster.Process joining = scene.cluster.start(spec);
         scene.cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
         scene.nodes.add(joining);
@@ -228,13 +229,13 @@ class AbsentMemberPurgeSimTest {
         scene.restart(ABSENT);
         scene.run(Duration.ofSeconds(40));
 
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
         assertThat(scene.isListed(2, key)).as("adopted from another owner").isTrue();
     }
 
     @Test
     void repairsAnOwnerThatLostItsLedgerEntryBeforeTheOthersDropTheirs() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         dieWithHintForNodeTwo(put());
         scene.delete(0, key);
         scene.run(PURGE_AND_EXPIRY);
@@ -248,11 +249,11 @@ class AbsentMemberPurgeSimTest {
 
     @Test
     void waitsForEveryMemberBelowFeatureLevelFour() throws Exception {
-        start(FeatureLevel.SPOKEN.atMost(3));
+        start(FeatureLevel.SUPPORTED.atMost(3));
         dieWithHintForNodeTwo(put());
         scene.delete(0, key);
         scene.run(PURGE);
-        assertThat(IntStream.range(0, 3)).allMatch(node -> scene.held(node, key) != null);
+        assertThat(IntStream.range(0, 3)).allMatch(node -> scene.storedRecord(node, key) != null);
     }
 
     private void damageEntry(int node) {
@@ -267,7 +268,7 @@ class AbsentMemberPurgeSimTest {
         scene.restart(ABSENT);
         scene.run(Duration.ofSeconds(20));
 
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
         assertThat(scene.records(2).purged(key)).isNotNull();
         assertThat(scene.nodes.get(ABSENT).node.shards.get(0).hasHints()).isFalse();
     }
@@ -293,7 +294,7 @@ class AbsentMemberPurgeSimTest {
 
         scene.put(2, key, "new");
 
-        assertThat(Objects.requireNonNull(scene.held(2, key)).context().covers(purged))
+        assertThat(Objects.requireNonNull(scene.storedRecord(2, key)).context().covers(purged))
                 .isTrue();
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node starts and serves with the extreme values that the configuration accepts. */
 class AcceptedConfigSimTest {
-    /** Each setting with its least and its greatest value. */
+    /** Each setting with its minimum and maximum value. */
     private static final String RANGES = """
             node.weight 0.01 100
             replication.n 1 7

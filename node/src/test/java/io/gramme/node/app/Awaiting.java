@@ -3,35 +3,36 @@ package io.gramme.node.app;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/** Asks real nodes again and again until they say what is waited for: the one place of these tests that sleeps. */
+/** Polls real nodes until a condition holds. This is the only place where these tests sleep. */
 public final class Awaiting {
     private static final long PAUSE_MILLIS = 20;
 
     private Awaiting() {}
 
-    /** Something to ask. */
+    /** A query to poll. */
     @FunctionalInterface
     public interface Asking<T> {
-        T ask() throws Exception;
+        T poll() throws Exception;
     }
 
     /**
-     * Waits; blocks the caller.
+     * Blocks until a result satisfies the condition.
      *
-     * @param what of the failure's message
-     * @return the first answer that is wanted
-     * @throws AssertionError when the time is over, with the last answer
+     * @param description names the condition in the failure message
+     * @return the first result that satisfies the condition
+     * @throws AssertionError on timeout, with the last result
      */
-    public static <T> T until(String what, Duration patience, Asking<T> asking, Predicate<T> wanted) throws Exception {
-        long begun = System.nanoTime();
-        T answer = asking.ask();
-        while (!wanted.test(answer)) {
-            if (System.nanoTime() - begun > patience.toNanos()) {
-                throw new AssertionError(what + ": not within " + patience + ", but " + answer);
+    public static <T> T until(String description, Duration timeout, Asking<T> probe, Predicate<T> condition)
+            throws Exception {
+        long startNanos = System.nanoTime();
+        T result = probe.poll();
+        while (!condition.test(result)) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
+                throw new AssertionError(description + ": not within " + timeout + ", but " + result);
             }
             Thread.sleep(PAUSE_MILLIS);
-            answer = asking.ask();
+            result = probe.poll();
         }
-        return answer;
+        return result;
     }
 }

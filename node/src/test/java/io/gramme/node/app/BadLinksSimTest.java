@@ -14,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What nodes say of the network between them. */
+/** How nodes report faults of the network between them. */
 class BadLinksSimTest {
     private static final int FIRST_PORT = 7100;
 
@@ -31,12 +31,12 @@ class BadLinksSimTest {
         cluster.run(Duration.ofSeconds(3));
     }
 
-    private static Set<PeerProblem> troubles(Process at, Process with) {
+    private static Set<PeerProblem> problems(Process at, Process with) {
         return at.node
                 .views(0)
                 .current()
                 .peer(with.node.views(0).current().selfIndex())
-                .troubles();
+                .problems();
     }
 
     private static String lostMajority(Process at) {
@@ -48,13 +48,13 @@ class BadLinksSimTest {
     }
 
     @Test
-    void aNodeThatIsCutOffSaysSoWithinSecondsAndNobodyElseDoes() {
+    void onlyTheIsolatedNodeReportsALostMajorityWithinSeconds() {
         Process apart = nodes.get(2);
         assertThat(lostMajority(apart)).isEmpty();
         cluster.cut(List.of(apart.spec.at), List.of(nodes.get(0).spec.at, nodes.get(1).spec.at));
         cluster.run(Duration.ofSeconds(4));
         assertThat(lostMajority(apart)).startsWith("n3 cannot reach a majority of the nodes: no contact with n1, n2");
-        assertThat(apart.node.views(0).current().unheard()).containsExactly("n1", "n2");
+        assertThat(apart.node.views(0).current().silentMembers()).containsExactly("n1", "n2");
         assertThat(lostMajority(nodes.get(0))).isEmpty();
         cluster.run(Duration.ofSeconds(5));
         assertThat(apart.alarms()).anyMatch(text -> text.startsWith("n3 cannot reach a majority"));
@@ -68,32 +68,32 @@ class BadLinksSimTest {
     }
 
     @Test
-    void ofAWayThatCarriesNothingBothEndsSayWhoDoesNotHearWhom() {
+    void bothEndsReportTheDirectionOfAOneWayFailure() {
         Process mute = nodes.get(0);
         Process other = nodes.get(1);
         cluster.net.oneWay(List.of(host(mute)), List.of(host(other)));
         cluster.run(Duration.ofSeconds(7));
-        assertThat(troubles(other, mute)).contains(PeerProblem.UNHEARD);
-        assertThat(troubles(mute, other)).contains(PeerProblem.DEAF);
+        assertThat(problems(other, mute)).contains(PeerProblem.UNHEARD);
+        assertThat(problems(mute, other)).contains(PeerProblem.DEAF);
         assertThat(other.alarms())
                 .anyMatch(text -> text.startsWith("n1 reaches other nodes, but its packets do not reach n2"));
         assertThat(mute.alarms()).anyMatch(text -> text.startsWith("n2 is alive, but receives no packets from n1"));
-        assertThat(troubles(nodes.get(2), mute)).isEmpty();
+        assertThat(problems(nodes.get(2), mute)).isEmpty();
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
-        assertThat(troubles(mute, other)).doesNotContain(PeerProblem.DEAF);
-        assertThat(troubles(other, mute)).doesNotContain(PeerProblem.UNHEARD);
+        assertThat(problems(mute, other)).doesNotContain(PeerProblem.DEAF);
+        assertThat(problems(other, mute)).doesNotContain(PeerProblem.UNHEARD);
     }
 
     @Test
-    void linksThatLoseAFifthAreNamed() {
+    void reportsTwentyPercentPacketLoss() {
         cluster.net.ordinary(Link.HEALTHY.with(new Link.Loss(0.2, 0, 0)));
         cluster.run(Duration.ofSeconds(6));
         assertThat(nodes).anyMatch(node -> node.alarms().stream().anyMatch(text -> text.contains("are being lost")));
     }
 
     @Test
-    void whoWasStoppedOrDiedIsNoBadLink() {
+    void aStoppedOrDeadNodeIsNotReportedAsABadLink() {
         nodes.get(2).stop();
         cluster.run(Duration.ofSeconds(15));
         assertThat(nodes.get(0).alarms()).isEmpty();
@@ -108,7 +108,7 @@ class BadLinksSimTest {
     }
 
     @Test
-    void aBusyClusterHasNothingToSay() {
+    void aBusyClusterRaisesNoAlarms() {
         SimLoad load = new SimLoad(cluster, 91, 50, 20);
         load.start();
         cluster.run(Duration.ofMinutes(5));

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Settings of buckets on their way to all nodes. */
+/** Propagation of bucket settings to all nodes. */
 class BucketSpreadSimTest {
     private static final byte[] BUCKET = "lww".getBytes(StandardCharsets.UTF_8);
     private static final BucketSettings LWW =
@@ -34,7 +34,7 @@ class BucketSpreadSimTest {
         return process.node.bucketViews(0).settings(BUCKET);
     }
 
-    /** Changes settings at a node; the list has the outcome once there is one. */
+    /** Changes settings at a node. The returned list receives the outcome when the change completes. */
     private static List<Edited> change(Process at, UnaryOperator<BucketSettings> change) {
         List<Edited> outcome = new ArrayList<>();
         at.node.control().execute(() -> at.node.bucketEditor(0).change(BUCKET, change, outcome::add));
@@ -52,13 +52,13 @@ class BucketSpreadSimTest {
 
     /** Nodes of an older release could not read them. */
     @Test
-    void objectivesWaitForTheLevelThatAllNodesSpeak() throws Exception {
+    void objectivesWaitForTheFeatureLevel() throws Exception {
         UnaryOperator<BucketSettings> change = before ->
                 new BucketSettings(null, null, null, null, null, null, null, null, null, 99_950, 50, null, null, null);
         for (int level = 2; level <= 3; level++) {
             SimCluster cluster = new SimCluster(level);
             SimCluster.Spec spec = new SimCluster.Spec("n1", 7072, List.of(7072));
-            spec.speaks = FeatureLevel.SPOKEN.atMost(level);
+            spec.maxLevel = FeatureLevel.SUPPORTED.atMost(level);
             Process node = cluster.start(spec);
             cluster.runUntil(
                     "it serves",
@@ -70,26 +70,26 @@ class BucketSpreadSimTest {
     }
 
     @Test
-    void aChangeIsAnsweredWhenEveryLiveNodeGoesByIt() throws Exception {
+    void aChangeCompletesOnceEveryLiveNodeHasAppliedIt() throws Exception {
         for (int seed = 10; seed < 15; seed++) {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);
             for (int round = 1; round <= 10; round++) {
-                BucketSettings wanted = ttl(round * 1_000);
-                Saved saved = saved(cluster, change(nodes.get(round % 3), before -> wanted));
+                BucketSettings expected = ttl(round * 1_000);
+                Saved saved = saved(cluster, change(nodes.get(round % 3), before -> expected));
                 assertThat(saved.pending()).isEmpty();
-                assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(wanted);
+                assertThat(nodes).extracting(BucketSpreadSimTest::settings).containsOnly(expected);
             }
         }
     }
 
     @Test
-    void whoIsOutOfReachIsNamedInBoundedTimeAndGetsItWhenItIsBack() throws Exception {
+    void anUnreachableNodeIsReportedInBoundedTimeAndCatchesUp() throws Exception {
         PurgeScene scene = PurgeScene.three(16);
         scene.cut(2);
-        long began = scene.nodes.get(0).clock.monotonicMillis();
+        long startMillis = scene.nodes.get(0).clock.monotonicMillis();
         Saved saved = saved(scene.cluster, change(scene.nodes.get(0), before -> LWW));
-        assertThat(scene.nodes.get(0).clock.monotonicMillis() - began).isBetween(1_400L, 1_600L);
+        assertThat(scene.nodes.get(0).clock.monotonicMillis() - startMillis).isBetween(1_400L, 1_600L);
         assertThat(saved.pending()).containsExactly("n3");
         assertThat(hasSettings(scene.nodes.get(1))).isTrue();
         scene.cluster.net.heal();
@@ -98,17 +98,17 @@ class BucketSpreadSimTest {
 
         scene.cut(2);
         scene.run(Duration.ofSeconds(40));
-        began = scene.nodes.get(0).clock.monotonicMillis();
+        startMillis = scene.nodes.get(0).clock.monotonicMillis();
         saved = saved(scene.cluster, change(scene.nodes.get(0), before -> ttl(7)));
         assertThat(saved.pending()).containsExactly("n3");
-        assertThat(scene.nodes.get(0).clock.monotonicMillis() - began)
-                .as("nobody waits for the dead")
+        assertThat(scene.nodes.get(0).clock.monotonicMillis() - startMillis)
+                .as("no request waits for the dead node")
                 .isLessThan(100);
     }
 
-    /** Its disk has the settings of yesterday. */
+    /** The node's disk has outdated settings. */
     @Test
-    void aNodeThatWasAwayCoordinatesNothingBeforeItHasWhatChanged() throws Exception {
+    void aRestartedNodeCoordinatesOnlyWithCurrentSettings() throws Exception {
         for (int seed = 20; seed < 25; seed++) {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);
@@ -125,7 +125,7 @@ class BucketSpreadSimTest {
     }
 
     @Test
-    void aNodeWhoseWholeClusterIsDownGoesByWhatItHas() throws Exception {
+    void aNodeUsesItsStoredSettingsIfAllPeersAreDown() throws Exception {
         PurgeScene scene = PurgeScene.three(26);
         saved(scene.cluster, change(scene.nodes.get(0), before -> ttl(1)));
         for (int node = 0; node < 3; node++) {
@@ -138,7 +138,7 @@ class BucketSpreadSimTest {
     }
 
     @Test
-    void changesOfOneMomentAtOneNodeAreAllKept() throws Exception {
+    void simultaneousChangesAtOneNodeAreAllKept() throws Exception {
         SimCluster cluster = new SimCluster(27);
         List<Process> nodes = RingMoves.three(cluster);
         List<Edited> one = change(nodes.get(0), before -> with(before, 1, before.w()));
@@ -179,9 +179,9 @@ class BucketSpreadSimTest {
         assertThat(other.get(0) instanceof Saved).isNotEqualTo(one.get(0) instanceof Saved);
     }
 
-    /** What it wrote as siblings where the last writer wins would stay so for ever. */
+    /** Siblings that it wrote to a last-writer-wins bucket would remain siblings forever. */
     @Test
-    void aNewcomerCoordinatesNothingBeforeItHasTheBucketSettings() throws Exception {
+    void aJoiningNodeCoordinatesOnlyOnceItHasTheBucketSettings() throws Exception {
         for (int seed = 1; seed <= 5; seed++) {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);

@@ -46,7 +46,7 @@ class CleanStopSimTest {
         assertThat(events).containsExactly("closed", "listed");
     }
 
-    /** An acceptor of strong keys asks the ledger when its promise becomes durable, which may be after the stop. */
+    /** An acceptor of strong keys queries the ledger when its promise becomes durable, which may be after the stop. */
     @Test
     void thePurgeLedgerDoesNotScanAClosedStore() throws Exception {
         PurgeScene scene = PurgeScene.three(1);
@@ -62,7 +62,8 @@ class CleanStopSimTest {
 
     @Test
     void aNewOwnerIgnoresTheTreeThatArrivesAfterItsStoreHasClosed() {
-        RegionScene scene = RegionScene.found("eu:3", RegionReplicas.ROUND_TRIP, Map.of("replication.partitions", "8"));
+        RegionScene scene =
+                RegionScene.bootstrap("eu:3", RegionReplicas.ROUND_TRIP, Map.of("replication.partitions", "8"));
         int added = scene.start("eu");
         AtomicBoolean comparing = new AtomicBoolean();
         AtomicBoolean closed = new AtomicBoolean();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node whose wall clock is far ahead of its peers' stamps no writes, and no wrong clock ends or prolongs a life. */
+/**
+ * A node whose wall clock is far ahead of its peers' stamps no writes, and a wrong clock neither shortens nor extends a
+ * TTL.
+ */
 class ClockSimTest {
     private static final long HOUR_MILLIS = 3_600_000;
 
@@ -36,9 +39,9 @@ class ClockSimTest {
         return process.node.shards.get(0).clocks().wallMillis();
     }
 
-    /** How far ahead of a right clock a key's newest version is stamped. */
+    /** Returns how far the timestamp of a key's newest version is ahead of a correct clock. */
     private static long aheadMillis(PurgeScene scene, Key key, Process right) {
-        KeyRecord held = Objects.requireNonNull(scene.held(1, key));
+        KeyRecord held = Objects.requireNonNull(scene.storedRecord(1, key));
         long newest = held.siblings().stream()
                 .mapToLong(sibling -> HybridClock.millis(sibling.hlc()))
                 .max()
@@ -47,7 +50,7 @@ class ClockSimTest {
     }
 
     @Test
-    void everyNodeKnowsWhatItsPeersClocksSay() throws Exception {
+    void everyNodeEstimatesTheClocksOfItsPeers() throws Exception {
         PurgeScene scene = scene(41);
         for (Process each : scene.nodes) {
             assertThat(peersOf(each) - each.clock.wallMillis()).isBetween(-50L, 50L);
@@ -60,7 +63,7 @@ class ClockSimTest {
     }
 
     @Test
-    void fromTheMomentItsClockJumpsOthersStampItsWritesAndItSaysSo() throws Exception {
+    void afterAClockJumpPeersStampItsWritesAndItRaisesAnAlarm() throws Exception {
         PurgeScene scene = scene(42);
         Process jumped = process(scene, 0);
         Process right = process(scene, 1);
@@ -83,7 +86,7 @@ class ClockSimTest {
     }
 
     @Test
-    void aPeerThatIsBehindBarsNobodyAndOneThatIsAheadBarsOnlyItself() throws Exception {
+    void aSlowClockBlocksNoWritesAndAFastOneOnlyItsOwn() throws Exception {
         PurgeScene scene = scene(43);
         process(scene, 1).clock.stepWall(-HOUR_MILLIS);
         scene.run(Duration.ofSeconds(10));
@@ -105,11 +108,11 @@ class ClockSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-24 * HOUR_MILLIS, -600_000, -9_000, 9_000, 600_000, 24 * HOUR_MILLIS})
-    void aLifetimeIsTheSameThroughANodeWithAWrongClock(long offMillis) throws Exception {
+    void readsThroughANodeWithAWrongClockHonourTheTtl(long offsetMillis) throws Exception {
         PurgeScene scene = scene(51);
         Key key = Key.of("cart", "five minutes");
         scene.putExpiring(0, key, "v", Duration.ofMinutes(5));
-        process(scene, 1).clock.stepWall(offMillis);
+        process(scene, 1).clock.stepWall(offsetMillis);
         assertThat(scene.get(1, key)).as("at once").containsExactly("v");
         scene.run(Duration.ofMinutes(4));
         assertThat(scene.get(1, key)).as("after four minutes").containsExactly("v");
@@ -120,13 +123,13 @@ class ClockSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-24 * HOUR_MILLIS, -600_000, -9_000, 9_000})
-    void aLifetimeThatANodeWithAWrongClockGivesIsRight(long offMillis) throws Exception {
+    void writesThroughANodeWithAWrongClockExpireOnTime(long offsetMillis) throws Exception {
         PurgeScene scene = scene(52);
         byte[] bucket = "sessions".getBytes(StandardCharsets.UTF_8);
         BucketSettings minute = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
         Node first = scene.nodes.get(0).node;
         first.control().execute(() -> first.bucketEditor(0).replace(bucket, minute, edited -> {}));
-        process(scene, 1).clock.stepWall(offMillis);
+        process(scene, 1).clock.stepWall(offsetMillis);
         scene.run(Duration.ofSeconds(3));
         for (int i = 0; i < 10; i++) {
             scene.put(1, Key.of("sessions", "k" + i), "v");
@@ -142,7 +145,7 @@ class ClockSimTest {
     }
 
     @Test
-    void aNodeThatStartsWithAWrongClockShowsWhatLivesFromItsFirstAnswerOn() throws Exception {
+    void aNodeThatStartsWithAWrongClockNeverHidesLiveValues() throws Exception {
         for (int seed = 56; seed < 61; seed++) {
             PurgeScene scene = scene(seed);
             Key key = Key.of("cart", "five minutes");
@@ -158,9 +161,9 @@ class ClockSimTest {
         }
     }
 
-    /** A clock that is behind would have its node's writes lose against older ones, for ever. */
+    /** With a slow clock, the node's writes would always lose to older ones. */
     @Test
-    void theLastWriterWinsAlsoThroughANodeWhoseClockIsBehind() throws Exception {
+    void aNodeWithASlowClockStampsWritesWithClusterTime() throws Exception {
         PurgeScene scene = scene(53);
         byte[] bucket = "flags".getBytes(StandardCharsets.UTF_8);
         BucketSettings lww =
@@ -172,14 +175,14 @@ class ClockSimTest {
         for (int i = 0; i < 10; i++) {
             Key key = Key.of("flags", "k" + i);
             scene.put(1, key, "v");
-            KeyRecord held = Objects.requireNonNull(scene.held(0, key));
+            KeyRecord held = Objects.requireNonNull(scene.storedRecord(0, key));
             long stamped = HybridClock.millis(held.siblings().get(0).hlc());
             assertThat(process(scene, 0).clock.wallMillis() - stamped).isBetween(-1_000L, 1_000L);
         }
     }
 
     @Test
-    void withOnePeerLeftTheClocksThatWereKnownDecide() throws Exception {
+    void withOnePeerLeftExpiryUsesTheLastKnownClocks() throws Exception {
         PurgeScene scene = scene(54);
         process(scene, 1).clock.stepWall(-HOUR_MILLIS);
         scene.run(Duration.ofSeconds(10));
@@ -193,26 +196,29 @@ class ClockSimTest {
         assertThat(scene.get(1, key)).isEmpty();
     }
 
-    /** What was purged stays listed for ten minutes, not until a clock jumps: an older copy would come back to life. */
+    /**
+     * A purged key stays in the ledger for ten minutes, even if a clock jumps. Otherwise an older copy could resurrect
+     * it.
+     */
     @Test
-    void aJumpForgetsNothingThatHasToBeKeptForATime() throws Exception {
+    void aClockJumpDoesNotExpirePurgeLedgerEntries() throws Exception {
         PurgeScene scene = scene(55);
         Key key = Key.of("cart", "purged");
         scene.put(0, key, "v");
-        KeyRecord old = Objects.requireNonNull(scene.held(1, key));
+        KeyRecord old = Objects.requireNonNull(scene.storedRecord(1, key));
         scene.delete(0, key);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
         assertThat(scene.isListed(1, key)).isTrue();
         process(scene, 1).clock.stepWall(24 * HOUR_MILLIS);
         scene.run(Duration.ofMinutes(2));
         assertThat(scene.isListed(1, key)).isTrue();
         scene.deliverLate(0, 1, key, old);
-        assertThat(scene.isGone(key)).isTrue();
+        assertThat(scene.isPurged(key)).isTrue();
     }
 
     @Test
-    void whatPeersSaidAMinuteAgoCountsNoMore() throws Exception {
+    void peerClockSamplesExpireAfterAMinute() throws Exception {
         PurgeScene scene = scene(44);
         scene.kill(1);
         scene.kill(2);

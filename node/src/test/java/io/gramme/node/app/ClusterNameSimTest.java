@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose files name different clusters. */
+/** Nodes that are configured with different cluster names. */
 class ClusterNameSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
@@ -27,25 +27,25 @@ class ClusterNameSimTest {
     }
 
     @Test
-    void aNodeNamedForAnotherClusterDoesNotJoinAndBothNamesAreSaid() throws Exception {
+    void aNodeWithAnotherClusterNameIsRejectedAndAlarmsNameBoth() throws Exception {
         SimCluster cluster = new SimCluster(81);
         List<Process> nodes = three(cluster);
-        Process stranger = cluster.start(named("n4", 7372, "test"));
+        Process misnamed = cluster.start(named("n4", 7372, "test"));
         cluster.run(Duration.ofSeconds(20));
-        assertThat(stranger.ring()).isNull();
-        assertThat(stranger.alarms()).anyMatch(text -> text.contains("shop") && text.contains("test"));
+        assertThat(misnamed.ring()).isNull();
+        assertThat(misnamed.alarms()).anyMatch(text -> text.contains("shop") && text.contains("test"));
         assertThat(nodes.get(0).node.membership().members()).hasSize(3);
         assertThat(nodes)
                 .anySatisfy(node ->
                         assertThat(node.alarms()).anyMatch(text -> text.contains("shop") && text.contains("test")));
 
-        stranger.kill();
-        Process corrected = cluster.start(stranger.spec.with("cluster.name", "shop"));
+        misnamed.kill();
+        Process corrected = cluster.start(misnamed.spec.with("cluster.name", "shop"));
         cluster.runUntil("it joins", () -> corrected.ring() != null);
     }
 
     @Test
-    void foundersOfDifferentClustersFoundNoneTogether() throws Exception {
+    void seedsWithDifferentClusterNamesFormNoCluster() throws Exception {
         SimCluster cluster = new SimCluster(82);
         Process one = cluster.start(named("n1", PORTS.get(0), "shop"));
         Process two = cluster.start(named("n2", PORTS.get(1), "shop"));
@@ -58,7 +58,7 @@ class ClusterNameSimTest {
     }
 
     @Test
-    void aClusterOfTheFirstReleaseIsJoinedWithoutAWordOfNames() throws Exception {
+    void joinsAClusterOfTheFirstReleaseWithoutCheckingNames() throws Exception {
         SimCluster cluster = new SimCluster(84);
         List<Process> nodes = new ArrayList<>();
         for (int port : PORTS) {
@@ -72,7 +72,7 @@ class ClusterNameSimTest {
     }
 
     @Test
-    void membersGoOnWhateverTheirFilesCallTheCluster() throws Exception {
+    void membersKeepServingWithDifferentClusterNames() throws Exception {
         SimCluster cluster = new SimCluster(83);
         List<Process> nodes = three(cluster);
         for (int i = 0; i < 3; i++) {

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A whole cluster is lost and comes back from the snapshots of its nodes, at other addresses. */
+/** A whole cluster is lost and restored from the snapshots of its nodes, at other addresses. */
 class ClusterRestoreSimTest {
     /** How long restored members wait for a running cluster while other members are missing. */
     private static final Duration DISCOVERY = Duration.ofSeconds(70);
@@ -42,8 +42,8 @@ class ClusterRestoreSimTest {
         return Key.of("restored", "key" + i);
     }
 
-    /** Three of them are the seeds, as people have it. */
-    private List<Process> found(int size) throws Exception {
+    /** Three of the nodes are seeds, as in a typical deployment. */
+    private List<Process> startCluster(int size) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int port : ports(OLD, size)) {
             nodes.add(cluster.start(new Spec("n" + (nodes.size() + 1), port, ports(OLD, 3))));
@@ -89,7 +89,7 @@ class ClusterRestoreSimTest {
         return restored;
     }
 
-    /** Takes snapshots, loses everything, and starts these nodes from them on other machines. */
+    /** Takes snapshots, kills all nodes, and restores the given nodes on other machines. */
     private List<Process> restore(List<Process> nodes, int... back) throws Exception {
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
@@ -129,10 +129,10 @@ class ClusterRestoreSimTest {
                                         .equals(nodes.get(0).knownRing().epoch())));
     }
 
-    /** One more node gets a seat, and its share of the partitions. */
-    private void untilOneMoreHasJoined(List<Process> nodes) throws Exception {
+    /** Joins another node to the ring, and waits until it has its share of the partitions. */
+    private void joinAnotherNode(List<Process> nodes) throws Exception {
         Process more = cluster.start(new Spec("more", NEW + 900, ports(NEW, 3)));
-        cluster.runUntil("the newcomer has the ring", () -> more.ring() != null);
+        cluster.runUntil("the new node has the ring", () -> more.ring() != null);
         RingMoves.commit(cluster, nodes.get(0), RingMoves.join(more));
         List<Process> all = new ArrayList<>(nodes);
         all.add(more);
@@ -149,8 +149,8 @@ class ClusterRestoreSimTest {
     }
 
     @Test
-    void threeNodesComeBackWithEveryKeyAndChangeTheirRing() throws Exception {
-        List<Process> nodes = found(3);
+    void threeRestoredNodesServeEveryKeyAndChangeTheirRing() throws Exception {
+        List<Process> nodes = startCluster(3);
         Ring before = nodes.get(0).knownRing();
         List<Process> back = restore(nodes, 0, 1, 2);
         untilServed(back);
@@ -161,20 +161,20 @@ class ClusterRestoreSimTest {
         assertThat(after.members().all().get(0).addresses().peer())
                 .isEqualTo(SimCluster.address(NEW).toString());
         assertThat(generations(back)).doesNotContain(0);
-        untilOneMoreHasJoined(back);
+        joinAnotherNode(back);
     }
 
     @Test
-    void sixNodesOfWhichThreeAreSeedsComeBackWithEveryKeyAndChangeTheirRing() throws Exception {
-        List<Process> back = restore(found(6), 0, 1, 2, 3, 4, 5);
+    void sixRestoredNodesWithThreeSeedsServeEveryKeyAndChangeTheirRing() throws Exception {
+        List<Process> back = restore(startCluster(6), 0, 1, 2, 3, 4, 5);
         untilServed(back);
         untilNewTerm(back, 2);
-        untilOneMoreHasJoined(back);
+        joinAnotherNode(back);
     }
 
     @Test
-    void whatCameBackServesAndNamesWhoIsMissing() throws Exception {
-        List<Process> back = restore(found(6), 0, 1, 2, 3, 5);
+    void restoredNodesServeAndReportTheMissingMember() throws Exception {
+        List<Process> back = restore(startCluster(6), 0, 1, 2, 3, 5);
         cluster.run(DISCOVERY);
         untilServed(back);
         untilNewTerm(back, 2);
@@ -184,11 +184,11 @@ class ClusterRestoreSimTest {
                         .allMatch(node -> node.alarms().stream()
                                 .anyMatch(text -> text.contains("n5 did not return after the restore")
                                         && text.contains("are missing replicas"))));
-        untilOneMoreHasJoined(back);
+        joinAnotherNode(back);
     }
 
     @Test
-    void aClusterOfOneNodeComesBackAndGrows() throws Exception {
+    void aSingleNodeClusterIsRestoredAndGrows() throws Exception {
         Process one = cluster.start(new Spec("n1", OLD, List.of(OLD)));
         cluster.runUntil("it serves", () -> RingMoves.serves(one));
         for (int i = 0; i < KEYS; i++) {
@@ -205,15 +205,15 @@ class ClusterRestoreSimTest {
         }
         untilNewTerm(List.of(back), 2);
         Process more = cluster.start(new Spec("more", NEW + 900, List.of(NEW)));
-        cluster.runUntil("the newcomer has the ring", () -> more.ring() != null);
+        cluster.runUntil("the new node has the ring", () -> more.ring() != null);
         RingMoves.commit(cluster, back, RingMoves.join(more));
         RingMoves.untilBalanced(cluster, List.of(back, more));
     }
 
-    /** One machine never comes back, and another only when the rest has long gone on. */
+    /** One node is never restored, and another only long after the cluster has resumed. */
     @Test
-    void aNodeThatComesBackLateServesThoughAnotherNeverDoes() throws Exception {
-        List<Process> nodes = found(6);
+    void aNodeRestoredLateServesThoughAnotherIsMissing() throws Exception {
+        List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node));
@@ -228,10 +228,10 @@ class ClusterRestoreSimTest {
         untilServed(back);
     }
 
-    /** Damage raises the identity, too, but what comes from a snapshot is old besides. */
+    /** Log damage also raises the generation, but data from a snapshot is outdated as well. */
     @Test
-    void aRestoredDirectoryWhoseLogIsDamagedSaysNothingBeforeItWasCompared() throws Exception {
-        List<Process> nodes = found(3);
+    void aRestoredNodeWithADamagedLogServesNoRecordsBeforeRepair() throws Exception {
+        List<Process> nodes = startCluster(3);
         SimFiles disk = backedUp(nodes.get(0));
         String segment = "log/" + disk.list("log").get(0);
         disk.flipBit(segment, disk.size(segment) / 2, 0);
@@ -242,10 +242,10 @@ class ClusterRestoreSimTest {
                 .isFalse();
     }
 
-    /** It knows after its restart, too, that the others went on without it. */
+    /** After a restart, the node still knows that the cluster resumed without it. */
     @Test
-    void aNodeThatComesBackLateAndRestartsBeforeItWasComparedServes() throws Exception {
-        List<Process> nodes = found(6);
+    void aNodeRestoredLateServesAfterARestartBeforeRepair() throws Exception {
+        List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node));
@@ -265,10 +265,10 @@ class ClusterRestoreSimTest {
         untilServed(back);
     }
 
-    /** Who hears of nobody does not know who came back. */
+    /** An isolated node cannot know which members were restored. */
     @Test
-    void aNodeThatComesBackLateAndRestartsAloneDoesNotTrustItself() throws Exception {
-        List<Process> nodes = found(6);
+    void aNodeRestoredLateStaysUntrustedAfterAnIsolatedRestart() throws Exception {
+        List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node));
@@ -294,10 +294,12 @@ class ClusterRestoreSimTest {
         untilServed(back);
     }
 
-    /** The disk of one is older than the return of the cluster, and who has what was written since is only away. */
+    /**
+     * One node's disk predates the cluster's restore, and the owner that has the later writes is only temporarily down.
+     */
     @Test
-    void aNodeOfAnOlderTermWaitsForAnOwnerThatLivedInThisOne() throws Exception {
-        List<Process> nodes = found(3);
+    void aNodeOfAnOlderTermWaitsForAnOwnerOfTheCurrentTerm() throws Exception {
+        List<Process> nodes = startCluster(3);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node));
@@ -325,10 +327,10 @@ class ClusterRestoreSimTest {
         untilServed(List.of(back.get(0)));
     }
 
-    /** One machine of three is all that came back: its operator gives up the others, and their places go to new nodes. */
+    /** Only one of three nodes is restored. The operator declares the others lost, and new nodes replace them. */
     @Test
-    void oneNodeThatCameBackAloneChangesItsRingOnceTheOthersAreGivenUp() throws Exception {
-        Process alone = restore(found(3), 0).get(0);
+    void aLoneRestoredNodeChangesItsRingOnceTheOthersAreDeclaredLost() throws Exception {
+        Process alone = restore(startCluster(3), 0).get(0);
         cluster.run(Duration.ofSeconds(5));
         List<PlanResult> recovered = new ArrayList<>();
         alone.node.control().execute(() -> alone.node.moves().plans().recover(List.of("n2", "n3"), recovered::add));
@@ -342,16 +344,16 @@ class ClusterRestoreSimTest {
         for (int port : ports(NEW + 900, 2)) {
             all.add(cluster.start(new Spec("more" + port, port, ports(NEW, 3))));
         }
-        cluster.runUntil("the newcomers have the ring", () -> all.stream().allMatch(node -> node.ring() != null));
+        cluster.runUntil("the new nodes have the ring", () -> all.stream().allMatch(node -> node.ring() != null));
         RingMoves.commit(cluster, alone, RingMoves.join(all.get(1), all.get(2)));
         RingMoves.untilBalanced(cluster, all);
         untilServed(all);
     }
 
-    /** One disk of a cluster that lives is old: its node follows the others, and no term is opened for it. */
+    /** One node of a running cluster has an old disk. It follows the others, and no new term starts. */
     @Test
-    void aNodeThatComesBackAloneFollowsTheClusterThatLives() throws Exception {
-        List<Process> nodes = found(3);
+    void aSingleRestoredNodeRejoinsTheRunningCluster() throws Exception {
+        List<Process> nodes = startCluster(3);
         SimFiles old = backedUp(nodes.get(2));
         nodes.get(2).kill();
         assertThat(RingMoves.put(cluster, nodes.get(0), key(0), "newer", 2)).isInstanceOf(WriteResult.Written.class);
@@ -370,10 +372,10 @@ class ClusterRestoreSimTest {
                 .isTrue();
     }
 
-    /** Two of three deciders are restored one after the other, and no ring came between. */
+    /** Two of three voters are restored in turn, with no ring change in between. */
     @Test
-    void aClusterWhoseDecidersWereRestoredOneByOneChangesItsRing() throws Exception {
-        List<Process> nodes = found(6);
+    void aClusterWhoseVotersWereRestoredOneByOneChangesItsRing() throws Exception {
+        List<Process> nodes = startCluster(6);
         for (int voter : nodes.get(0).knownRing().group().nodes().subList(0, 2)) {
             Process victim = nodes.stream()
                     .filter(node -> RingMoves.index(node) == voter)
@@ -391,23 +393,23 @@ class ClusterRestoreSimTest {
         untilServed(nodes);
     }
 
-    /** Snapshots of a release that put no ring into them: the cluster is founded anew. */
+    /** Snapshots of an older release contain no ring, so the nodes form a new cluster. */
     @Test
-    void snapshotsWithoutARingOfAllThreeNodesFoundAClusterThatChangesItsRing() throws Exception {
-        List<Process> nodes = found(3);
+    void threeSnapshotsWithoutARingFormAClusterThatChangesItsRing() throws Exception {
+        List<Process> nodes = startCluster(3);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node, List.of()));
         }
         List<Process> back = restart(nodes, disks, 0, 1, 2);
         untilServed(back);
-        untilOneMoreHasJoined(back);
+        joinAnotherNode(back);
     }
 
-    /** Nodes beyond the seeds keep what they have, and say so to all. */
+    /** Nodes that are not seeds keep their data, and report this to all nodes. */
     @Test
-    void aNodeWithKeysAndWithoutASeatIsAnAlarm() throws Exception {
-        List<Process> nodes = found(6);
+    void anUnjoinedNodeWithKeysRaisesAnAlarm() throws Exception {
+        List<Process> nodes = startCluster(6);
         List<SimFiles> disks = new ArrayList<>();
         for (Process node : nodes) {
             disks.add(backedUp(node, List.of()));

@@ -56,7 +56,7 @@ class DocumentRemovalSimTest {
         scene.patch("{'add':{'':['a']}}").w(3).at(A);
         scene.cluster.net.lag(scene.node(A).spec.at.host(), Duration.ofMillis(50));
         CausalContext read = scene.patch("{'add':{'':['b']}}").at(A).context();
-        assertThat(requireNonNull(scene.held(B)).context().covers(read)).isFalse();
+        assertThat(requireNonNull(scene.localRecord(B)).context().covers(read)).isFalse();
 
         scene.patch("{'remove':{'':['a']}}").context(read).at(B);
 
@@ -127,9 +127,9 @@ class DocumentRemovalSimTest {
         scene.delete().w(3).at(B);
         // A drives the round and purges last. The lag lets the test stop it before that.
         scene.cluster.net.lag(scene.node(C).spec.at.host(), Duration.ofMillis(300));
-        scene.until("B has purged the key", () -> scene.held(B) == null);
+        scene.until("B has purged the key", () -> scene.localRecord(B) == null);
         scene.isolate(C);
-        assertThat(scene.held(C)).isNotNull();
+        assertThat(scene.localRecord(C)).isNotNull();
 
         scene.increment(1).at(C);
 
@@ -167,7 +167,7 @@ class DocumentRemovalSimTest {
     void anExpiredCounterIsPurgedAndBeginsAtZero() {
         scene.increment(5).ttl(Duration.ofSeconds(30)).w(3).at(A);
         scene.increment(2).w(3).at(B);
-        KeyRecord delayed = requireNonNull(scene.held(B));
+        KeyRecord delayed = requireNonNull(scene.localRecord(B));
         scene.run(Duration.ofSeconds(30));
         assertThat(scene.converged()).isEqualTo(ABSENT);
         scene.until("the key is purged", scene::isPurged);

@@ -82,7 +82,7 @@ class DocumentRetrySimTest {
             if (random.nextBoolean()) {
                 scene.isolate(dying);
             }
-            write.send(dying, unheard -> {});
+            write.send(dying, ignored -> {});
             scene.run(Duration.ofNanos(random.nextInt(6_000_000)));
             scene.node(dying).kill();
             scene.heal();
@@ -193,12 +193,12 @@ class DocumentRetrySimTest {
                 scene.run(Duration.ofSeconds(40));
                 assertThat(scene.converged()).isEqualTo(String.valueOf(restart * (restart + 1) / 2));
                 assertThat(scene.count(A, Share.class)).isLessThan(36);
-                largest = Math.max(largest, RecordCodec.encode(requireNonNull(scene.held(A))).length);
+                largest = Math.max(largest, RecordCodec.encode(requireNonNull(scene.localRecord(A))).length);
             }
         }
 
         assertThat(scene.metric("gramme_document_folds_total")).isPositive();
-        assertThat(requireNonNull(scene.held(A)).context().size()).isLessThanOrEqualTo(200);
+        assertThat(requireNonNull(scene.localRecord(A)).context().size()).isLessThanOrEqualTo(200);
         assertThat(largest).isLessThan(4_000);
     }
 

@@ -73,7 +73,7 @@ final class DocumentScene {
         for (int i = 0; i < size; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeScene.PORTS.get(i), PurgeScene.PORTS.subList(0, size))
                     .with("storage.segment", "1MiB");
-            spec.speaks = FeatureLevel.SPOKEN;
+            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.metrics = NodeMetrics.of(metrics);
             for (int flag = 0; flag < settings.length; flag += 2) {
                 spec.with(settings[flag], settings[flag + 1]);
@@ -244,7 +244,7 @@ final class DocumentScene {
         until(
                 "the owners hold the same record",
                 () -> versionAt(A).equals(versionAt(B)) && versionAt(B).equals(versionAt(C)));
-        assertThat(held(A)).isEqualTo(held(B)).isEqualTo(held(C));
+        assertThat(localRecord(A)).isEqualTo(localRecord(B)).isEqualTo(localRecord(C));
         if (scene.read(A, KEY, null) instanceof ReadResult.NotFound) {
             return ABSENT;
         }
@@ -255,8 +255,8 @@ final class DocumentScene {
     // Local state
 
     @Nullable
-    KeyRecord held(int at) {
-        return scene.held(at, KEY);
+    KeyRecord localRecord(int at) {
+        return scene.storedRecord(at, KEY);
     }
 
     private Optional<Long> versionAt(int at) {
@@ -266,7 +266,7 @@ final class DocumentScene {
     }
 
     long count(int at, Class<? extends DocumentEntry> kind) {
-        KeyRecord record = held(at);
+        KeyRecord record = localRecord(at);
         return record == null
                 ? 0
                 : record.siblings().stream()
@@ -275,7 +275,7 @@ final class DocumentScene {
     }
 
     boolean isPurged() {
-        return scene.isGone(KEY);
+        return scene.isPurged(KEY);
     }
 
     /** Delivers a record like a hint that was delayed. */
@@ -330,11 +330,11 @@ final class DocumentScene {
         assertThat(cluster.processes).flatMap(process -> process.fatal).isEmpty();
     }
 
-    void until(String what, BooleanSupplier condition) {
+    void until(String description, BooleanSupplier condition) {
         // Most waits are short; the long ones need no fine steps.
         boolean reached = cluster.loop.runUntil(Duration.ofMillis(100), Duration.ofMillis(1), condition)
                 || cluster.loop.runUntil(Duration.ofMinutes(20), Duration.ofMillis(100), condition);
         run(Duration.ZERO);
-        assertThat(reached).as(what).isTrue();
+        assertThat(reached).as(description).isTrue();
     }
 }

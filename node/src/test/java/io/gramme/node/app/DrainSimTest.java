@@ -12,24 +12,24 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A drained node is out of the way of clients, and nothing else changes. */
+/** A drained node stops serving clients, and nothing else changes. */
 class DrainSimTest {
     private static final Key KEY = Key.of("cart", "anna");
 
-    private static Drain work(PurgeScene scene, int node) {
+    private static Drain drainOf(PurgeScene scene, int node) {
         return scene.nodes.get(node).node.shards.drain();
     }
 
-    private static long kept(PurgeScene scene, int node) {
+    private static long pendingHints(PurgeScene scene, int node) {
         return scene.nodes.get(node).node.hints(0).stream()
                 .mapToLong(HintTarget::pending)
                 .sum();
     }
 
     @Test
-    void itTurnsClientsAwayAndGoesOnAsAReplica() throws Exception {
+    void rejectsClientsButRemainsAReplica() throws Exception {
         PurgeScene scene = PurgeScene.three(31);
-        Drain work = work(scene, 2);
+        Drain work = drainOf(scene, 2);
         Task task = Objects.requireNonNull(work.drain());
         scene.run(Duration.ofSeconds(4));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
@@ -40,9 +40,9 @@ class DrainSimTest {
                         failure -> assertThat(failure.reason()).isEqualTo(RequestFailure.Reason.DRAINING));
         scene.put(0, KEY, "v");
         scene.run(Duration.ofSeconds(1));
-        assertThat(scene.held(2, KEY)).as("it stores as before").isNotNull();
-        assertThat(kept(scene, 0) + kept(scene, 1))
-                .as("nobody stands in for it")
+        assertThat(scene.storedRecord(2, KEY)).as("it stores as before").isNotNull();
+        assertThat(pendingHints(scene, 0) + pendingHints(scene, 1))
+                .as("no fallback replaces it")
                 .isZero();
 
         assertThat(Objects.requireNonNull(work.undrain()).state()).isEqualTo(Task.State.DONE);
@@ -51,11 +51,11 @@ class DrainSimTest {
         scene.put(2, KEY, "w");
     }
 
-    /** Load balancers ask every second or so whether it is ready, and send it clients until they have heard that it is not. */
+    /** Load balancers probe readiness about once a second, and route clients to the node until a probe fails. */
     @Test
-    void itServesUntilOthersHaveHadTimeToNotice() throws Exception {
+    void servesUntilOthersHaveHadTimeToNotice() throws Exception {
         PurgeScene scene = PurgeScene.three(34);
-        Drain work = work(scene, 2);
+        Drain work = drainOf(scene, 2);
         Task task = Objects.requireNonNull(work.drain());
         assertThat(work.isDrained()).isTrue();
         scene.run(Duration.ofSeconds(2));
@@ -67,24 +67,24 @@ class DrainSimTest {
         assertThat(scene.get(2, KEY)).as("it has changed its mind").containsExactly("v");
     }
 
-    /** Of three nodes the last one dies; the one that keeps hints for it. */
-    private static int keeperOfHints(PurgeScene scene) throws Exception {
+    /** Kills the last of three nodes, and returns the node that stores hints for it. */
+    private static int hintHolder(PurgeScene scene) throws Exception {
         scene.kill(2);
         for (int i = 0; i < 20; i++) {
             scene.put(0, Key.of("cart", "k" + i), "v");
         }
         scene.run(Duration.ofSeconds(5));
-        int keeper = kept(scene, 0) > 0 ? 0 : 1;
-        assertThat(kept(scene, keeper)).isPositive();
-        return keeper;
+        int holder = pendingHints(scene, 0) > 0 ? 0 : 1;
+        assertThat(pendingHints(scene, holder)).isPositive();
+        return holder;
     }
 
     @Test
-    void aDeadNodeIsNotWaitedForAndWhatStaysIsTold() throws Exception {
+    void skipsADeadNodeAndReportsTheRemainingHints() throws Exception {
         PurgeScene scene = PurgeScene.three(32);
-        int keeper = keeperOfHints(scene);
-        long hints = kept(scene, keeper);
-        Drain work = work(scene, keeper);
+        int holder = hintHolder(scene);
+        long hints = pendingHints(scene, holder);
+        Drain work = drainOf(scene, holder);
         Task task = Objects.requireNonNull(work.drain());
         scene.run(Duration.ofSeconds(30));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
@@ -94,25 +94,27 @@ class DrainSimTest {
         assertThat(work.isDrained()).isTrue();
         scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
         scene.run(Duration.ofSeconds(30));
-        assertThat(kept(scene, keeper)).as("a drained node brings them later").isZero();
+        assertThat(pendingHints(scene, holder))
+                .as("a drained node brings them later")
+                .isZero();
     }
 
     @Test
-    void itIsDoneWhenThoseWhoLiveHaveWhatItKeeps() throws Exception {
+    void completesWhenLiveNodesHaveReceivedTheirHints() throws Exception {
         PurgeScene scene = PurgeScene.three(32);
-        int keeper = keeperOfHints(scene);
+        int holder = hintHolder(scene);
         scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
         scene.run(Duration.ofMillis(500));
-        Task task = Objects.requireNonNull(work(scene, keeper).drain());
+        Task task = Objects.requireNonNull(drainOf(scene, holder).drain());
         scene.run(Duration.ofSeconds(30));
         assertThat(task.state()).isEqualTo(Task.State.DONE);
         assertThat(task.detail()).isEqualTo("not serving clients; no hints remain");
-        assertThat(List.of(kept(scene, keeper))).containsExactly(0L);
+        assertThat(List.of(pendingHints(scene, holder))).containsExactly(0L);
     }
 
-    /** It lives, and never takes one: a full disk, a broken way back. */
+    /** The target is alive but never accepts a hint, as with a full disk or a broken return path. */
     @Test
-    void aNodeThatTakesNothingIsWaitedForAMinuteAtMost() throws Exception {
+    void waitsAtMostAMinuteForANodeThatAcceptsNoHints() throws Exception {
         PurgeScene scene = PurgeScene.three(33);
         Node drained = scene.nodes.get(0).node;
         String other = drained.views(0).current().name(1);

@@ -63,7 +63,7 @@ class EpochSimTest {
     }
 
     @Test
-    void ofTwoProposersThatRaceOneWinsAndTheOtherLearnsToWhom() throws Exception {
+    void oneOfTwoRacingProposersWinsAndTheOtherLearnsTheWinner() throws Exception {
         SimCluster cluster = new SimCluster(42);
         List<Process> nodes = three(cluster);
         List<ProposalResult> one = propose(nodes.get(0), readdressed(nodes.get(0), 0, 9001));

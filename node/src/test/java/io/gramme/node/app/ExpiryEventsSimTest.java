@@ -67,7 +67,7 @@ class ExpiryEventsSimTest {
 
     @Test
     void withoutTheSettingThePurgeReportsTheExpiry() throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN, "repair.purgeAfter", "3m");
+        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED, "repair.purgeAfter", "3m");
         FeedConsumer consumer = follow(scene);
         scene.putExpiring(0, KEY, "v", SHORT_TTL);
 

@@ -27,7 +27,7 @@ final class ExpiryScene {
         for (int i = 0; i < 3; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeScene.PORTS.get(i), PurgeScene.PORTS.subList(0, 3))
                     .with("storage.segment", "1MiB");
-            spec.speaks = FeatureLevel.SPOKEN;
+            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.metrics = NodeMetrics.of(metrics);
             try {
                 scene.nodes.add(scene.cluster.start(spec));

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes free the bytes of expired values, and no clock makes them free those of live values. */
+/** Complete nodes free the bytes of expired values, and no clock error makes them free those of live values. */
 class ExpirySimTest {
     private static final Key KEY = Key.of("cache", "page");
     private static final String VALUE = "x".repeat(10_000);
@@ -32,22 +32,24 @@ class ExpirySimTest {
             Spec spec = new Spec("n" + (i + 1), PurgeScene.PORTS.get(i), PurgeScene.PORTS.subList(0, 3))
                     .with("storage.segment", "1MiB")
                     .with("repair.purgeAfter", purgeAfter);
-            spec.speaks = level;
+            spec.maxLevel = level;
             scene.nodes.add(scene.cluster.start(spec));
         }
         scene.untilServing();
     }
 
     private void start() throws IOException {
-        start(FeatureLevel.SPOKEN, "24h");
+        start(FeatureLevel.SUPPORTED, "24h");
     }
 
-    private KeyRecord held(int node) {
-        return Objects.requireNonNull(scene.held(node, KEY));
+    private KeyRecord storedRecord(int node) {
+        return Objects.requireNonNull(scene.storedRecord(node, KEY));
     }
 
     private List<Boolean> emptied() {
-        return IntStream.range(0, 3).mapToObj(node -> held(node).holdsEmptied()).toList();
+        return IntStream.range(0, 3)
+                .mapToObj(node -> storedRecord(node).holdsEmptied())
+                .toList();
     }
 
     private void stepAllClocks(long millis) {
@@ -76,7 +78,9 @@ class ExpirySimTest {
         assertThat(peak).isGreaterThan(3 * 300 * 10_000);
         scene.run(Duration.ofMinutes(4));
         assertThat(logBytes()).isLessThan(peak / 10);
-        assertThat(scene.held(0, Key.of("cache", "k0"))).as("the marker").isNotNull();
+        assertThat(scene.storedRecord(0, Key.of("cache", "k0")))
+                .as("the marker")
+                .isNotNull();
         assertThat(scene.get(0, KEY)).containsExactly(VALUE);
     }
 
@@ -139,7 +143,7 @@ class ExpirySimTest {
         start();
         scene.putExpiring(0, KEY, VALUE, MINUTE);
         scene.run(Duration.ofSeconds(1));
-        KeyRecord full = held(2);
+        KeyRecord full = storedRecord(2);
         scene.kill(2);
         scene.cut(2);
         scene.nodes.set(2, scene.cluster.start(scene.nodes.get(2).spec));
@@ -159,12 +163,12 @@ class ExpirySimTest {
 
     @Test
     void purgesTheMarkerAtItsUsualTime() throws Exception {
-        start(FeatureLevel.SPOKEN, "2m");
+        start(FeatureLevel.SUPPORTED, "2m");
         scene.putExpiring(0, KEY, VALUE, MINUTE);
         scene.run(Duration.ofSeconds(170));
         assertThat(emptied()).containsOnly(true);
         scene.run(MINUTE);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
     }
 
     @Test

@@ -104,7 +104,7 @@ class ExpirySweepSimTest {
         scene.putExpiring(0, KEY, "first", SHORT_TTL);
         scene.run(TWO_MINUTES);
         scene.putExpiring(0, KEY, "second", TWO_MINUTES);
-        assertThat(scene.held(0, KEY).siblings()).hasSize(2);
+        assertThat(scene.storedRecord(0, KEY).siblings()).hasSize(2);
         scene.run(TWO_MINUTES);
         assertThat(stored).hasSize(1);
         scene.run(TWO_MINUTES);
@@ -115,7 +115,7 @@ class ExpirySweepSimTest {
     void doesNotStoreAValueAgainThatWasAlreadyEmptied() {
         scene.putExpiring(0, KEY, "x".repeat(10_000), SHORT_TTL);
         scene.run(TWO_MINUTES);
-        assertThat(scene.held(0, KEY).holdsEmptied()).isTrue();
+        assertThat(scene.storedRecord(0, KEY).holdsEmptied()).isTrue();
         assertThat(stored).containsExactly(KEY);
     }
 
@@ -143,16 +143,16 @@ class ExpirySweepSimTest {
     }
 
     @Test
-    void waitsForRoomOnAFullDiskAndReportsTheDelay() {
+    void waitsForSpaceOnAFullDiskAndReportsTheDelay() {
         long volume = 1L << 30;
         Process node = scene.nodes.get(0);
         scene.putExpiring(0, KEY, "v", SHORT_TTL);
         node.spec.files.capacity(volume);
-        node.spec.files.takenByOthers(volume * 92 / 100);
+        node.spec.files.setOthersBytes(volume * 92 / 100);
         scene.run(TWO_MINUTES);
         assertThat(stored).isEmpty();
 
-        node.spec.files.takenByOthers(0);
+        node.spec.files.setOthersBytes(0);
         scene.run(Duration.ofSeconds(10));
         assertThat(stored).containsExactly(KEY);
         assertThat(expiry.metrics.prometheusText()).contains("gramme_expiry_sweeps_late_total 1");

@@ -110,7 +110,7 @@ public final class FeedConsumer implements FeedSink {
     }
 
     @Override
-    public void onFailure(RequestFailure why) {
-        failure = why;
+    public void onFailure(RequestFailure reason) {
+        failure = reason;
     }
 }

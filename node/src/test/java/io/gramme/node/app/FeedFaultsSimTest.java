@@ -43,7 +43,7 @@ class FeedFaultsSimTest {
     }
 
     private void start(int size, String... flags) throws Exception {
-        scene = PurgeScene.of(1, size, FeatureLevel.SPOKEN, flags);
+        scene = PurgeScene.of(1, size, FeatureLevel.SUPPORTED, flags);
         consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET);
     }
 
@@ -231,7 +231,7 @@ class FeedFaultsSimTest {
 
     private static Spec specLike(Spec other, String name, int port) {
         Spec spec = new Spec(name, port, RingMoves.PORTS);
-        spec.speaks = other.speaks;
+        spec.maxLevel = other.maxLevel;
         return spec.with("replication.partitions", other.flags.get("replication.partitions"));
     }
 
@@ -240,7 +240,7 @@ class FeedFaultsSimTest {
         start(3, "replication.n", "1", "replication.r", "1", "replication.w", "1", "replication.partitions", "16");
         scene.put(0, Key.of("other", "k"), "1");
         KeyRecord record = IntStream.range(0, 3)
-                .mapToObj(at -> scene.held(at, Key.of("other", "k")))
+                .mapToObj(at -> scene.storedRecord(at, Key.of("other", "k")))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElseThrow();
@@ -273,7 +273,7 @@ class FeedFaultsSimTest {
     void deliversAWriteThatArrivesLongAfterItsTimestamp() throws Exception {
         start(3);
         scene.put(0, Key.of("other", "k"), "1");
-        KeyRecord old = scene.held(0, Key.of("other", "k"));
+        KeyRecord old = scene.storedRecord(0, Key.of("other", "k"));
         scene.nodes.forEach(each -> each.clock.stepWall(Duration.ofDays(1).toMillis()));
         scene.run(Duration.ofMinutes(1));
         consumer.open(node(0), NOW).awaitCaughtUp();
@@ -298,7 +298,7 @@ class FeedFaultsSimTest {
         scene.run(PurgeScene.LONG);
         addGarbage();
         compactEverywhere();
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.nodes).noneMatch(each -> each.spec.files.exists(SegmentFile.path(1)));
 
         consumer.events.clear();

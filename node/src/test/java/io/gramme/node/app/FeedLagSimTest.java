@@ -113,7 +113,7 @@ class FeedLagSimTest {
         scene.wire.drop(DurableRead.class).to(owners.get(0));
         scene.wire.drop(NoticeRequest.class).to(owners.get(1));
         scene.wire.drop(NoticeRequest.class).when(sent -> ((NoticeRequest) sent.request).waitMillis() > 0);
-        scene.wire.answer(HeldRequest.class, new Held(false));
+        scene.wire.replyWith(HeldRequest.class, new Held(false));
 
         consumer.reopen(serving.process()).awaitCaughtUp();
 

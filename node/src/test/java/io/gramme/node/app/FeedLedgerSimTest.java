@@ -24,12 +24,12 @@ class FeedLedgerSimTest {
 
     @Test
     void anOldLedgerEntryBehindANewValueDoesNotHideIt() throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN);
+        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED);
         FeedConsumer consumer = new FeedConsumer(scene.cluster, FeedConsumer.BUCKET).open(scene.nodes.get(0), NOW);
         scene.put(0, KEY, "old");
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
 
         // The feed waits at another key, so that it then receives both frames in one reply.
         consumer.full = true;

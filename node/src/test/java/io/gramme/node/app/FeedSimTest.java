@@ -31,7 +31,7 @@ class FeedSimTest {
 
     @Test
     void deliversEachLaterChangeOfTheBucketOnce() throws Exception {
-        scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED);
         scene.put(0, key("old"), "0");
         scene.run(MOMENT);
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW);
@@ -53,7 +53,7 @@ class FeedSimTest {
 
     @Test
     void partsOfAnInitialCopyHoldEachSelectedKeyOnceAndEndWithSynced() throws Exception {
-        scene = PurgeScene.of(2, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(2, 3, FeatureLevel.SUPPORTED);
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             scene.put(0, i % 2 == 0 ? key("in" + i) : key("in" + i).item("s"), "v");
@@ -76,7 +76,7 @@ class FeedSimTest {
 
     @Test
     void aFullSinkPausesTheFeedAndChangesCoalesce() throws Exception {
-        scene = PurgeScene.of(3, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(3, 3, FeatureLevel.SUPPORTED);
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW).awaitCaughtUp();
         consumer.full = true;
         scene.put(0, key("k"), "1");
@@ -93,7 +93,7 @@ class FeedSimTest {
     /** A near cache may have read the value in between, and drops it only on an event. */
     @Test
     void deliversADeleteAgainIfItCoalescesWithAPutOfTheDeletedKey() throws Exception {
-        scene = PurgeScene.of(7, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(7, 3, FeatureLevel.SUPPORTED);
         scene.put(0, key("k"), "1");
         scene.run(MOMENT);
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW).awaitCaughtUp();
@@ -112,7 +112,7 @@ class FeedSimTest {
 
     @Test
     void aCursorDoesNotPassANoticeWhoseKeyHasNotBeenRead() throws Exception {
-        scene = PurgeScene.of(7, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(7, 3, FeatureLevel.SUPPORTED);
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW).awaitCaughtUp();
         consumer.full = true;
         scene.put(0, key("k"), "1");
@@ -130,7 +130,7 @@ class FeedSimTest {
 
     @Test
     void refusesAFeedBeyondTheLimitUntilAnotherCloses() throws Exception {
-        scene = PurgeScene.of(4, 3, FeatureLevel.SPOKEN, "limits.feeds", "1");
+        scene = PurgeScene.of(4, 3, FeatureLevel.SUPPORTED, "limits.feeds", "1");
         FeedConsumer first = open(0, FeedConsumer.BUCKET, NOW);
 
         assertThat(open(0, FeedConsumer.BUCKET, NOW).failure.reason()).isEqualTo(Reason.OVERLOADED);
@@ -141,7 +141,7 @@ class FeedSimTest {
     /** See mongodb/mongo-kafka#58, where the token of a quiet collection expired. */
     @Test
     void theCursorOfAQuietBucketStaysValid() throws Exception {
-        scene = PurgeScene.of(5, 3, FeatureLevel.SPOKEN, "repair.ledgerKeep", "1m");
+        scene = PurgeScene.of(5, 3, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1m");
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW);
         scene.run(Duration.ofMinutes(3));
         consumer.close();
@@ -152,7 +152,7 @@ class FeedSimTest {
 
     @Test
     void refusesACursorThatIsOlderThanTheLedger() throws Exception {
-        scene = PurgeScene.of(6, 3, FeatureLevel.SPOKEN, "repair.ledgerKeep", "1m");
+        scene = PurgeScene.of(6, 3, FeatureLevel.SUPPORTED, "repair.ledgerKeep", "1m");
         FeedConsumer consumer = open(0, FeedConsumer.BUCKET, NOW).awaitCaughtUp();
         consumer.close();
         int pages = consumer.pages.size();

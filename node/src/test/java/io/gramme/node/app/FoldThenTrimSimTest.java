@@ -34,11 +34,11 @@ class FoldThenTrimSimTest {
         scene.until("B has combined the shares", () -> scene.count(B, Share.class) == 1);
 
         // Otherwise, a merge with an owner that missed the round would count them again.
-        assertThat(requireNonNull(scene.held(B)).context().covers(unfolded.context()))
+        assertThat(requireNonNull(scene.localRecord(B)).context().covers(unfolded.context()))
                 .isTrue();
         scene.until(
                 "a later round has trimmed the vector",
-                () -> requireNonNull(scene.held(B)).context().size() < ACTORS);
+                () -> requireNonNull(scene.localRecord(B)).context().size() < ACTORS);
         assertThat(scene.converged()).isEqualTo(String.valueOf(ACTORS));
     }
 

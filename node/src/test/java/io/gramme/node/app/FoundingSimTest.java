@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Founding makes one cluster or none, whatever the network does meanwhile. */
+/** Bootstrap creates at most one cluster, whatever network faults occur. */
 class FoundingSimTest {
     private static List<Integer> ports(int count) {
         List<Integer> ports = new ArrayList<>();
@@ -57,7 +57,7 @@ class FoundingSimTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 5})
-    void seedsFoundOneClusterThatSeatsThemAll(int count) throws Exception {
+    void seedsBootstrapOneClusterWithAllOfThemAsMembers(int count) throws Exception {
         SimCluster cluster = new SimCluster(count);
         List<Process> seeds = start(cluster, specs(count));
 
@@ -75,7 +75,7 @@ class FoundingSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void foundersWhoAreReadyKnowEachOtherWithinAFewTurns(long seed) throws Exception {
+    void readyInitialMembersSoonSeeEachOtherAsAlive(long seed) throws Exception {
         SimCluster cluster = new SimCluster(seed);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);
@@ -93,7 +93,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void fewerFoundersThanExpectedFoundNothing() throws Exception {
+    void tooFewInitialMembersDoNotBootstrap() throws Exception {
         SimCluster cluster = new SimCluster(11);
         List<Process> two = start(cluster, specs(3).subList(0, 2));
 
@@ -103,7 +103,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void aSideWithoutTheMajorityOfTheListFoundsNothing() throws Exception {
+    void aMinorityOfTheSeedsDoesNotBootstrap() throws Exception {
         SimCluster cluster = new SimCluster(12);
         List<Spec> specs = specs(5);
         specs.forEach(spec -> spec.with("cluster.bootstrapExpect", "2"));
@@ -125,7 +125,7 @@ class FoundingSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void cutsLossAndCrashesWhileFoundingNeverMakeTwoClusters(long seed) throws Exception {
+    void partitionsLossAndCrashesNeverBootstrapTwoClusters(long seed) throws Exception {
         Randomness chance = new SeededRandomness(seed);
         SimCluster cluster = new SimCluster(seed);
         cluster.net.ordinary(Link.HEALTHY.with(new Link.Loss(0.2, 0, 0)));
@@ -172,7 +172,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void aNodeWithAnotherQStopsAndNamesBoth() throws Exception {
+    void aNodeWithAnotherPartitionCountStopsAndReportsBothCounts() throws Exception {
         SimCluster cluster = new SimCluster(21);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);
@@ -189,7 +189,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void aLateNodeJoinsWithoutASeat() throws Exception {
+    void aLateNodeJoinsTheClusterButNotTheRing() throws Exception {
         SimCluster cluster = new SimCluster(22);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);
@@ -204,7 +204,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void anEmptiedDirectoryIsANewNodeThatWaitsForItsPlace() throws Exception {
+    void aWipedNodeGetsANewIdAndWaitsToReplaceItsPredecessor() throws Exception {
         SimCluster cluster = new SimCluster(23);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);
@@ -217,16 +217,17 @@ class FoundingSimTest {
         assertThat(again.node.identity().current().node())
                 .isNotEqualTo(emptied.node.identity().current().node());
         String waiting = "n1~" + again.node.identity().current().node().prefix();
-        assertThat(again.node.membership().shownName()).isEqualTo(waiting);
+        assertThat(again.node.membership().displayName()).isEqualTo(waiting);
         assertThat(again.alarms()).anyMatch(text -> text.contains("gramme plan replace n1 " + waiting));
     }
 
     /**
-     * The second founder votes for the first cluster, which the third does not hear of, and loses its disk. The third has
-     * known it before; so the emptied one and the third do not make another cluster, though they are a majority.
+     * The second initial member votes for the first cluster, which the third does not learn of, and then loses its
+     * disk. The third knew it before the loss, so these two do not bootstrap another cluster, although they are a
+     * majority.
      */
     @Test
-    void aFounderWhoseDirectoryWasEmptiedVotesForNoSecondCluster() throws Exception {
+    void aWipedInitialMemberDoesNotVoteForASecondCluster() throws Exception {
         SimCluster cluster = new SimCluster(24);
         List<Spec> specs = specs(3);
         specs.forEach(spec -> spec.with("cluster.bootstrapExpect", "2"));
@@ -261,7 +262,7 @@ class FoundingSimTest {
     }
 
     @Test
-    void aMemberThatComesBackAtOtherAddressesHasTheRingSayThem() throws Exception {
+    void theRingRecordsTheNewAddressesOfARestartedMember() throws Exception {
         SimCluster cluster = new SimCluster(25);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);
@@ -292,7 +293,7 @@ class FoundingSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43, 44, 45, 46, 47, 48, 49, 50})
-    void everyFounderReachesEveryOtherHoweverTheirFirstConnectionsWereMade(long seed) throws Exception {
+    void initialMembersReachEachOtherHoweverTheyFirstConnected(long seed) throws Exception {
         SimCluster cluster = new SimCluster(seed);
         List<Process> seeds = start(cluster, specs(3));
         untilReady(cluster, seeds);

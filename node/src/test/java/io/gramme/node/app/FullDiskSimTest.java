@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A full disk costs its node new values, and clients nothing while others have room; and everybody is told. */
+/**
+ * A node with a full disk rejects new values, and all nodes learn of it. Clients are unaffected while other nodes have
+ * space.
+ */
 class FullDiskSimTest {
     private static final long VOLUME = 8L << 30;
 
@@ -45,10 +48,10 @@ class FullDiskSimTest {
     }
 
     private static void fill(Process node, double part) {
-        node.spec.files.takenByOthers((long) (VOLUME * part));
+        node.spec.files.setOthersBytes((long) (VOLUME * part));
     }
 
-    private boolean isSaidToBeFull(Process node) {
+    private boolean isReportedFull(Process node) {
         int index = node.node.views(0).current().selfIndex();
         return nodes.stream()
                 .allMatch(by ->
@@ -63,7 +66,7 @@ class FullDiskSimTest {
         cluster.run(Duration.ofSeconds(3));
         Process full = nodes.get(2);
         fill(full, 0.95);
-        cluster.runUntil("every node says so", () -> isSaidToBeFull(full));
+        cluster.runUntil("every node says so", () -> isReportedFull(full));
         assertThat(full.alarms()).last().asString().contains("this node's disk is full", "storage.highWatermark");
         int before = load.acknowledged;
         cluster.run(Duration.ofSeconds(10));
@@ -72,7 +75,7 @@ class FullDiskSimTest {
         cluster.run(Duration.ofSeconds(5));
 
         fill(full, 0);
-        cluster.runUntil("it is full no more", () -> !isSaidToBeFull(full));
+        cluster.runUntil("it is full no more", () -> !isReportedFull(full));
         load.use(process -> true);
         cluster.run(Duration.ofSeconds(2));
         load.stop();
@@ -82,7 +85,7 @@ class FullDiskSimTest {
     }
 
     @Test
-    void fallbacksTakeWhatNoOwnerHasRoomFor() throws Exception {
+    void fallbacksAcceptWritesWhenAllOwnersAreFull() throws Exception {
         start(6);
         SimLoad load = new SimLoad(cluster, 6, 60, 5);
         nodes.subList(0, 3).forEach(node -> fill(node, 1));
@@ -99,7 +102,7 @@ class FullDiskSimTest {
     }
 
     @Test
-    void whereAllDisksAreFullReadsAndDeletesGoOn() throws Exception {
+    void readsAndDeletesContinueWhenAllDisksAreFull() throws Exception {
         start(3);
         Key key = Key.of("b", "k");
         assertThat(write(nodes.get(0), key, false)).isInstanceOf(WriteResult.Written.class);
@@ -120,14 +123,14 @@ class FullDiskSimTest {
     }
 
     @Test
-    void aChangeOfSettingsThatHasToWaitForRoomIsAnsweredAtOnceAndComesIntoForceLater() throws Exception {
+    void aSettingsChangeOnAFullDiskRespondsAtOnceAndAppliesLater() throws Exception {
         start(1);
         Process node = nodes.get(0);
-        BucketSettings wanted = new BucketSettings(null, null, null, null, null, null, 1_000L, null, null);
+        BucketSettings settings = new BucketSettings(null, null, null, null, null, null, 1_000L, null, null);
         byte[] bucket = {'b'};
         List<BucketEditor.Edited> outcome = new ArrayList<>();
         fill(node, 1);
-        node.node.control().execute(() -> node.node.bucketEditor(0).replace(bucket, wanted, outcome::add));
+        node.node.control().execute(() -> node.node.bucketEditor(0).replace(bucket, settings, outcome::add));
         cluster.run(Duration.ofSeconds(1));
         assertThat(outcome).containsExactly(new BucketEditor.Waiting());
         assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(BucketSettings.NONE);
@@ -137,7 +140,7 @@ class FullDiskSimTest {
 
         fill(node, 0);
         cluster.run(Duration.ofSeconds(3));
-        assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(wanted);
+        assertThat(node.node.bucketViews(0).settings(bucket)).isEqualTo(settings);
         assertThat(outcome).as("answered once").hasSize(2);
     }
 
@@ -153,7 +156,7 @@ class FullDiskSimTest {
         cluster.run(Duration.ofSeconds(3));
 
         assertThat(node.fatal).isEmpty();
-        assertThat(isSaidToBeFull(node)).isTrue();
+        assertThat(isReportedFull(node)).isTrue();
         assertThat(node.alarms()).last().asString().contains("no free inodes");
         assertThat(write(node, Key.of("b", "new"), false)).isInstanceOfSatisfying(RequestFailure.class, failure -> {
             assertThat(failure.reason()).isEqualTo(Reason.DISK_FULL);
@@ -162,13 +165,13 @@ class FullDiskSimTest {
         assertThat(read(node, key)).isInstanceOf(ReadResult.Found.class);
 
         node.spec.files.outOfInodes(false);
-        cluster.runUntil("the disk accepts writes", () -> !isSaidToBeFull(node));
+        cluster.runUntil("the disk accepts writes", () -> !isReportedFull(node));
         assertThat(write(node, Key.of("b", "new"), false)).isInstanceOf(WriteResult.Written.class);
         assertThat(node.fatal).isEmpty();
     }
 
     @Test
-    void aStartOnADiskWithoutAnyRoomSaysWhatToDo() throws Exception {
+    void startingOnAFullDiskReportsTheRemedy() throws Exception {
         start(1);
         nodes.get(0).stop();
         fill(nodes.get(0), 1);

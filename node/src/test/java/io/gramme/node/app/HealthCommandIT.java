@@ -27,12 +27,12 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What health checks are told of a node, which a server of the JDK stands in for. */
+/** The results of the health command, with a JDK HTTP server in place of the node. */
 class HealthCommandIT {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static InetSocketAddress anyPort() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -60,7 +60,7 @@ class HealthCommandIT {
         return ((Loaded) Main.load(all)).config();
     }
 
-    private static SSLContext showing(Issued issued) throws GeneralSecurityException, IOException {
+    private static SSLContext serverContext(Issued issued) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry("node", issued.keys().getPrivate(), new char[0], new Certificate[] {issued.certificate()});
@@ -71,42 +71,42 @@ class HealthCommandIT {
         return context;
     }
 
-    private String said() {
+    private String output() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
     @Test
     void aNodeThatServesIsHealthy() throws IOException {
         assertThat(asked(HttpServer.create(anyPort(), 0), 200)).isZero();
-        assertThat(said()).contains("as it is");
+        assertThat(output()).contains("as it is");
     }
 
     @Test
-    void oneThatWaitsIsNotAndSaysForWhat() throws IOException {
+    void aWaitingNodeIsUnhealthyAndReportsTheReason() throws IOException {
         assertThat(asked(HttpServer.create(anyPort(), 0), 503)).isEqualTo(1);
-        assertThat(said()).contains("as it is");
+        assertThat(output()).contains("as it is");
     }
 
     @Test
-    void theCertificateIsNoMatterOfHealth() throws Exception {
+    void doesNotValidateTheCertificate() throws Exception {
         Issued issued = new TestAuthority("unknown").server(-1, "elsewhere.example.org");
-        Path cert = Files.writeString(folder.resolve("node.crt"), issued.chain());
-        Path key = Files.writeString(folder.resolve("node.key"), issued.key());
+        Path cert = Files.writeString(directory.resolve("node.crt"), issued.chain());
+        Path key = Files.writeString(directory.resolve("node.key"), issued.key());
         HttpsServer server = HttpsServer.create(anyPort(), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(showing(issued)));
+        server.setHttpsConfigurator(new HttpsConfigurator(serverContext(issued)));
 
         assertThat(asked(server, 200, "--tls.cert", cert.toString(), "--tls.key", key.toString()))
                 .isZero();
     }
 
     @Test
-    void silenceIsNoHealth() throws IOException {
+    void failsWithoutAResponse() throws IOException {
         HttpServer gone = HttpServer.create(anyPort(), 0);
         int port = gone.getAddress().getPort();
         gone.stop(0);
 
         assertThat(HealthCommand.run(config("127.0.0.1:" + port), new PrintStream(out, true)))
                 .isEqualTo(1);
-        assertThat(said()).startsWith("no response from http://127.0.0.1:" + port);
+        assertThat(output()).startsWith("no response from http://127.0.0.1:" + port);
     }
 }

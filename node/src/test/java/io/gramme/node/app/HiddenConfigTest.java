@@ -9,13 +9,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node starts on defaults only where it is known that there is no file of settings. */
+/** A node starts with the defaults only if the configuration file is known not to exist. */
 class HiddenConfigTest {
     @TempDir
     Path directory;
 
     @Test
-    void aFileThatCannotBeLookedAtIsNotMissing() throws Exception {
+    void anInaccessibleFileIsNotTreatedAsMissing() throws Exception {
         Path file = directory.resolve("gramme.yaml");
         assertThat(Main.file(file.toString(), false)).isEmpty();
         assertThatThrownBy(() -> Main.file(file.toString(), true)).isInstanceOf(IOException.class);

@@ -12,12 +12,12 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that cannot look at what it has written does not begin anew over it: it refuses to start. */
+/** A node that cannot access its files refuses to start, instead of overwriting them as a new node. */
 class HiddenFilesSimTest {
     private static final List<Integer> ALONE = List.of(7072);
 
     @Test
-    void noFileOfADataDirectoryCountsAsNeverWrittenBecauseItCannotBeLookedAt() throws Exception {
+    void noInaccessibleDataFileIsTreatedAsNeverWritten() throws Exception {
         SimCluster cluster = new SimCluster(71);
         Process node = cluster.start(new Spec("n1", 7072, ALONE));
         cluster.runUntil("serves", () -> node.node.isReady());
@@ -48,10 +48,10 @@ class HiddenFilesSimTest {
         assertThat(again.node.identity().current().node()).hasToString(id);
     }
 
-    /** Each try is a process of its own, on the disk as it was. */
+    /** Each attempt is a new process on the original disk. */
     private static void startWithout(SimCluster cluster, Spec spec, SimFiles disk, String hidden) throws IOException {
         ScriptedFaults faults = new ScriptedFaults();
-        faults.failLooks(hidden);
+        faults.failLookups(hidden);
         spec.files = disk.image(new Crash.SyncedOnly());
         spec.files.inject(faults);
         cluster.start(spec);

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that know each other by host name, while the names come to stand for other addresses. */
+/** Nodes that know each other by host name, while the addresses of those names change. */
 class HostNamesSimTest {
     private static final int PORT = 7072;
     private static final String SEEDS = "n1.example:7072,n2.example:7072,n3.example:7072";
@@ -42,18 +42,18 @@ class HostNamesSimTest {
         return nodes;
     }
 
-    private static boolean isWell(Process by, Process whom) {
-        int seat = whom.node.views(0).current().selfIndex();
-        return by.node.membership().liveness(whom.node.identity().current().node()) == Liveness.ALIVE
-                && by.node.views(0).current().peer(seat).reachable();
+    private static boolean isReachable(Process by, Process peer) {
+        int ringIndex = peer.node.views(0).current().selfIndex();
+        return by.node.membership().liveness(peer.node.identity().current().node()) == Liveness.ALIVE
+                && by.node.views(0).current().peer(ringIndex).reachable();
     }
 
-    /** Looks ten times a second, for a while. */
-    private static void assertStaysWell(SimCluster cluster, Process by, Process whom, Duration time) {
+    /** Checks ten times a second for the given time. */
+    private static void assertStaysReachable(SimCluster cluster, Process by, Process peer, Duration time) {
         for (long i = time.toMillis() / 100; i > 0; i--) {
             cluster.run(Duration.ofMillis(100));
-            assertThat(isWell(by, whom))
-                    .as(by.spec.name + " sees " + whom.spec.name)
+            assertThat(isReachable(by, peer))
+                    .as(by.spec.name + " sees " + peer.spec.name)
                     .isTrue();
         }
     }
@@ -73,7 +73,7 @@ class HostNamesSimTest {
         untilServing(cluster, List.of(again));
         cluster.run(Duration.ofSeconds(5));
         for (Process other : List.of(nodes.get(0), nodes.get(2))) {
-            assertStaysWell(cluster, other, again, Duration.ofSeconds(10));
+            assertStaysReachable(cluster, other, again, Duration.ofSeconds(10));
         }
         int failed = load.failures.size();
         cluster.run(Duration.ofSeconds(5));
@@ -83,7 +83,7 @@ class HostNamesSimTest {
     }
 
     @Test
-    void twoNodesThatChangePlacesAreFoundAgain() throws Exception {
+    void twoNodesThatSwapAddressesAreFoundAgain() throws Exception {
         SimCluster cluster = new SimCluster(72);
         List<Process> nodes = three(cluster);
         nodes.get(1).kill();
@@ -94,28 +94,28 @@ class HostNamesSimTest {
         untilServing(cluster, again);
         cluster.run(Duration.ofSeconds(5));
         for (Process one : again) {
-            assertStaysWell(cluster, nodes.get(0), one, Duration.ofSeconds(10));
+            assertStaysReachable(cluster, nodes.get(0), one, Duration.ofSeconds(10));
         }
     }
 
     @Test
-    void aNameServiceThatIsDownTakesNoNodeAway() throws Exception {
+    void aDnsOutageMakesNoNodeUnreachable() throws Exception {
         SimCluster cluster = new SimCluster(73);
         List<Process> nodes = three(cluster);
         cluster.names.clear();
-        assertStaysWell(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(60));
+        assertStaysReachable(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(60));
         List<PeerAddress> apart = List.of(nodes.get(1).spec.at);
         cluster.cut(apart, List.of(nodes.get(0).spec.at, nodes.get(2).spec.at));
         cluster.run(Duration.ofSeconds(30));
         cluster.net.heal();
         cluster.run(Duration.ofSeconds(10));
         int lookups = cluster.lookups;
-        assertStaysWell(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(10));
+        assertStaysReachable(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(10));
         assertThat(cluster.lookups - lookups).as("lookups in 10 s").isBetween(1, 100);
     }
 
     @Test
-    void aNameThatLeadsNowhereIsToldAsWhatIsWrongWithItsNode() throws Exception {
+    void anUnresolvableNameIsReportedAsItsNodesProblem() throws Exception {
         SimCluster cluster = new SimCluster(76);
         List<Process> nodes = three(cluster);
         Process moved = nodes.get(1);
@@ -123,16 +123,16 @@ class HostNamesSimTest {
         moved.spec.at = new PeerAddress("10.0.1.2", PORT);
         Process again = cluster.start(moved.spec);
         ClusterViews seen = nodes.get(0).node.views(0);
-        int seat = moved.node.views(0).current().selfIndex();
+        int ringIndex = moved.node.views(0).current().selfIndex();
         // Until then the peers use the address from which n2 connected.
         cluster.run(Duration.ofMillis(DnsCache.SUGGESTION_MILLIS));
         SimLoad load = new SimLoad(cluster, 76, 20, 50);
         load.start();
         cluster.runUntil(
                 "n2 is heard and not reached",
-                () -> !seen.current().peer(seat).troubles().isEmpty());
+                () -> !seen.current().peer(ringIndex).problems().isEmpty());
         cluster.run(Duration.ofSeconds(30));
-        assertThat(seen.current().peer(seat).troubles())
+        assertThat(seen.current().peer(ringIndex).problems())
                 .as("depending on whether a connection for TCP probes was opened before the address was dropped")
                 .containsAnyOf(PeerProblem.FLAPPING, PeerProblem.NO_DATAGRAMS);
         assertThat(nodes.get(0).alarms())
@@ -140,14 +140,14 @@ class HostNamesSimTest {
 
         cluster.names.put("n2.example", List.of("10.0.1.2"));
         cluster.run(Duration.ofSeconds(5));
-        assertStaysWell(cluster, nodes.get(0), again, Duration.ofSeconds(10));
+        assertStaysReachable(cluster, nodes.get(0), again, Duration.ofSeconds(10));
         load.stop();
         cluster.run(Duration.ofMinutes(3));
-        assertThat(seen.current().peer(seat).troubles()).isEmpty();
+        assertThat(seen.current().peer(ringIndex).problems()).isEmpty();
     }
 
     @Test
-    void ofSeveralAddressesTheOneThatAnswersIsUsed() throws Exception {
+    void usesTheAddressThatRespondsAmongSeveral() throws Exception {
         SimCluster cluster = new SimCluster(74);
         List<Spec> specs = List.of(named(cluster, 1), named(cluster, 2), named(cluster, 3));
         cluster.names.put("n2.example", List.of("2001:db8::2", "10.0.0.2"));
@@ -157,11 +157,11 @@ class HostNamesSimTest {
         }
         untilServing(cluster, nodes);
         cluster.run(Duration.ofSeconds(5));
-        assertStaysWell(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(10));
+        assertStaysReachable(cluster, nodes.get(0), nodes.get(1), Duration.ofSeconds(10));
     }
 
     @Test
-    void oneNameForAllNodesIsSeedEnough() throws Exception {
+    void oneNameForAllNodesSufficesAsTheSeed() throws Exception {
         SimCluster cluster = new SimCluster(75);
         List<Process> nodes = three(cluster);
         Spec joiningNode = named(cluster, 4).with("cluster.seeds", "all.example:7072");

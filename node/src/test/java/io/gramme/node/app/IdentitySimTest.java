@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who a node is, across restarts, restores, copies and moves; and how bucket settings spread. */
+/** Node identity across restarts, restores, copies and address changes, and the propagation of bucket settings. */
 class IdentitySimTest {
     private static List<Process> three(SimCluster cluster) throws Exception {
         List<Process> nodes = RingMoves.three(cluster);
@@ -25,8 +25,8 @@ class IdentitySimTest {
         return nodes;
     }
 
-    private static Liveness seen(Process by, Process whom) {
-        return by.node.membership().liveness(whom.node.identity().current().node());
+    private static Liveness liveness(Process by, Process peer) {
+        return by.node.membership().liveness(peer.node.identity().current().node());
     }
 
     @Test
@@ -35,12 +35,12 @@ class IdentitySimTest {
         List<Process> nodes = three(cluster);
         Process moved = nodes.get(2);
         moved.kill();
-        cluster.runUntil("seen dead", () -> seen(nodes.get(0), moved) == Liveness.DEAD);
+        cluster.runUntil("seen dead", () -> liveness(nodes.get(0), moved) == Liveness.DEAD);
 
         moved.spec.at = SimCluster.address(7972);
         Process again = cluster.start(moved.spec);
         untilServing(cluster, List.of(again));
-        cluster.runUntil("seen alive", () -> seen(nodes.get(0), again) == Liveness.ALIVE);
+        cluster.runUntil("seen alive", () -> liveness(nodes.get(0), again) == Liveness.ALIVE);
         assertThat(again.node.identity().current().node())
                 .isEqualTo(moved.node.identity().current().node());
         assertThat(nodes.get(0)
@@ -53,7 +53,7 @@ class IdentitySimTest {
     }
 
     @Test
-    void aRestoredDiskTakesAGenerationAboveAllThatIsKnown() throws Exception {
+    void aRestoredDiskTakesAGenerationAboveAllKnownOnes() throws Exception {
         SimCluster cluster = new SimCluster(32);
         List<Process> nodes = three(cluster);
         Process victim = nodes.get(2);
@@ -71,12 +71,12 @@ class IdentitySimTest {
         cluster.runUntil("raised", () -> restored.node.identity().current().generation() == 1);
         assertThat(restored.alarms()).anyMatch(text -> text.contains("restored"));
         untilServing(cluster, List.of(restored));
-        cluster.runUntil("seen alive", () -> seen(nodes.get(0), restored) == Liveness.ALIVE);
+        cluster.runUntil("seen alive", () -> liveness(nodes.get(0), restored) == Liveness.ALIVE);
         assertThat(restored.fatal).isEmpty();
     }
 
     @Test
-    void aCopiedDirectoryIsRefusedAndTheFirstOneGoesOn() throws Exception {
+    void aCopiedDirectoryIsRefusedAndTheOriginalContinues() throws Exception {
         SimCluster cluster = new SimCluster(33);
         List<Process> nodes = three(cluster);
         Process original = nodes.get(2);
@@ -95,7 +95,7 @@ class IdentitySimTest {
 
     /** A copy of the disk of a running node starts with a higher boot counter than the node has. */
     @Test
-    void aCopyOfARunningNodesDirectoryIsRefusedAndTheNodeGoesOn() throws Exception {
+    void aCopyOfARunningNodesDirectoryIsRefusedAndTheNodeContinues() throws Exception {
         SimCluster cluster = new SimCluster(36);
         List<Process> nodes = three(cluster);
         Process original = nodes.get(2);
@@ -108,11 +108,11 @@ class IdentitySimTest {
         assertThat(second.fatal.get(0)).contains("copy");
         assertThat(original.fatal).isEmpty();
         assertThat(original.node.identity().current().generation()).isZero();
-        assertThat(seen(nodes.get(0), original)).isEqualTo(Liveness.ALIVE);
+        assertThat(liveness(nodes.get(0), original)).isEqualTo(Liveness.ALIVE);
     }
 
     @Test
-    void twoClustersThatMeetStayTwo() throws Exception {
+    void twoClustersThatMeetDoNotMerge() throws Exception {
         SimCluster cluster = new SimCluster(34);
         List<Process> nodes = three(cluster);
         Process alone = cluster.start(new Spec("m1", 8072, List.of()));

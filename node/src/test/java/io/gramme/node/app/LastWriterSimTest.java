@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Keys of a bucket that becomes one where the last writer wins while it is written. */
+/** Keys of a bucket that changes to last-writer-wins while it is being written. */
 class LastWriterSimTest {
     static final BucketSettings LWW =
             new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
@@ -35,7 +35,7 @@ class LastWriterSimTest {
                         .allMatch(one -> LWW.equals(one.node.bucketViews(0).settings(name))));
     }
 
-    /** Records as the release before made them: keep wins their merges for ever. */
+    /** The records are as the previous release wrote them: the sibling mode {@code keep} always wins their merges. */
     @Test
     void aKeyWithAHundredSiblingsReadsAsTheNewestAndHealsByTheNextWrite() throws Exception {
         PurgeScene scene = PurgeScene.three(61);
@@ -52,7 +52,7 @@ class LastWriterSimTest {
         scene.put(1, key, "healed");
         scene.run(Duration.ofSeconds(5));
         for (int node = 0; node < 3; node++) {
-            KeyRecord held = Objects.requireNonNull(scene.held(node, key));
+            KeyRecord held = Objects.requireNonNull(scene.storedRecord(node, key));
             assertThat(held.siblings()).as("node " + node).hasSize(1);
             assertThat(scene.get(node, key)).containsExactly("healed");
         }
@@ -96,9 +96,9 @@ class LastWriterSimTest {
         }
     }
 
-    /** Two nodes are apart, one without the setting: what it writes meanwhile stays no obstacle. */
+    /** Two nodes are partitioned, and one lacks the setting. Its writes during that time do not prevent convergence. */
     @Test
-    void writesOfANodeThatCouldNotHearOfTheSettingEndInOneValueToo() throws Exception {
+    void writesOfANodeThatMissedTheSettingAlsoConvergeToOneValue() throws Exception {
         for (int seed = 62; seed < 66; seed++) {
             PurgeScene scene = PurgeScene.three(seed, "replication.w", "1");
             Key key = Key.of("flags", "apart");

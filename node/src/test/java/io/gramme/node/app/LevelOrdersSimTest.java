@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Nodes of two releases in every order that an operator may try: each step works, or is refused and says why. */
+/** Nodes of two releases in every order that an operator may try. Each step succeeds or is refused with a reason. */
 class LevelOrdersSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
     private static final String WORKS = "works";
@@ -44,13 +44,13 @@ class LevelOrdersSimTest {
     }
 
     /**
-     * What somebody does, and how it ends.
+     * An operator's steps and their outcome.
      *
-     * @param initialMembers a letter for each node, O of the older release, N of the newer
+     * @param initialMembers a letter for each node: O for the older release, N for the newer
      * @param steps a node's number and the release that it is started with, {@code kill} and a number, or {@code raise}
-     * @param says of the last step; those before it work
+     * @param expected the outcome of the last step; the earlier ones succeed
      */
-    record Order(String initialMembers, String steps, String says) {}
+    record Order(String initialMembers, String steps, String expected) {}
 
     static Stream<Order> orders() {
         String upgraded = "1 new, 2 new, 3 new, ";
@@ -85,7 +85,7 @@ class LevelOrdersSimTest {
 
     @ParameterizedTest
     @MethodSource("orders")
-    void worksOrIsRefusedAndSaysWhy(Order order) throws Exception {
+    void succeedsOrIsRefusedWithAReason(Order order) throws Exception {
         for (int i = 0; i < 3; i++) {
             nodes.put(i + 1, cluster.start(spec(i + 1, order.initialMembers.charAt(i) == 'O')));
         }
@@ -93,11 +93,11 @@ class LevelOrdersSimTest {
         cluster.run(Duration.ofSeconds(5));
         List<String> steps = List.of(order.steps.split(", "));
         for (String step : steps.subList(0, steps.size() - 1)) {
-            assertThat(done(step)).as(step).isEqualTo(WORKS);
+            assertThat(runStep(step)).as(step).isEqualTo(WORKS);
         }
         log.list.clear();
         String last = steps.get(steps.size() - 1);
-        assertThat(done(last)).as(last).contains(order.says);
+        assertThat(runStep(last)).as(last).contains(order.expected);
         assertThat(cluster.alive().stream().filter(node -> node.ring() != null && node.spec.at.port() != 7372))
                 .as("the members go on")
                 .hasSizeGreaterThanOrEqualTo(2)
@@ -106,7 +106,7 @@ class LevelOrdersSimTest {
 
     private static Spec spec(int number, boolean old) {
         Spec spec = new Spec("n" + number, 6972 + 100 * number, PORTS).with("cluster.secret", "the secret of all");
-        spec.speaks = old ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
+        spec.maxLevel = old ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
         return spec;
     }
 
@@ -114,10 +114,10 @@ class LevelOrdersSimTest {
         return node.node.isReady() && node.node.views(0).current().mayCoordinate();
     }
 
-    /** Does one step: that it works, or what is said instead. */
-    private String done(String step) {
+    /** Runs one step, and returns {@link #WORKS} or the error message. */
+    private String runStep(String step) {
         if (step.equals("raise")) {
-            return raised();
+            return raiseLevel();
         }
         if (step.startsWith("kill ")) {
             nodes.get(Integer.parseInt(step.substring(5))).kill();
@@ -131,27 +131,27 @@ class LevelOrdersSimTest {
         if (before != null && cluster.alive().contains(before)) {
             before.stop();
         }
-        spec.speaks = old ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
+        spec.maxLevel = old ? FeatureLevel.FIRST : SimCluster.NEW_RELEASE;
         try {
             Process now = cluster.start(spec);
             nodes.put(number, now);
             cluster.run(Duration.ofSeconds(20));
             boolean isIn = number > 3 ? now.ring() != null : serves(now);
-            return isIn ? WORKS : said();
+            return isIn ? WORKS : logText();
         } catch (IOException refused) {
             return String.valueOf(refused.getMessage());
         }
     }
 
-    private String raised() {
-        List<PlanResult> answers = new ArrayList<>();
-        Process desk = nodes.get(2);
-        desk.node.control().execute(() -> desk.node.moves().levels().raise(answers::add));
-        cluster.runUntil("it is answered", () -> !answers.isEmpty());
-        return answers.get(0) instanceof PlanResult.Refused refused ? refused.text() : WORKS;
+    private String raiseLevel() {
+        List<PlanResult> results = new ArrayList<>();
+        Process node = nodes.get(2);
+        node.node.control().execute(() -> node.node.moves().levels().raise(results::add));
+        cluster.runUntil("it is answered", () -> !results.isEmpty());
+        return results.get(0) instanceof PlanResult.Refused refused ? refused.text() : WORKS;
     }
 
-    private String said() {
+    private String logText() {
         return log.list.stream()
                 .map(ILoggingEvent::getFormattedMessage)
                 .toList()

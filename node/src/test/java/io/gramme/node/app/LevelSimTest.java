@@ -22,17 +22,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole nodes of two releases in one cluster, and what the feature level does to them. */
+/** The effects of the feature level on a cluster of complete nodes from two releases. */
 class LevelSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
-    private static Spec spec(int number, FeatureLevel speaks) {
+    private static Spec spec(int number, FeatureLevel maxLevel) {
         Spec spec = new Spec("n" + number, 6972 + 100 * number, PORTS).with("cluster.secret", "the secret of all");
-        spec.speaks = speaks;
+        spec.maxLevel = maxLevel;
         return spec;
     }
 
-    /** Three nodes that know a ring; the first so many of the older release. */
+    /** Starts three nodes and waits until they serve. The first {@code old} of them run the older release. */
     private static List<Process> three(SimCluster cluster, int old) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
@@ -47,31 +47,31 @@ class LevelSimTest {
         return node.node.isReady() && node.node.views(0).current().mayCoordinate();
     }
 
-    private static Process restart(SimCluster cluster, Process node, FeatureLevel speaks) throws Exception {
+    private static Process restart(SimCluster cluster, Process node, FeatureLevel maxLevel) throws Exception {
         node.kill();
-        node.spec.speaks = speaks;
+        node.spec.maxLevel = maxLevel;
         Process again = cluster.start(node.spec);
         cluster.runUntil("it serves", () -> serves(again));
         return again;
     }
 
     private static PlanResult raise(SimCluster cluster, Process node) {
-        List<PlanResult> answers = new ArrayList<>();
-        node.node.control().execute(() -> node.node.moves().levels().raise(answers::add));
-        cluster.runUntil("it is answered", () -> !answers.isEmpty());
-        return answers.get(0);
+        List<PlanResult> results = new ArrayList<>();
+        node.node.control().execute(() -> node.node.moves().levels().raise(results::add));
+        cluster.runUntil("it is answered", () -> !results.isEmpty());
+        return results.get(0);
     }
 
     private static int level(Process node) {
         return node.knownRing().level().number();
     }
 
-    private static LevelService.FeatureLevelStatus standing(Process node) {
-        return Objects.requireNonNull(node.node.moves().levels().standing());
+    private static LevelService.FeatureLevelStatus levelStatus(Process node) {
+        return Objects.requireNonNull(node.node.moves().levels().status());
     }
 
     @Test
-    void newFoundersBeginAtTheNewestLevelAndMixedOnesAtTheFirst() throws Exception {
+    void newClustersStartAtTheNewestLevelAndMixedOnesAtTheFirst() throws Exception {
         assertThat(three(new SimCluster(91), 0)).allMatch(node -> level(node) == 2);
         assertThat(three(new SimCluster(92), 1)).allMatch(node -> level(node) == 1);
     }
@@ -91,9 +91,9 @@ class LevelSimTest {
         assertRefusedFor(raise(cluster, nodes.get(0)), "n3 (dead)");
         assertThat(level(nodes.get(0))).isEqualTo(1);
 
-        nodes.get(2).spec.speaks = SimCluster.NEW_RELEASE;
+        nodes.get(2).spec.maxLevel = SimCluster.NEW_RELEASE;
         nodes.set(2, cluster.start(nodes.get(2).spec));
-        cluster.runUntil("all speak it", () -> standing(nodes.get(0)).mayRise());
+        cluster.runUntil("all speak it", () -> levelStatus(nodes.get(0)).mayRise());
         var owners = nodes.get(0).knownRing().ownership().current();
         assertThat(raise(cluster, nodes.get(0))).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("all are there", () -> nodes.stream().allMatch(node -> level(node) == 2));
@@ -106,15 +106,15 @@ class LevelSimTest {
                         .anyMatch(event -> event.text().contains("is now at feature level 2")));
     }
 
-    private static void assertRefusedFor(PlanResult answer, String holder) {
-        assertThat(answer).isInstanceOfSatisfying(PlanResult.Refused.class, refused -> {
+    private static void assertRefusedFor(PlanResult result, String holder) {
+        assertThat(result).isInstanceOfSatisfying(PlanResult.Refused.class, refused -> {
             assertThat(refused.reason()).isEqualTo("older-members");
             assertThat(refused.text()).contains(holder).doesNotContain("n1", "n2");
         });
     }
 
     @Test
-    void itRisesByItselfWhenAllHaveBeenThereForTenMinutes() throws Exception {
+    void risesAutomaticallyAfterAllMembersAreUpForTenMinutes() throws Exception {
         SimCluster cluster = new SimCluster(94);
         List<Process> nodes = three(cluster, 3);
         for (int i = 0; i < 3; i++) {
@@ -132,7 +132,7 @@ class LevelSimTest {
     }
 
     @Test
-    void itWaitsForTheCommandWhereTheFilesSaySo() throws Exception {
+    void waitsForTheCommandIfAutomaticUpgradesAreOff() throws Exception {
         SimCluster cluster = new SimCluster(99);
         List<Process> nodes = three(cluster, 3);
         for (int i = 0; i < 3; i++) {
@@ -140,13 +140,13 @@ class LevelSimTest {
             nodes.set(i, restart(cluster, nodes.get(i), SimCluster.NEW_RELEASE));
         }
         cluster.run(Duration.ofMinutes(15));
-        assertThat(nodes).allMatch(node -> level(node) == 1 && standing(node).mayRise());
+        assertThat(nodes).allMatch(node -> level(node) == 1 && levelStatus(node).mayRise());
         assertThat(raise(cluster, nodes.get(1))).isInstanceOf(PlanResult.Decided.class);
         assertThat(level(nodes.get(1))).isEqualTo(2);
     }
 
     @Test
-    void aMemberThatSleptThroughTheRiseComesBack() throws Exception {
+    void aMemberThatMissedTheRiseComesBack() throws Exception {
         SimCluster cluster = new SimCluster(95);
         List<Process> nodes = three(cluster, 3);
         for (int i = 0; i < 3; i++) {
@@ -170,10 +170,10 @@ class LevelSimTest {
         assertThat(again).allMatch(node -> level(node) == 2);
     }
 
-    /** Its log says which of the two is too old; so does that of the members. */
+    /** The node's log and the members' logs report which side is too old. */
     @ParameterizedTest
     @ValueSource(strings = {"", "the secret of all"})
-    void anOlderReleaseIsNotLetInAndDisturbsNobody(String secret) throws Exception {
+    void anOlderReleaseIsRefusedWithoutDisturbingTheMembers(String secret) throws Exception {
         SimCluster cluster = new SimCluster(96);
         List<Process> nodes = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
@@ -210,13 +210,13 @@ class LevelSimTest {
         Process node = three(cluster, 0).get(2);
         node.stop();
         Spec spec = node.spec;
-        spec.speaks = FeatureLevel.FIRST;
+        spec.maxLevel = FeatureLevel.FIRST;
         var before = contents(spec.files);
         assertThatThrownBy(() -> cluster.start(spec))
                 .hasMessageContaining("feature level 2")
                 .hasMessageContaining("start release 0.2 or a newer one");
         assertThat(contents(spec.files)).isEqualTo(before);
-        spec.speaks = SimCluster.NEW_RELEASE;
+        spec.maxLevel = SimCluster.NEW_RELEASE;
         Process again = cluster.start(spec);
         cluster.runUntil("the newer one starts", () -> serves(again));
     }

@@ -30,11 +30,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Real nodes in this process: event loops, sockets, disk. Founded, ready and connected when {@link #start} returns. */
+/**
+ * Real nodes in this process, with event loops, sockets and disks. They are bootstrapped, ready and connected when
+ * {@link #start} returns.
+ */
 public final class LiveCluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PORTS = 50;
-    /** Below the ports that the system hands out, and apart from those of the test JVM beside this one: they stay free. */
+    /** Below the ephemeral range and apart from the ports of the other test JVM, so that these ports stay free. */
     private static final int FIRST_PORT =
             10_000 + PORTS * (int) (ProcessHandle.current().pid() % 200);
 
@@ -52,7 +55,7 @@ public final class LiveCluster implements AutoCloseable {
         this.settings = settings;
     }
 
-    /** @param settings of every node, by the names of the configuration; shown tokens come as text of {@code gramme.yaml} */
+    /** @param settings of every node, by configuration key; tokens are given as text of {@code gramme.yaml} */
     public static LiveCluster start(int size, Map<String, String> settings) throws Exception {
         Path directory = Files.createTempDirectory("gramme-live");
         LiveCluster cluster = new LiveCluster(directory, freePorts(size), settings);
@@ -60,7 +63,7 @@ public final class LiveCluster implements AutoCloseable {
             cluster.begin(i);
         }
         for (NodeProcess.Running node : cluster.nodes) {
-            Awaiting.until("a node is ready", PATIENCE, () -> waitingFor(node.node()), List::isEmpty);
+            Awaiting.until("a node is ready", TIMEOUT, () -> waitingFor(node.node()), List::isEmpty);
         }
         for (int i = 0; i < size; i++) {
             cluster.awaitLinks(cluster.node(i));
@@ -92,39 +95,42 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     /**
-     * Until every other node answers this one. Founding closes the connections that were made before it, and
-     * they are dialed again after a pause. A write cannot show that this is over: it may be forwarded, and a replica
-     * that it finds unreachable is left out of writes for a second.
+     * Waits until every other node replies to this one. Bootstrap closes the earlier connections, which are dialed
+     * again after a delay. A write cannot show that this is complete: it may be forwarded, and a replica that it finds
+     * unreachable is excluded from writes for a second.
      */
     private void awaitLinks(Node from) throws Exception {
         for (int i = 0; i < size(); i++) {
             NodeId to = node(i).views(0).current().self();
             if (!to.equals(from.views(0).current().self())) {
                 Awaiting.until(
-                        "n" + (i + 1) + " answers", PATIENCE, () -> askClock(from, to), ClockReply.class::isInstance);
+                        "n" + (i + 1) + " answers",
+                        TIMEOUT,
+                        () -> requestClock(from, to),
+                        ClockReply.class::isInstance);
             }
         }
     }
 
     private static List<UnmetCondition> waitingFor(Node node) throws Exception {
         return CompletableFuture.supplyAsync(() -> Readiness.waitingFor(node), node.control()::execute)
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static Outcome askClock(Node from, NodeId to) throws Exception {
+    private static Outcome requestClock(Node from, NodeId to) throws Exception {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         from.control().execute(() -> from.transport(0).request(to, new ClockRequest(), 5_000, outcome::complete));
-        return outcome.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return outcome.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Until a client's write through that node is stored by three nodes, or by all there are. */
+    /** Waits until a client's write through that node is stored by three nodes, or by all in a smaller cluster. */
     private void awaitWrite(int node) throws Exception {
         String target = "/v1/kv/probe/k" + node + "?w=" + Math.min(3, size());
         Awaiting.until(
                 "node " + node + " takes a write",
-                PATIENCE,
+                TIMEOUT,
                 () -> RawHttp.send(dataPort(node), "PUT", target, "probe").status(),
-                // Where a token or TLS is asked for, the answer says so.
+                // If a token or TLS is required, the response is 401 or 400.
                 status -> status == 204 || status == 401 || status == 400);
     }
 
@@ -163,12 +169,12 @@ public final class LiveCluster implements AutoCloseable {
         return nodes.size();
     }
 
-    /** Port of clients of a node, from 0. */
+    /** The client port of a node. Nodes are indexed from 0. */
     public int dataPort(int node) {
         return nodes.get(node).data().port();
     }
 
-    /** Port of operators of a node, from 0. */
+    /** The admin port of a node. Nodes are indexed from 0. */
     public int adminPort(int node) {
         return nodes.get(node).admin().port();
     }
@@ -178,14 +184,14 @@ public final class LiveCluster implements AutoCloseable {
         return nodes.get(node).adminPaths();
     }
 
-    /** Stops a node for good. */
+    /** Stops a node permanently. */
     public void stop(int node) {
         if (stopped.add(nodes.get(node))) {
             nodes.get(node).stop();
         }
     }
 
-    /** The node itself, for what no route shows. */
+    /** The node itself, for state that no route exposes. */
     public Node node(int node) {
         return nodes.get(node).node();
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A single node with a configuration file, whose data directory disappears between two starts. */
 class LostDataDirectoryIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -50,7 +50,7 @@ class LostDataDirectoryIT {
     private static void awaitReadiness(NodeProcess.Running node, String expected) throws Exception {
         Awaiting.until(
                 "readiness contains " + expected,
-                PATIENCE,
+                TIMEOUT,
                 () -> RawHttp.get(node.admin().port(), "/health/ready").text(),
                 text -> text.contains(expected));
     }
@@ -59,7 +59,7 @@ class LostDataDirectoryIT {
         NodeProcess.Running node = start();
         try {
             awaitReadiness(node, "\"codes\":[]");
-            Awaiting.until("the membership is recorded", PATIENCE, () -> Files.exists(memberFile), exists -> exists);
+            Awaiting.until("the membership is recorded", TIMEOUT, () -> Files.exists(memberFile), exists -> exists);
         } finally {
             node.stop();
         }

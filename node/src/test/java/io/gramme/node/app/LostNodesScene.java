@@ -32,7 +32,7 @@ final class LostNodesScene {
 
     final SimCluster cluster;
     private final Map<String, String> settings;
-    private final FeatureLevel speaks;
+    private final FeatureLevel maxLevel;
     private final Map<Integer, Process> nodes = new TreeMap<>();
 
     /** Bootstraps n1, n2 and n3, which are the voters. */
@@ -40,9 +40,9 @@ final class LostNodesScene {
         this(seed, settings, SimCluster.NEW_RELEASE);
     }
 
-    /** @param speaks the release of all nodes */
-    LostNodesScene(long seed, Map<String, String> settings, FeatureLevel speaks) throws IOException {
-        this.speaks = speaks;
+    /** @param maxLevel the highest feature level that the nodes support */
+    LostNodesScene(long seed, Map<String, String> settings, FeatureLevel maxLevel) throws IOException {
+        this.maxLevel = maxLevel;
         this.cluster = new SimCluster(seed);
         this.settings = settings;
         for (int number = 1; number <= 3; number++) {
@@ -54,7 +54,7 @@ final class LostNodesScene {
     private void start(int number) throws IOException {
         Spec spec = new Spec("n" + number, 7072 + 100 * (number - 1), RingMoves.PORTS);
         settings.forEach(spec::with);
-        spec.speaks = speaks;
+        spec.maxLevel = maxLevel;
         nodes.put(number, cluster.start(spec));
     }
 
@@ -114,7 +114,7 @@ final class LostNodesScene {
         nodes.put(number, cluster.start(node(number).spec));
     }
 
-    private PlanResult ask(BiConsumer<PlanService, Consumer<PlanResult>> command) {
+    private PlanResult call(BiConsumer<PlanService, Consumer<PlanResult>> command) {
         List<PlanResult> results = new ArrayList<>();
         Node node = first().node;
         node.control().execute(() -> command.accept(node.moves().plans(), results::add));
@@ -126,12 +126,12 @@ final class LostNodesScene {
     void commit(PlanEdit... edits) {
         String etag = "";
         for (PlanEdit edit : edits) {
-            PlanResult result = ask((plans, then) -> plans.stage(edit, then));
+            PlanResult result = call((plans, then) -> plans.stage(edit, then));
             assertThat(result).isInstanceOf(PlanResult.Staged.class);
             etag = ((PlanResult.Staged) result).plan().etag();
         }
         String reviewed = etag;
-        assertThat(ask((plans, then) -> plans.commit(reviewed, true, then))).isInstanceOf(PlanResult.Decided.class);
+        assertThat(call((plans, then) -> plans.commit(reviewed, true, then))).isInstanceOf(PlanResult.Decided.class);
     }
 
     void leave(int... numbers) {
@@ -139,7 +139,7 @@ final class LostNodesScene {
     }
 
     PlanResult tryRecover(List<String> lost) {
-        return ask((plans, then) -> plans.recover(lost, then));
+        return call((plans, then) -> plans.recover(lost, then));
     }
 
     void recover(List<String> lost) {

@@ -14,20 +14,20 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the process reads before it is a node. */
+/** How the process reads its arguments and configuration before the node starts. */
 class MainTest {
     private static final String SETTINGS = "\ufeff# Zürich\r\ncluster:\r\n  name: demo\r\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private ConfigResult loaded(Charset charset) throws IOException {
-        Path file = Files.write(folder.resolve("gramme.yaml"), SETTINGS.getBytes(charset));
+        Path file = Files.write(directory.resolve("gramme.yaml"), SETTINGS.getBytes(charset));
         return Main.load(List.of("-c", file.toString()));
     }
 
     @Test
-    void aConfigurationIsReadAsWindowsSavesIt() throws IOException {
+    void readsAConfigurationSavedOnWindows() throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             assertThat(loaded(charset))
                     .as(charset.name())
@@ -38,7 +38,7 @@ class MainTest {
     }
 
     @Test
-    void oneInACodePageIsRefusedWithItsLineAndTheRemedy() throws IOException {
+    void refusesACodePageFileWithItsLineAndTheRemedy() throws IOException {
         assertThat(loaded(Charset.forName("windows-1252")))
                 .isInstanceOfSatisfying(
                         Rejected.class,
@@ -47,10 +47,10 @@ class MainTest {
     }
 
     @Test
-    void helpIsNoSetting() {
-        assertThat(Main.asksForHelp("server", "--help")).isTrue();
-        assertThat(Main.asksForHelp("server", "-c", "gramme.yaml", "-h")).isTrue();
-        assertThat(Main.asksForHelp("server", "--node.name", "help")).isFalse();
-        assertThat(Main.asksForHelp()).isFalse();
+    void helpIsNotParsedAsASetting() {
+        assertThat(Main.isHelpRequest("server", "--help")).isTrue();
+        assertThat(Main.isHelpRequest("server", "-c", "gramme.yaml", "-h")).isTrue();
+        assertThat(Main.isHelpRequest("server", "--node.name", "help")).isFalse();
+        assertThat(Main.isHelpRequest()).isFalse();
     }
 }

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Each rule of a move where it matters: without it, one of these fails. */
+/** One scenario for each rule of a move, which fails without that rule. */
 class MoveRulesSimTest {
     private static List<PeerAddress> addresses(List<Process> nodes) {
         return nodes.stream().map(node -> node.spec.at).toList();
@@ -51,7 +51,7 @@ class MoveRulesSimTest {
     }
 
     @Test
-    void nothingIsStreamedBeforeEveryLiveMemberActsByTheNewRing() throws Exception {
+    void nothingIsStreamedBeforeEveryLiveMemberUsesTheNewRing() throws Exception {
         SimCluster cluster = new SimCluster(91);
         List<Process> three = RingMoves.three(cluster);
         for (int i = 0; i < 40; i++) {
@@ -73,9 +73,9 @@ class MoveRulesSimTest {
         RingMoves.untilBalanced(cluster, List.of(three.get(0), three.get(1), late, fourth));
     }
 
-    /** A ring is felt by clients of every node: it is not decided for each partition that is ready. */
+    /** A ring change affects the clients of every node, so ready partitions do not each get their own. */
     @Test
-    void partitionsThatAreReadyGatherBeforeTheyAreSwitched() throws Exception {
+    void readyPartitionsAreSwitchedInBatches() throws Exception {
         SimCluster cluster = new SimCluster(95);
         List<Process> nodes = new ArrayList<>(RingMoves.three(cluster));
         byte[] large = new byte[100_000];
@@ -103,7 +103,7 @@ class MoveRulesSimTest {
     }
 
     @Test
-    void whatOnlyACutOffOwnerTookIsPushedWhenItHearsThatItIsNoOwnerAnyMore() throws Exception {
+    void aCutOffOwnerPushesItsUnreplicatedWritesOnLosingOwnership() throws Exception {
         SimCluster cluster = new SimCluster(92);
         List<Process> three = RingMoves.three(cluster);
         Process fourth = RingMoves.joiningNode(cluster, 4);
@@ -146,7 +146,7 @@ class MoveRulesSimTest {
     }
 
     @Test
-    void whatAFormerOwnerKeptIsGoneBeforeThePartitionComesBack() throws Exception {
+    void retiredDataIsDeletedBeforeThePartitionReturns() throws Exception {
         SimCluster cluster = new SimCluster(93);
         List<Process> three = RingMoves.three(cluster);
         Process fourth = RingMoves.joiningNode(cluster, 4);
@@ -188,7 +188,7 @@ class MoveRulesSimTest {
     }
 
     @Test
-    void writesToAllOwnersGoOnWhileTheNewcomerIsDownAndReachItLater() throws Exception {
+    void writesToAllOwnersContinueWhileTheNewOwnerIsDownAndReachItLater() throws Exception {
         SimCluster cluster = new SimCluster(94);
         List<Process> three = RingMoves.three(cluster);
         for (int i = 0; i < 40; i++) {
@@ -213,7 +213,7 @@ class MoveRulesSimTest {
     }
 
     @Test
-    void aMemberThatAPlanTookOutIsRefusedWhenItComesBack() throws Exception {
+    void aRemovedMemberIsRefusedWhenItReturns() throws Exception {
         SimCluster cluster = new SimCluster(95);
         List<Process> three = RingMoves.three(cluster);
         Process fourth = RingMoves.joiningNode(cluster, 4);

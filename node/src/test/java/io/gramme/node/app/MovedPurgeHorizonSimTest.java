@@ -26,7 +26,7 @@ class MovedPurgeHorizonSimTest {
         SimFiles backup = scene.nodes.get(2).spec.files.image(Crash.syncedOnly());
         scene.delete(0, DELETED);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(DELETED)).isTrue();
+        assertThat(scene.isPurged(DELETED)).isTrue();
         assertThat(scene.isListed(0, DELETED) || scene.isListed(1, DELETED) || scene.isListed(2, DELETED))
                 .as("a ledger entry is left")
                 .isFalse();

@@ -19,8 +19,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes die at any moment of a move, come back or do not, and operators cancel and plan anew: nothing locks, and nothing that
- * was acknowledged is lost. More seeds: {@code -Dgramme.moves.seeds=200}; one of them: {@code -Dgramme.moves.seed=17}.
+ * Nodes die at any moment of a move and may restart, and operators cancel and plan again. No move gets stuck, and no
+ * acknowledged write is lost. {@code -Dgramme.moves.seeds=200} runs more seeds, and {@code -Dgramme.moves.seed=17} runs
+ * one.
  */
 class MovesUnderDeathSimTest {
     private static final int SEEDS = Integer.getInteger("gramme.moves.seeds", 4);
@@ -31,13 +32,13 @@ class MovesUnderDeathSimTest {
     /** One cluster, one seed. */
     private static final class Run {
         final SimCluster cluster;
-        final Randomness chance;
+        final Randomness random;
         final List<Process> nodes = new ArrayList<>();
         final SimLoad load;
 
         Run(long seed) throws Exception {
             cluster = new SimCluster(seed);
-            chance = new SeededRandomness(seed).fork("deaths");
+            random = new SeededRandomness(seed).fork("deaths");
             nodes.addAll(RingMoves.three(cluster));
             load = new SimLoad(cluster, seed, 60, 20);
             load.start();
@@ -53,15 +54,15 @@ class MovesUnderDeathSimTest {
             List<Process> alive = nodes.stream()
                     .filter(node -> cluster.alive().contains(node) && RingMoves.serves(node))
                     .toList();
-            return alive.get(chance.nextInt(alive.size()));
+            return alive.get(random.nextInt(alive.size()));
         }
 
-        void pause(int atMostMillis) {
-            cluster.run(Duration.ofMillis(chance.nextInt(atMostMillis)));
+        void pause(int maxMillis) {
+            cluster.run(Duration.ofMillis(random.nextInt(maxMillis)));
         }
 
         int kill() {
-            int victim = chance.nextInt(nodes.size());
+            int victim = random.nextInt(nodes.size());
             nodes.get(victim).kill();
             return victim;
         }
@@ -99,26 +100,27 @@ class MovesUnderDeathSimTest {
     }
 
     private interface Story {
-        void tell(Run run) throws Exception;
+        void run(Run run) throws Exception;
     }
 
-    private static void forSeeds(String what, Story story) throws Exception {
+    private static void forSeeds(String description, Story scenario) throws Exception {
         Integer only = Integer.getInteger("gramme.moves.seed");
         int from = only == null ? FIRST : only;
         int to = only == null ? FIRST + SEEDS - 1 : only;
         for (int seed = from; seed <= to; seed++) {
             try {
                 Run run = new Run(seed);
-                story.tell(run);
+                scenario.run(run);
                 run.finish();
             } catch (AssertionError | RuntimeException failed) {
-                throw new AssertionError(what + ", seed " + seed + ": repeat with -Dgramme.moves.seed=" + seed, failed);
+                throw new AssertionError(
+                        description + ", seed " + seed + ": repeat with -Dgramme.moves.seed=" + seed, failed);
             }
         }
     }
 
     @Test
-    void anyNodeDiesAtAnyMomentAndComesBack() throws Exception {
+    void anyNodeDiesAtAnyMomentAndRestarts() throws Exception {
         forSeeds("comes back", run -> {
             run.join(4);
             run.pause(MOVE_MILLIS);
@@ -129,13 +131,13 @@ class MovesUnderDeathSimTest {
     }
 
     @Test
-    void aSecondOneDiesWhileTheFirstIsAway() throws Exception {
+    void aSecondNodeDiesWhileTheFirstIsDown() throws Exception {
         forSeeds("second death", run -> {
             run.join(4);
             run.pause(MOVE_MILLIS);
             int first = run.kill();
             run.pause(MOVE_MILLIS);
-            int second = (first + 1 + run.chance.nextInt(run.nodes.size() - 1)) % run.nodes.size();
+            int second = (first + 1 + run.random.nextInt(run.nodes.size() - 1)) % run.nodes.size();
             run.nodes.get(second).kill();
             run.pause(20_000);
             run.restart(second);
@@ -145,7 +147,7 @@ class MovesUnderDeathSimTest {
     }
 
     @Test
-    void aMoveWhoseNewcomerIsGoneIsCancelledAndAnotherTakesItsPlace() throws Exception {
+    void aMoveToALostNodeIsCancelledAndAnotherNodeJoins() throws Exception {
         forSeeds("cancelled", run -> {
             run.join(4);
             run.pause(MOVE_MILLIS);
@@ -174,7 +176,7 @@ class MovesUnderDeathSimTest {
         forSeeds("another plan", run -> {
             run.join(4);
             run.pause(MOVE_MILLIS);
-            int victim = run.chance.nextInt(3);
+            int victim = run.random.nextInt(3);
             int index = RingMoves.index(run.nodes.get(victim));
             run.nodes.get(victim).kill();
             run.pause(15_000);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ObsoleteFilesTest {
     @Test
-    void removesTheFolderOfAnEarlierReleaseAndNothingElse(@TempDir Path data) throws IOException {
+    void removesOnlyTheDirectoryOfAnEarlierRelease(@TempDir Path data) throws IOException {
         Files.createDirectories(data.resolve("rehearsal/n1/log"));
         Files.writeString(data.resolve("rehearsal/n1/log/1"), "old");
         Path kept =

@@ -112,7 +112,7 @@ class OldSessionSimTest {
         scene.run(Duration.ofSeconds(1));
         CausalContext session = CausalContext.of(new Dot(Actor.of(9, 0, 1), 1), 1);
         int fallback = IntStream.range(0, 4)
-                .filter(node -> scene.held(node, KEY) == null)
+                .filter(node -> scene.storedRecord(node, KEY) == null)
                 .findFirst()
                 .orElseThrow();
         scene.kill(fallback);

@@ -8,17 +8,17 @@ import org.junit.jupiter.api.Test;
 
 class OpenFilesTest {
     @Test
-    void leavesTheConfiguredBoundWhereThereIsRoom() throws Exception {
-        assertThat(new OpenFiles(65_536, 100).deal(500, 10_000).clients()).isEqualTo(10_000);
-        assertThat(new OpenFiles(Long.MAX_VALUE, 0).deal(500, 1_000_000).clients())
+    void keepsTheConfiguredBoundIfTheLimitAllows() throws Exception {
+        assertThat(new OpenFiles(65_536, 100).allocate(500, 10_000).clients()).isEqualTo(10_000);
+        assertThat(new OpenFiles(Long.MAX_VALUE, 0).allocate(500, 1_000_000).clients())
                 .isEqualTo(1_000_000);
     }
 
     @Test
-    void neverDealsOutWhatTheStoreNeeds() throws Exception {
+    void neverAllocatesTheDescriptorsThatTheStoreNeeds() throws Exception {
         for (int limit = 200; limit < 20_000; limit += 37) {
             OpenFiles files = new OpenFiles(limit, 80);
-            Shares shares = files.deal(10, 10_000);
+            Shares shares = files.allocate(10, 10_000);
             int above = shares.clients() / 2;
             assertThat(80 + 10 + shares.clients() + above + shares.operators() + shares.peers())
                     .as("limit " + limit)
@@ -30,20 +30,20 @@ class OpenFilesTest {
 
     @Test
     void refusesALimitThatNoNodeCanRunWith() {
-        assertThatThrownBy(() -> new OpenFiles(128, 80).deal(10, 10_000))
+        assertThatThrownBy(() -> new OpenFiles(128, 80).allocate(10, 10_000))
                 .hasMessageContaining("128")
                 .hasMessageContaining("ulimit -n");
     }
 
     @Test
-    void knowsTheProcess() {
+    void readsTheLimitAndUsageOfTheProcess() {
         OpenFiles now = OpenFiles.now();
         assertThat(now.limit()).isGreaterThan(now.open());
         assertThat(now.explain("the disk fails")).isEqualTo("the disk fails");
     }
 
     @Test
-    void aFaultForWantOfFilesIsNotBlamedOnTheDisk() {
+    void descriptorExhaustionIsNotBlamedOnTheDisk() {
         for (OpenFiles files : new OpenFiles[] {new OpenFiles(256, 255), new OpenFiles(256, -1)}) {
             assertThat(files.explain("the free disk space could not be determined"))
                     .startsWith("this process has reached its limit of 256 open files")

@@ -17,8 +17,8 @@ class PlanLivenessSimTest {
     private static final Duration ROUND_TRIP = Duration.ofMillis(80);
     private static final Duration DETECTION = Duration.ofSeconds(30);
 
-    private static RegionScene found(String layout) {
-        return RegionScene.found(layout, ROUND_TRIP);
+    private static RegionScene bootstrap(String layout) {
+        return RegionScene.bootstrap(layout, ROUND_TRIP);
     }
 
     private static void killAndWait(RegionScene scene, int... nodes) {
@@ -27,15 +27,15 @@ class PlanLivenessSimTest {
     }
 
     private static String remedy(PlanCalls operator, String reason) {
-        JsonNode troubles = operator.cluster().path("troubles");
-        assertThat(troubles.findValuesAsText("reason")).contains(reason);
-        return troubles.findValuesAsText("next")
-                .get(troubles.findValuesAsText("reason").indexOf(reason));
+        JsonNode problems = operator.cluster().path("troubles");
+        assertThat(problems.findValuesAsText("reason")).contains(reason);
+        return problems.findValuesAsText("next")
+                .get(problems.findValuesAsText("reason").indexOf(reason));
     }
 
     @Test
     void refusesToRemoveTheOnlyLiveRegionWhenStagingAndAtTheCommit() {
-        RegionScene scene = found("eu:3,us:3");
+        RegionScene scene = bootstrap("eu:3,us:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         PlanCalls other = new PlanCalls(scene, 1);
         JsonNode plan = operator.stage("region/remove", "{'region':'eu'}");
@@ -52,7 +52,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToRemoveARegionIfTheRemainingOneHasVotersButNoQuorums() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP, Map.of("replication.n", "1"));
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP, Map.of("replication.n", "1"));
         scene.nodes.kill(2);
         scene.runUntil(
                 "n3 is suspected",
@@ -64,7 +64,7 @@ class PlanLivenessSimTest {
 
     @Test
     void healthFailsIfNoRegionServesAndTheLastLagReportStillCounts() {
-        RegionScene scene = found("eu:3,us:3");
+        RegionScene scene = bootstrap("eu:3,us:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         scene.run(DETECTION);
         JsonNode plan = operator.stage("region/remove", "{'region':'eu'}");
@@ -88,8 +88,8 @@ class PlanLivenessSimTest {
     }
 
     @Test
-    void aFillingRegionVouchesForNoWrites() {
-        RegionScene scene = found("eu:3");
+    void aFillingRegionConfirmsNoWrites() {
+        RegionScene scene = bootstrap("eu:3");
         int added = scene.start("us");
         new PlanCalls(scene, 0).commit("region/add", "{'region':'us','n':1}");
 
@@ -102,7 +102,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesAnUnreachableHomeRegionEvenIfTheVotersKeepTheirMajority() {
-        RegionScene scene = found("eu:3,us:2,za:1");
+        RegionScene scene = bootstrap("eu:3,us:2,za:1");
         scene.cut("za");
         scene.run(DETECTION);
 
@@ -138,7 +138,7 @@ class PlanLivenessSimTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "3"})
     void theAdvisedRecoveryEndsARemovalThatWaitsForADeadNode(String replicas) {
-        RegionScene scene = RegionScene.found("eu:3,us:4", ROUND_TRIP, Map.of("replication.n", replicas));
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:4", ROUND_TRIP, Map.of("replication.n", replicas));
         PlanCalls operator = new PlanCalls(scene, 0);
         killAndWait(scene, 5);
         for (int i = 0; i < 20; i++) {
@@ -162,7 +162,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToLowerNOntoADeadOwnerUnlessThePlanRemovesIt() {
-        RegionScene scene = found("eu:4");
+        RegionScene scene = bootstrap("eu:4");
         PlanCalls operator = new PlanCalls(scene, 0);
         killAndWait(scene, 3);
 
@@ -175,7 +175,7 @@ class PlanLivenessSimTest {
 
     @Test
     void aReplicaSetDoesNotShrinkOntoAnOwnerThatDiedAfterTheCommit() {
-        RegionScene scene = found("eu:3");
+        RegionScene scene = bootstrap("eu:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         operator.commit("region/set", "{'n':1}");
         killAndWait(scene, 2);
@@ -188,7 +188,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToRemoveAMemberWithoutWhichTheVotersHaveNoLiveMajority() {
-        RegionScene scene = found("eu:4");
+        RegionScene scene = bootstrap("eu:4");
         int[] voters = IntStream.range(0, 4)
                 .filter(node -> scene.ring(0).group().contains(scene.ringIndex(node)))
                 .toArray();
@@ -204,7 +204,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToCancelTheReplacementOfMembersThatWouldBeDeadVoters() {
-        RegionScene scene = found("eu:3");
+        RegionScene scene = bootstrap("eu:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         scene.cluster.enableStrongKeys();
         scene.start("eu");
@@ -219,7 +219,7 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToCommitTheJoinOfANodeThatHasDiedSinceItWasStaged() {
-        RegionScene scene = found("eu:3");
+        RegionScene scene = bootstrap("eu:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         int added = scene.start("us");
         JsonNode plan = operator.stage("region/add", "{'region':'us','n':1}");
@@ -263,13 +263,13 @@ class PlanLivenessSimTest {
 
     @Test
     void refusesToDeclareLiveVotersLost() {
-        assertThat(new PlanCalls(found("eu:3"), 0).refusal("recover", "{'lost':['n2','n3']}"))
+        assertThat(new PlanCalls(bootstrap("eu:3"), 0).refusal("recover", "{'lost':['n2','n3']}"))
                 .contains("still-needed", "n2, n3");
     }
 
     @Test
     void acceptsRegionNamesInAnyLetterCase() {
-        RegionScene scene = found("eu:3");
+        RegionScene scene = bootstrap("eu:3");
         PlanCalls operator = new PlanCalls(scene, 0);
         scene.start("us");
 

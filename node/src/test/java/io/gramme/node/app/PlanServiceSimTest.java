@@ -19,29 +19,29 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What operators stage and commit, on whole nodes. */
+/** Staging and committing plans on complete nodes. */
 class PlanServiceSimTest {
-    private static List<PlanResult> ask(Process at, BiConsumer<PlanService, Consumer<PlanResult>> what) {
-        List<PlanResult> answers = new ArrayList<>();
-        at.node.control().execute(() -> what.accept(at.node.moves().plans(), answers::add));
-        return answers;
+    private static List<PlanResult> submit(Process at, BiConsumer<PlanService, Consumer<PlanResult>> command) {
+        List<PlanResult> results = new ArrayList<>();
+        at.node.control().execute(() -> command.accept(at.node.moves().plans(), results::add));
+        return results;
     }
 
-    private static PlanResult answer(
-            SimCluster cluster, Process at, BiConsumer<PlanService, Consumer<PlanResult>> what) {
-        List<PlanResult> answers = ask(at, what);
-        cluster.runUntil("an answer", () -> !answers.isEmpty());
-        return answers.get(0);
+    private static PlanResult call(
+            SimCluster cluster, Process at, BiConsumer<PlanService, Consumer<PlanResult>> command) {
+        List<PlanResult> results = submit(at, command);
+        cluster.runUntil("an answer", () -> !results.isEmpty());
+        return results.get(0);
     }
 
-    private static PlanView staged(SimCluster cluster, Process at, PlanEdit wish) {
-        PlanResult answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
-        assertThat(answer).isInstanceOf(PlanResult.Staged.class);
-        return ((PlanResult.Staged) answer).plan();
+    private static PlanView staged(SimCluster cluster, Process at, PlanEdit edit) {
+        PlanResult result = call(cluster, at, (service, then) -> service.stage(edit, then));
+        assertThat(result).isInstanceOf(PlanResult.Staged.class);
+        return ((PlanResult.Staged) result).plan();
     }
 
     @Test
-    void aPlanShowsWhatItCostsAndIsCommittedByItsTag() throws Exception {
+    void aPlanShowsItsCostAndIsCommittedByItsEtag() throws Exception {
         SimCluster cluster = new SimCluster(71);
         List<Process> nodes = RingMoves.three(cluster);
         RingMoves.joiningNode(cluster, 4);
@@ -54,11 +54,11 @@ class PlanServiceSimTest {
         assertThat(both.warnings()).as("there is but one zone").isEmpty();
         assertThat(both.cost().moves()).isGreaterThan(one.cost().moves());
         assertThat(both.etag()).isNotEqualTo(one.etag());
-        assertThat(answer(cluster, at, (desk, then) -> desk.commit(one.etag(), false, then)))
+        assertThat(call(cluster, at, (service, then) -> service.commit(one.etag(), false, then)))
                 .isEqualTo(new PlanResult.OtherPlan(both.etag()));
-        assertThat(answer(cluster, at, (desk, then) -> desk.commit(both.etag(), false, then)))
+        assertThat(call(cluster, at, (plans, then) -> plans.commit(both.etag(), false, then)))
                 .isInstanceOf(PlanResult.Decided.class);
-        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
+        assertThat(call(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
         RingMoves.untilBalanced(cluster, cluster.alive());
         int[] loads = at.knownRing().ownership().current().loads(5);
         for (int load : loads) {
@@ -67,7 +67,7 @@ class PlanServiceSimTest {
     }
 
     @Test
-    void whoeverMistypesANameIsToldWhatIsWrongWithIt() throws Exception {
+    void explainsWhyAMistypedNameIsRefused() throws Exception {
         SimCluster cluster = new SimCluster(75);
         Process at = RingMoves.three(cluster).get(0);
         assertThat(refusal(cluster, at, new PlanEdit.Leave("n9"))).isEqualTo("leave n9: the ring has no member n9");
@@ -76,17 +76,17 @@ class PlanServiceSimTest {
                 .startsWith("join n9: no node n9 is waiting to join the ring");
         assertThat(refusal(cluster, at, new PlanEdit.Replace("n2", "n9")))
                 .startsWith("replace n2 by n9: no node n9 is waiting to join the ring");
-        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
+        assertThat(call(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
     }
 
-    private static String refusal(SimCluster cluster, Process at, PlanEdit wish) {
-        PlanResult answer = answer(cluster, at, (desk, then) -> desk.stage(wish, then));
-        assertThat(answer).isInstanceOf(PlanResult.Refused.class);
-        return ((PlanResult.Refused) answer).text();
+    private static String refusal(SimCluster cluster, Process at, PlanEdit edit) {
+        PlanResult result = call(cluster, at, (service, then) -> service.stage(edit, then));
+        assertThat(result).isInstanceOf(PlanResult.Refused.class);
+        return ((PlanResult.Refused) result).text();
     }
 
     @Test
-    void theSameWishTwiceIsStagedOnceAndTheAnswerSaysSo() throws Exception {
+    void aRepeatedEditIsStagedOnceAndReportedAsSuch() throws Exception {
         SimCluster cluster = new SimCluster(77);
         Process at = RingMoves.three(cluster).get(0);
         RingMoves.joiningNode(cluster, 4);
@@ -98,30 +98,30 @@ class PlanServiceSimTest {
         assertThat(twice.edits()).containsExactly("join n4", "leave n3");
         assertThat(twice.warnings()).containsExactly("leave n3 was already staged");
         assertThat(staged(cluster, at, new PlanEdit.Join("n4")).etag()).isEqualTo(once.etag());
-        assertThat(answer(cluster, at, (desk, then) -> desk.commit(twice.etag(), false, then)))
+        assertThat(call(cluster, at, (service, then) -> service.commit(twice.etag(), false, then)))
                 .isInstanceOf(PlanResult.Decided.class);
         assertThat(refusal(cluster, at, new PlanEdit.Leave("n3"))).isEqualTo("n3 is already leaving");
     }
 
     @Test
-    void whatIsStagedRightAfterACommitIsStagedOnItsRing() throws Exception {
+    void anEditRightAfterACommitIsStagedOnTheNewRing() throws Exception {
         SimCluster cluster = new SimCluster(79);
         Process at = RingMoves.three(cluster).get(0);
         PlanView half = staged(cluster, at, new PlanEdit.Weight("n2", 50));
         PlanEdit back = new PlanEdit.Weight("n2", 100);
-        PlanResult next = answer(
+        PlanResult next = call(
                 cluster,
                 at,
-                (desk, then) -> desk.commit(half.etag(), false, committed -> {
+                (service, then) -> service.commit(half.etag(), false, committed -> {
                     assertThat(committed).isInstanceOf(PlanResult.Decided.class);
-                    desk.stage(back, then);
+                    service.stage(back, then);
                 }));
         assertThat(next).isInstanceOf(PlanResult.Staged.class);
         assertThat(((PlanResult.Staged) next).plan().edits()).containsExactly("weight of n2 1.0");
     }
 
     @Test
-    void ofTwoWeightsForANodeTheLaterOneCounts() throws Exception {
+    void theLaterOfTwoWeightsForANodeApplies() throws Exception {
         SimCluster cluster = new SimCluster(78);
         Process at = RingMoves.three(cluster).get(0);
         staged(cluster, at, new PlanEdit.Weight("n2", 50));
@@ -131,7 +131,7 @@ class PlanServiceSimTest {
     }
 
     @Test
-    void ofTwoOperatorsWhoCommitAtOnceOneWinsAndTheOtherIsTold() throws Exception {
+    void oneOfTwoConcurrentCommitsWinsAndTheOtherIsRefused() throws Exception {
         SimCluster cluster = new SimCluster(72);
         List<Process> nodes = RingMoves.three(cluster);
         RingMoves.joiningNode(cluster, 4);
@@ -139,8 +139,8 @@ class PlanServiceSimTest {
         cluster.run(Duration.ofSeconds(3));
         PlanView one = staged(cluster, nodes.get(0), new PlanEdit.Join("n4"));
         PlanView other = staged(cluster, nodes.get(1), new PlanEdit.Join("n5"));
-        List<PlanResult> first = ask(nodes.get(0), (desk, then) -> desk.commit(one.etag(), false, then));
-        List<PlanResult> second = ask(nodes.get(1), (desk, then) -> desk.commit(other.etag(), false, then));
+        List<PlanResult> first = submit(nodes.get(0), (service, then) -> service.commit(one.etag(), false, then));
+        List<PlanResult> second = submit(nodes.get(1), (plans, then) -> plans.commit(other.etag(), false, then));
         cluster.runUntil("both answers", () -> !first.isEmpty() && !second.isEmpty());
         assertThat(List.of(first.get(0), second.get(0)))
                 .hasAtLeastOneElementOfType(PlanResult.Decided.class)
@@ -148,7 +148,7 @@ class PlanServiceSimTest {
     }
 
     @Test
-    void aPlanAskedOfANodeWhoseStoreIsClosedMeasuresNothingThere() throws Exception {
+    void planningAtANodeWithAClosedStoreCausesNoFatalFault() throws Exception {
         SimCluster cluster = new SimCluster(76);
         Process at = RingMoves.three(cluster).get(0);
         RingMoves.joiningNode(cluster, 4);
@@ -156,7 +156,7 @@ class PlanServiceSimTest {
         List<String> ended = new ArrayList<>();
         at.node.stop(() -> ended.add("closed"));
         cluster.runUntil("the store is closed", () -> !ended.isEmpty());
-        ask(at, (desk, then) -> desk.stage(new PlanEdit.Join("n4"), then));
+        submit(at, (service, then) -> service.stage(new PlanEdit.Join("n4"), then));
         cluster.run(Duration.ofSeconds(1));
         assertThat(at.fatal).isEmpty();
     }
@@ -172,12 +172,12 @@ class PlanServiceSimTest {
         PlanView weight = staged(cluster, nodes.get(0), new PlanEdit.Weight("n4", 50));
         RingMoves.untilBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().epoch().isAfter(weight.base())).isTrue();
-        assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(weight.etag(), false, then)))
+        assertThat(call(cluster, nodes.get(0), (service, then) -> service.commit(weight.etag(), false, then)))
                 .isInstanceOf(PlanResult.Decided.class);
     }
 
     @Test
-    void fewerOwnersThanNHaveToBeAllowed() throws Exception {
+    void fewerOwnersThanNRequireAllowFewer() throws Exception {
         SimCluster cluster = new SimCluster(74);
         List<Process> nodes = RingMoves.three(cluster);
         SimLoad load = new SimLoad(cluster, 74, 40, 20);
@@ -186,9 +186,9 @@ class PlanServiceSimTest {
         PlanView plan = staged(cluster, nodes.get(0), new PlanEdit.Leave("n3"));
         assertThat(plan.needsAllowFewer()).isTrue();
         assertThat(plan.warnings()).isNotEmpty();
-        assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(plan.etag(), false, then)))
+        assertThat(call(cluster, nodes.get(0), (service, then) -> service.commit(plan.etag(), false, then)))
                 .isInstanceOf(PlanResult.Refused.class);
-        assertThat(answer(cluster, nodes.get(0), (desk, then) -> desk.commit(plan.etag(), true, then)))
+        assertThat(call(cluster, nodes.get(0), (plans, then) -> plans.commit(plan.etag(), true, then)))
                 .isInstanceOf(PlanResult.Decided.class);
         RingMoves.untilBalanced(cluster, nodes.subList(0, 2));
         load.use(nodes.subList(0, 2)::contains);
@@ -204,7 +204,7 @@ class PlanServiceSimTest {
         Process fourth = RingMoves.joiningNode(cluster, 4);
         cluster.run(Duration.ofSeconds(3));
         RingMoves.commit(cluster, nodes.get(0), RingMoves.join(fourth));
-        assertThat(answer(cluster, nodes.get(2), PlanService::cancelMoves)).isInstanceOf(PlanResult.Decided.class);
+        assertThat(call(cluster, nodes.get(2), PlanService::cancelMoves)).isInstanceOf(PlanResult.Decided.class);
         RingMoves.untilBalanced(cluster, cluster.alive());
         assertThat(nodes.get(0).knownRing().isOwner(0, 3)).isFalse();
     }
@@ -219,7 +219,7 @@ class PlanServiceSimTest {
         cluster.run(Duration.ofSeconds(1));
         at.node.control().execute(() -> at.node.ring().onHash(moving.epoch(), RingCodec.hash(moving) + 1));
 
-        List<PlanResult> results = ask(at, PlanService::cancelMoves);
+        List<PlanResult> results = submit(at, PlanService::cancelMoves);
         cluster.run(Duration.ofMillis(100));
 
         assertThat(results)
@@ -228,17 +228,17 @@ class PlanServiceSimTest {
     }
 
     @Test
-    void whatALostMajorityCannotDecideARecoveryDoesInAHigherTerm() throws Exception {
+    void aRecoveryDecidesInAHigherTermAfterTheMajorityIsLost() throws Exception {
         SimCluster cluster = new SimCluster(76);
         List<Process> nodes = RingMoves.three(cluster);
         Process alone = nodes.get(0);
         nodes.get(1).kill();
         nodes.get(2).kill();
         cluster.run(Duration.ofSeconds(20));
-        List<PlanResult> recovered = ask(alone, (desk, then) -> desk.recover(List.of("n2"), then));
+        List<PlanResult> recovered = submit(alone, (service, then) -> service.recover(List.of("n2"), then));
         cluster.runUntil("an answer", () -> !recovered.isEmpty());
         assertThat(recovered.get(0)).as("a majority is left without n2").isInstanceOf(PlanResult.Refused.class);
-        PlanResult both = answer(cluster, alone, (desk, then) -> desk.recover(List.of("n2", "n3"), then));
+        PlanResult both = call(cluster, alone, (plans, then) -> plans.recover(List.of("n2", "n3"), then));
         assertThat(both).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("the higher term", () -> alone.knownRing().epoch().term() == 2);
         assertThat(Objects.requireNonNull(alone.knownRing().member(RingMoves.index(alone)))
@@ -258,8 +258,8 @@ class PlanServiceSimTest {
         Process at = RingMoves.three(cluster).get(0);
         SimExecutor admin = (SimExecutor) at.ports.admin();
         admin.pause();
-        List<PlanResult> first = ask(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n2", 50), then));
-        List<PlanResult> second = ask(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n3", 50), then));
+        List<PlanResult> first = submit(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n2", 50), then));
+        List<PlanResult> second = submit(at, (plans, then) -> plans.stage(new PlanEdit.Weight("n3", 50), then));
         cluster.run(Duration.ofSeconds(5));
         assertThat(first).isEmpty();
         admin.resume();
@@ -275,7 +275,7 @@ class PlanServiceSimTest {
         Process at = RingMoves.three(cluster).get(0);
         SimExecutor admin = (SimExecutor) at.ports.admin();
         admin.pause();
-        List<PlanResult> results = ask(at, (plans, then) -> {
+        List<PlanResult> results = submit(at, (plans, then) -> {
             for (int weight = 1; weight <= 258; weight++) {
                 plans.stage(new PlanEdit.Weight("n2", weight), then);
             }
@@ -286,6 +286,6 @@ class PlanServiceSimTest {
         admin.resume();
         cluster.runUntil("all responses", () -> results.size() == 258);
         assertThat(results).allMatch(PlanResult.Refused.class::isInstance);
-        assertThat(answer(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
+        assertThat(call(cluster, at, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Objects;
 
 /** Measures, step by step, the data that writing and deleting many keys leaves on the disks of three simulated nodes. */
 final class PurgeResidue {
-    private static final int AT_ONCE = 256;
+    private static final int MAX_IN_FLIGHT = 256;
     private static final int FEW = 64;
 
     private final int keys;
@@ -34,40 +34,40 @@ final class PurgeResidue {
     }
 
     /**
-     * What is on the disks of all nodes.
+     * The data on the disks of all nodes.
      *
      * @param live keys in the live key space
-     * @param ledger entries of ledgers
+     * @param ledger ledger entries
      * @param log bytes of log segments
-     * @param index bytes of index runs and what goes with them
-     * @param trees bytes of saved trees: as many whatever they stand for, once they were saved
-     * @param entries of the indexes, removals among them
-     * @param heap bytes, disks left out; as exact as a collection makes it
+     * @param index bytes of index runs and their auxiliary files
+     * @param trees bytes of saved Merkle trees, whose size does not depend on the keys
+     * @param entries index entries, including removals
+     * @param heap heap bytes without the disks, as exact as a garbage collection allows
      */
     record Left(long live, long ledger, long log, long index, long trees, long entries, long heap) {}
 
     /**
-     * What is left of a few keys that came and went; then after all puts, after the deletes, after the purge, and after the
-     * ledgers' time.
+     * Measures a baseline after a few keys were written and removed, and then again after all puts, the deletes, the
+     * purge, and the ledger retention.
      */
     List<Left> run() throws Exception {
         List<Left> steps = new ArrayList<>();
         cycle(FEW, new ArrayList<>());
-        steps.add(left());
+        steps.add(measure());
         cycle(keys, steps);
-        steps.add(left());
+        steps.add(measure());
         return steps;
     }
 
     private void cycle(int count, List<Left> steps) throws IOException {
         writeAll(count, false);
-        steps.add(left());
+        steps.add(measure());
         writeAll(count, true);
-        steps.add(left());
+        steps.add(measure());
         untilSpaceIsEmpty(Space.LIVE);
-        steps.add(left());
+        steps.add(measure());
         untilSpaceIsEmpty(Space.LEDGER);
-        // Some passes: the store is tidied by itself.
+        // The store cleans itself up in a few passes.
         scene.run(Duration.ofMinutes(1));
     }
 
@@ -75,7 +75,7 @@ final class PurgeResidue {
         int[] under = {0};
         int[] next = {0};
         while (next[0] < count || under[0] > 0) {
-            while (next[0] < count && under[0] < AT_ONCE) {
+            while (next[0] < count && under[0] < MAX_IN_FLIGHT) {
                 under[0]++;
                 write(next[0]++, delete, under);
             }
@@ -134,7 +134,7 @@ final class PurgeResidue {
         return count;
     }
 
-    private Left left() throws IOException {
+    private Left measure() throws IOException {
         long log = 0;
         long index = 0;
         long trees = 0;
@@ -150,7 +150,7 @@ final class PurgeResidue {
         return new Left(count(Space.LIVE), count(Space.LEDGER), log, index, trees, entries(), heap);
     }
 
-    /** Of all files under a directory whose path ends so. */
+    /** Covers all files under a directory whose path has this suffix. */
     private static long bytes(Files files, String directory, String end) throws IOException {
         long bytes = 0;
         for (String name : files.list(directory)) {

@@ -32,10 +32,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Whole nodes that purge after a minute, with a client's hands and eyes. */
+/** Complete nodes that purge after a minute, with methods to write and read as a client. */
 public final class PurgeScene {
     static final List<Integer> PORTS = List.of(7072, 7172, 7272, 7372);
-    /** Longer than the age, two passes and the ledger's time. */
+    /** Longer than the purge age, two passes and the ledger retention. */
     static final Duration LONG = Duration.ofMinutes(4);
 
     public final SimCluster cluster;
@@ -45,7 +45,7 @@ public final class PurgeScene {
         this.cluster = new SimCluster(seed);
     }
 
-    /** Founds a cluster of three. */
+    /** Bootstraps a cluster of three nodes. */
     public static PurgeScene three(long seed, String... flags) throws Exception {
         return of(seed, 3, SimCluster.NEW_RELEASE, flags);
     }
@@ -57,7 +57,7 @@ public final class PurgeScene {
             Spec spec = new Spec("n" + (i + 1), PORTS.get(i), PORTS.subList(0, size))
                     .with("repair.purgeAfter", "1m")
                     .with("repair.ledgerKeep", "10m");
-            spec.speaks = level;
+            spec.maxLevel = level;
             for (int flag = 0; flag < flags.length; flag += 2) {
                 spec.with(flags[flag], flags[flag + 1]);
             }
@@ -75,7 +75,7 @@ public final class PurgeScene {
         nodes.get(node).kill();
     }
 
-    /** A killed node again, on the disk it left. */
+    /** Restarts a killed node on its disk. */
     void restart(int node) throws Exception {
         nodes.set(node, cluster.start(nodes.get(node).spec));
         untilServing();
@@ -98,7 +98,7 @@ public final class PurgeScene {
         write(at, key, new Mutation.Put(content), null);
     }
 
-    /** Deletes what a quorum shows. */
+    /** Deletes the versions that a quorum read returns. */
     void delete(int at, Key key) {
         write(at, key, new Mutation.Delete(now(at), true), null);
     }
@@ -121,7 +121,7 @@ public final class PurgeScene {
         return nodes.get(at).clock.wallMillis();
     }
 
-    /** What a read shows, with the default quorum: values, in the order of their dots. */
+    /** Reads with the default quorum, and returns the values in the order of their dots. */
     List<String> get(int at, Key key) {
         ReadResult result = read(at, key, null);
         if (result instanceof ReadResult.Found found) {
@@ -146,11 +146,11 @@ public final class PurgeScene {
         return Objects.requireNonNull(nodes.get(at).node.records(0));
     }
 
-    /** What a node's disk has of a key as an owner; {@code null} when nothing. */
+    /** Returns the record that a node stores as an owner of the key, or {@code null}. */
     @Nullable
-    KeyRecord held(int at, Key key) {
-        return records(at).lookup(Space.LIVE, key) instanceof RecordStore.Held held
-                ? held.stored().record()
+    KeyRecord storedRecord(int at, Key key) {
+        return records(at).lookup(Space.LIVE, key) instanceof RecordStore.Held storedRecord
+                ? storedRecord.stored().record()
                 : null;
     }
 
@@ -158,22 +158,22 @@ public final class PurgeScene {
         return records(at).storage().header(Space.LEDGER, key) instanceof Storage.HeaderFound;
     }
 
-    /** Whether no owner has anything of a key any more. */
-    boolean isGone(Key key) {
-        return List.of(0, 1, 2).stream().allMatch(node -> held(node, key) == null);
+    /** Whether no owner stores a record of the key. */
+    boolean isPurged(Key key) {
+        return List.of(0, 1, 2).stream().allMatch(node -> storedRecord(node, key) == null);
     }
 
     Ring ring() {
         return nodes.get(0).knownRing();
     }
 
-    /** One node sends another a copy of a record, as a hint that it kept. */
+    /** Sends a copy of a record from one node to another, as hinted handoff does. */
     void deliverLate(int from, int to, Key key, KeyRecord copy) {
         deliver(from, to, key, copy, WriteKind.HINT_DELIVERY);
     }
 
     void deliver(int from, int to, Key key, KeyRecord copy, WriteKind kind) {
-        ask(
+        request(
                 from,
                 to,
                 new ReplicaWrite(
@@ -187,9 +187,9 @@ public final class PurgeScene {
                         RecordCodec.encode(copy)));
     }
 
-    /** A copy that a node keeps for another one. */
+    /** Stores a hint on a node for another one. */
     void keepAsHint(int from, int at, int owner, Key key, KeyRecord copy) {
-        ask(
+        request(
                 from,
                 at,
                 new ReplicaWrite(
@@ -203,7 +203,7 @@ public final class PurgeScene {
                         RecordCodec.encode(copy)));
     }
 
-    Outcome ask(int from, int to, Request request) {
+    Outcome request(int from, int to, Request request) {
         List<Outcome> outcomes = new ArrayList<>();
         Node node = nodes.get(from).node;
         node.control()
@@ -213,7 +213,7 @@ public final class PurgeScene {
         return outcomes.get(0);
     }
 
-    /** Keeps these nodes apart from the others until {@link io.gramme.node.cluster.transport.sim.SimNetwork#heal}. */
+    /** Partitions these nodes from the others until {@link io.gramme.node.cluster.transport.sim.SimNetwork#heal}. */
     public void cut(int... some) {
         List<Integer> left = new ArrayList<>();
         for (int each : some) {

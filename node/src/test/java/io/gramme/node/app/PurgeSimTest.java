@@ -9,34 +9,34 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What is dead leaves every owner under the conditions, and only then. */
+/** Every owner purges a dead record once the conditions for a purge hold, and not before. */
 class PurgeSimTest {
     private static final Key KEY = Key.of("cart", "anna");
 
     @Test
-    void aTombstoneLeavesEveryOwner() throws Exception {
+    void aTombstoneIsPurgedOnEveryOwner() throws Exception {
         PurgeScene scene = PurgeScene.three(1);
         scene.put(0, KEY, "v1");
         scene.delete(1, KEY);
         scene.run(Duration.ofSeconds(30));
-        assertThat(scene.held(2, KEY)).as("not yet a minute old").isNotNull();
+        assertThat(scene.storedRecord(2, KEY)).as("not yet a minute old").isNotNull();
         scene.run(Duration.ofSeconds(90));
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.isListed(0, KEY)).isTrue();
         assertThat(scene.get(0, KEY)).isEmpty();
     }
 
     @Test
-    void aKeyWrittenAnewAfterItsPurgeLives() throws Exception {
+    void aKeyWrittenAgainAfterItsPurgeSurvives() throws Exception {
         PurgeScene scene = PurgeScene.three(2);
         scene.put(0, KEY, "v1");
-        KeyRecord old = Objects.requireNonNull(scene.held(0, KEY));
+        KeyRecord old = Objects.requireNonNull(scene.storedRecord(0, KEY));
         scene.delete(1, KEY);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         scene.put(2, KEY, "v2");
         scene.run(Duration.ofSeconds(1));
-        KeyRecord fresh = Objects.requireNonNull(scene.held(0, KEY));
+        KeyRecord fresh = Objects.requireNonNull(scene.storedRecord(0, KEY));
         assertThat(fresh.siblings()).hasSize(1);
         assertThat(fresh.context().covers(old.context()))
                 .as("it covers what was purged")
@@ -47,7 +47,7 @@ class PurgeSimTest {
     }
 
     @Test
-    void theLedgerForgetsInTimeAndNothingIsLeft() throws Exception {
+    void theLedgerEntryExpiresAndNothingRemains() throws Exception {
         PurgeScene scene = PurgeScene.three(3, "repair.ledgerKeep", "2m");
         scene.put(0, KEY, "v1");
         scene.delete(1, KEY);
@@ -55,7 +55,7 @@ class PurgeSimTest {
         assertThat(scene.isListed(1, KEY)).isTrue();
         scene.run(PurgeScene.LONG);
         for (int node = 0; node < 3; node++) {
-            assertThat(scene.held(node, KEY)).isNull();
+            assertThat(scene.storedRecord(node, KEY)).isNull();
             assertThat(scene.isListed(node, KEY)).isFalse();
         }
     }

@@ -26,8 +26,8 @@ class PushRoundsSimTest {
     private RegionScene scene;
     private RegionReplicas replicas;
 
-    private void found(String layout, Map<String, String> settings) {
-        scene = RegionScene.found(layout, ROUND_TRIP, settings);
+    private void bootstrap(String layout, Map<String, String> settings) {
+        scene = RegionScene.bootstrap(layout, ROUND_TRIP, settings);
         replicas = new RegionReplicas(scene);
         replicas.untilAllCaughtUp();
     }
@@ -45,7 +45,7 @@ class PushRoundsSimTest {
 
     /** The scenario of dynomite#699, in which the writes of a split never arrived. */
     private void assertConvergenceAfter(Duration cut) {
-        found("eu:3,us:3", Map.of("node.shards", "2"));
+        bootstrap("eu:3,us:3", Map.of("node.shards", "2"));
         scene.cut("us");
         List<String> keys = new ArrayList<>(replicas.putAll(0, "eu", 40, 100));
         keys.addAll(replicas.putAll(3, "us", 40, 100));
@@ -83,7 +83,7 @@ class PushRoundsSimTest {
 
     @Test
     void sendsEachChangedRecordOnceAndNoneThatIsNewerThere() {
-        found("eu:3,us:3", Map.of("replication.partitions", "4"));
+        bootstrap("eu:3,us:3", Map.of("replication.partitions", "4"));
         List<String> keys = replicas.putAll(0, "k", 1_200, 1_000);
         scene.run(Duration.ofSeconds(1));
         scene.cut("us");
@@ -106,7 +106,7 @@ class PushRoundsSimTest {
 
     @Test
     void keepsToTheThrottle() {
-        found("eu:1,us:1", Map.of("regions.throttle", "64KiB/s", "replication.n", "1"));
+        bootstrap("eu:1,us:1", Map.of("regions.throttle", "64KiB/s", "replication.n", "1"));
         scene.cut("us");
         replicas.putAll(0, "k", 128, 10 << 10);
         scene.run(Duration.ofSeconds(15));
@@ -123,7 +123,7 @@ class PushRoundsSimTest {
 
     @Test
     void fillsALongLinkWithLargeBatchesOfSeveralPartitions() {
-        found("eu:1,us:1", Map.of("replication.n", "1"));
+        bootstrap("eu:1,us:1", Map.of("replication.n", "1"));
         scene.cut("us");
         List<String> keys = replicas.putAll(0, "k", 400, 10_000);
         scene.run(Duration.ofSeconds(15));
@@ -139,7 +139,7 @@ class PushRoundsSimTest {
 
     @Test
     void completesRoundsWhileBothRegionsWriteContinuously() {
-        found("eu:3,us:3", Map.of("replication.partitions", "1"));
+        bootstrap("eu:3,us:3", Map.of("replication.partitions", "1"));
         scene.cut("us");
         replicas.put(0, "missed", "v");
         scene.run(Duration.ofSeconds(20));
@@ -161,7 +161,7 @@ class PushRoundsSimTest {
 
     @Test
     void countsARoundOnlyWhenAMajorityHoldsWhatTheGatewayAlreadyHad() {
-        found("eu:3,us:3", Map.of());
+        bootstrap("eu:3,us:3", Map.of());
         scene.cut("us");
         replicas.put(0, "k", "v");
         scene.run(Duration.ofSeconds(20));
@@ -177,7 +177,7 @@ class PushRoundsSimTest {
 
     @Test
     void staysDueWhileOnlyAMinorityOfTheOtherRegionIsUp() {
-        found("eu:3,us:3", Map.of());
+        bootstrap("eu:3,us:3", Map.of());
         scene.nodes.kill(4);
         scene.nodes.kill(5);
         replicas.put(0, "k", "v");
@@ -194,7 +194,7 @@ class PushRoundsSimTest {
     /** The scenario of riak_repl#681, in which one object seemed to block the queue. */
     @Test
     void aRefusedRecordKeepsItsPartitionDueButDelaysNoOther() {
-        found("eu:1,us:1", Map.of("replication.n", "1", "replication.partitions", "1"));
+        bootstrap("eu:1,us:1", Map.of("replication.n", "1", "replication.partitions", "1"));
         scene.cut("us");
         List<String> keys = replicas.putAll(0, "k", 40, 2_000);
         scene.run(Duration.ofSeconds(15));
@@ -225,7 +225,7 @@ class PushRoundsSimTest {
 
     @Test
     void aPeriodicRoundDeliversWhatNoMarkCovers() {
-        found("eu:3,us:3", Map.of("repair.interval", "1m"));
+        bootstrap("eu:3,us:3", Map.of("repair.interval", "1m"));
         KeyRecord unrelayed = RegionReplicas.foreignRecord();
         IntStream.range(0, 3).forEach(node -> replicas.plant(node, "k", unrelayed));
 
@@ -236,7 +236,7 @@ class PushRoundsSimTest {
 
     @Test
     void pushesAPartitionAgainOnRequestEvenAcrossACut() {
-        found("eu:3,us:3", Map.of());
+        bootstrap("eu:3,us:3", Map.of());
         replicas.plant(1, "k", RegionReplicas.foreignRecord());
         scene.cut("us");
         scene.node(3)
@@ -251,7 +251,7 @@ class PushRoundsSimTest {
 
     @Test
     void neverPushesARestoredRecordThatWasPurgedSince() throws IOException {
-        found("eu:3,us:3", Map.of("repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"));
+        bootstrap("eu:3,us:3", Map.of("repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"));
         replicas.put(0, "k", "v");
         scene.run(Duration.ofSeconds(1));
         SimFiles backup = scene.nodes.backUp(0);
@@ -275,7 +275,7 @@ class PushRoundsSimTest {
 
     @Test
     void aClusterOfOneRegionSendsNoReportsOrRounds() {
-        scene = RegionScene.found("eu:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3", ROUND_TRIP);
         List<Message> sent = new ArrayList<>();
         scene.nodes.intercept((node, message) -> {
             sent.add(message);

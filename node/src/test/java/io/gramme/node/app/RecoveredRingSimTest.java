@@ -20,15 +20,16 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Five nodes of which three decide. What two of them decided while the third was cut off is given up when both
- * die and the third recovers the ring: who had lost a partition by it owns it again.
+ * Five nodes, of which three are voters. Two voters decide a ring while the third is cut off. When both die and the
+ * third recovers the cluster, that ring is abandoned, and a node that lost a partition under it owns the partition
+ * again.
  */
 class RecoveredRingSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272, 7372, 7472);
     private static final int KEYS = 80;
 
     @Test
-    void whatANodeRetiredUnderARingThatWasGivenUpIsServedByItAgain() throws Exception {
+    void servesRetiredDataAgainAfterARecoveryAbandonsTheRing() throws Exception {
         SimCluster cluster = new SimCluster(96);
         List<Process> nodes = new ArrayList<>();
         for (int port : PORTS) {

@@ -13,17 +13,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node that lost its records, and does not know it yet: what it lacks is not taken for absent. */
+/** A node has lost its records and has not detected it yet. Its missing keys must not be reported as absent. */
 class RefillSimTest {
     private static final Key KEY = Key.of("cart", "anna");
     private static final Key OTHER = Key.of("cart", "bob");
 
     @Test
-    void aNodeThatIsRefilledNeverSaysThatAKeyIsNotThere() throws Exception {
+    void aNodeBeingRefilledNeverReportsAKeyAsAbsent() throws Exception {
         for (long seed = 31; seed < 35; seed++) {
             PurgeScene scene = PurgeScene.three(seed);
             scene.put(0, KEY, "there");
-            // Only what a node has told of its log for a while is remembered by others.
+            // Peers remember only the log positions that a node has announced for some time.
             scene.run(Duration.ofMinutes(1));
             scene.put(0, OTHER, "x");
             scene.run(Duration.ofSeconds(5));
@@ -34,7 +34,7 @@ class RefillSimTest {
             List<ReadResult> results = new ArrayList<>();
             for (int i = 0; i < 400; i++) {
                 for (int node = 0; node < 3; node++) {
-                    ask(scene.nodes.get(node).node, results);
+                    startRead(scene.nodes.get(node).node, results);
                 }
                 scene.run(Duration.ofMillis(10));
             }
@@ -44,11 +44,11 @@ class RefillSimTest {
                             .filter(ReadResult.Found.class::isInstance)
                             .count())
                     .isGreaterThan(500);
-            assertThat(scene.held(2, KEY)).as("it is refilled").isNotNull();
+            assertThat(scene.storedRecord(2, KEY)).as("it is refilled").isNotNull();
         }
     }
 
-    private static void ask(Node node, List<ReadResult> results) {
+    private static void startRead(Node node, List<ReadResult> results) {
         ReadRequest request = new ReadRequest(KEY, 1, null, 1_000, false, null, "get");
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
     }

@@ -25,7 +25,7 @@ class RegionDocumentSimTest {
     private RegionScene scene;
     private int sent;
 
-    private void found(String layout, String... settings) {
+    private void bootstrap(String layout, String... settings) {
         keys = new RegionKeys(layout, settings);
         scene = keys.scene;
         keys.configureBucket("merge");
@@ -46,7 +46,7 @@ class RegionDocumentSimTest {
     }
 
     private long receipts(int node) {
-        return Objects.requireNonNull(keys.held(node, "doc")).siblings().stream()
+        return Objects.requireNonNull(keys.storedRecord(node, "doc")).siblings().stream()
                 .filter(each -> each.entry() instanceof DocumentEntry.PatchReceipt)
                 .count();
     }
@@ -55,7 +55,8 @@ class RegionDocumentSimTest {
         keys.until(
                 "the owners agree",
                 () -> IntStream.of(nodes)
-                        .allMatch(node -> Objects.equals(keys.held(node, "doc"), keys.held(nodes[0], "doc"))));
+                        .allMatch(node ->
+                                Objects.equals(keys.storedRecord(node, "doc"), keys.storedRecord(nodes[0], "doc"))));
         for (int node : nodes) {
             assertThat(keys.get(node, "doc").text()).isEqualTo(Integer.toString(count));
         }
@@ -63,7 +64,7 @@ class RegionDocumentSimTest {
 
     @Test
     void bothSidesOfACutAcceptMorePatchesThanThereAreReceiptsAndTheCounterIsExact() {
-        found("eu:1,us:1", "replication.n", "1");
+        bootstrap("eu:1,us:1", "replication.n", "1");
         scene.cut("us");
         for (int quarter = 0; quarter < 12; quarter++) {
             incrementTimes(0, 100);
@@ -81,7 +82,7 @@ class RegionDocumentSimTest {
 
     @Test
     void aPatchThatIsRetriedInAnotherRegionCountsOnceHoweverLongTheCutLasts() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         increment(0, "retried");
         increment(3, "retried");
@@ -99,7 +100,7 @@ class RegionDocumentSimTest {
 
     @Test
     void aBusyDocumentDropsItsOldReceiptsWithoutWaitingForAnotherRegion() {
-        found("eu:3,us:3", "repair.purgeAfter", "24h");
+        bootstrap("eu:3,us:3", "repair.purgeAfter", "24h");
         incrementTimes(3, 40);
         scene.run(KEEP);
 
@@ -115,7 +116,7 @@ class RegionDocumentSimTest {
 
     @Test
     void aDocumentIsFoldedWhileItsReceiptsAgeFasterThanARoundTakes() {
-        found("eu:1,us:1", "replication.n", "1");
+        bootstrap("eu:1,us:1", "replication.n", "1");
         scene.cut("us");
         for (int i = 0; i < 40; i++) {
             increment(0, "retried-" + i);
@@ -133,20 +134,21 @@ class RegionDocumentSimTest {
     }
 
     /** Sends five patches a second, until the condition holds or the number is reached. */
-    private void incrementSteadily(int most, BooleanSupplier done) {
-        for (int i = 0; i < most && !done.getAsBoolean(); i++) {
+    private void incrementSteadily(int maxPatches, BooleanSupplier done) {
+        for (int i = 0; i < maxPatches && !done.getAsBoolean(); i++) {
             incrementTimes(0, 1);
             scene.run(Duration.ofMillis(200));
         }
     }
 
     private int doubledPatches() {
-        return EntryCounts.of(Objects.requireNonNull(keys.held(0, "doc"))).doubledPatches();
+        return EntryCounts.of(Objects.requireNonNull(keys.storedRecord(0, "doc")))
+                .doubledPatches();
     }
 
     @Test
     void aRemovalWaitsForTheVersionsThatItsContextCoversInAnotherRegion() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         RegionKeys.succeeds(patch(0, "{'add':{'':['a']}}", "Idempotency-Key", "a"));
         scene.run(Duration.ofSeconds(1));
         scene.cut("us");
@@ -166,7 +168,7 @@ class RegionDocumentSimTest {
 
     @Test
     void aCounterStaysExactWhenARegionIsAddedAndThenLost() {
-        found("eu:3");
+        bootstrap("eu:3");
         incrementTimes(0, 20);
         keys.addRegion("us");
         incrementTimes(1, 20);
@@ -187,7 +189,7 @@ class RegionDocumentSimTest {
 
     @Test
     void aFieldSurvivesRetriesInOppositeOrdersOnBothSidesOfACut() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         int[] nodes = {0, 1, 3, 4};
         for (int i = 0; i < nodes.length; i++) {

@@ -22,7 +22,7 @@ class RegionFoundingSimTest {
 
     @Test
     void everyNodeSeesTheRingFromItsOwnRegion() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         for (String region : List.of("eu", "us")) {
             for (int node : scene.in(region)) {
                 Ring ring = scene.node(node).views(0).current().ring();
@@ -53,7 +53,7 @@ class RegionFoundingSimTest {
     @CsvSource({"2, 80", "3, 200", "4, 300", "5, 400"})
     void aSlowLinkRaisesNoAlarmDuringBootstrap(long seed, int roundTripMillis) {
         Map<String, String> secret = Map.of("cluster.secret", "a secret of all regions");
-        RegionScene scene = RegionScene.found(seed, "eu:2,us:2,ap:1", Duration.ofMillis(roundTripMillis), secret);
+        RegionScene scene = RegionScene.bootstrap(seed, "eu:2,us:2,ap:1", Duration.ofMillis(roundTripMillis), secret);
         scene.start("sa");
         scene.run(Duration.ofSeconds(15));
         for (int node = 0; node < 6; node++) {
@@ -76,7 +76,7 @@ class RegionFoundingSimTest {
 
     @Test
     void theRingOverridesTheConfiguredRegionAndN() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         restart(scene, 3, "node.region", "EU");
         assertThat(scene.ring(3).region().name()).isEqualTo("us");
         assertThat(scene.alarms(3))
@@ -94,7 +94,7 @@ class RegionFoundingSimTest {
 
     @Test
     void aNodeOfAnUnknownRegionIsOfferedAsThatRegion() {
-        RegionScene scene = RegionScene.found("eu:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3", ROUND_TRIP);
         int added = scene.start("us");
         assertThat(scene.ring(added).region().name()).isEqualTo("eu");
         assertThat(events(scene, added)).anyMatch(text -> text.endsWith("gramme plan region add us"));

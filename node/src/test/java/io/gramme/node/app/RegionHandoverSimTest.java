@@ -16,7 +16,7 @@ class RegionHandoverSimTest {
     private StrongRegions strong;
     private RegionScene scene;
 
-    private void found(String layout) {
+    private void bootstrap(String layout) {
         strong = new StrongRegions(layout);
         scene = strong.scene;
     }
@@ -36,7 +36,7 @@ class RegionHandoverSimTest {
 
     @Test
     void aCounterStaysExactAcrossHandoversInBothDirections() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.blockCopies(node -> true);
         long expected = 0;
         for (String home : List.of("us", "eu", "us")) {
@@ -60,7 +60,7 @@ class RegionHandoverSimTest {
 
     @Test
     void aHomeRegionThatIsRemovedHandsOverBeforeItIsDropped() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.put(0, "value");
         Response lease = strong.send(0, "POST", "/v1/locks/b/job?ttl=5m", "");
 
@@ -76,7 +76,7 @@ class RegionHandoverSimTest {
 
     @Test
     void theSnapshotOfOneRegionRestoresTheCluster() throws IOException {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.put(0, "value");
         strong.send(0, "PUT", "/v1/kv/b/plain", "plain");
         scene.run(Duration.ofSeconds(2));
@@ -101,7 +101,7 @@ class RegionHandoverSimTest {
 
     @Test
     void theNewOwnersWaitForFormerOwnersThatIntersectEveryMajority() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.blockCopies(node -> true);
         strong.put(0, "old");
         scene.nodes.kill(0);
@@ -125,7 +125,7 @@ class RegionHandoverSimTest {
 
     @Test
     void restoredFormerOwnersAreNoWitnesses() throws IOException {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.put(0, "old");
         List<SimFiles> backups = List.of(scene.nodes.backUp(1), scene.nodes.backUp(2));
         scene.cut("us");
@@ -150,7 +150,7 @@ class RegionHandoverSimTest {
 
     @Test
     void anOwnerThatMissedTheHandoverTakesOverFromItsOwnRegion() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         strong.blockCopies(node -> true);
         strong.put(0, "value");
         scene.nodes.kill(5);
@@ -168,7 +168,7 @@ class RegionHandoverSimTest {
 
     @Test
     void aDiskFromBeforeTheHandoverMustRejoin() throws IOException {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         List<SimFiles> backups = List.of(scene.nodes.backUp(4), scene.nodes.backUp(5));
         handOver(0, "us");
         untilEnded("us");
@@ -188,7 +188,7 @@ class RegionHandoverSimTest {
 
     @Test
     void aRestoreBeforeTheHandoverIsNoLoss() throws IOException {
-        found("eu:3,us:1");
+        bootstrap("eu:3,us:1");
         SimFiles backup = scene.nodes.backUp(3);
         strong.put(0, "value");
         scene.nodes.stop(3);
@@ -205,7 +205,7 @@ class RegionHandoverSimTest {
 
     @Test
     void afterTheLossOfTheHomeRegionTheNewestSurvivingCopyIsServedWithAnAlarm() {
-        found("eu:3,sa:2,us:2");
+        bootstrap("eu:3,sa:2,us:2");
         strong.put(0, "everywhere");
         scene.run(Duration.ofSeconds(1));
         scene.cut("eu", "sa");

@@ -37,7 +37,7 @@ final class RegionKeys {
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
         }
-        scene = RegionScene.found(layout, ROUND_TRIP, all);
+        scene = RegionScene.bootstrap(layout, ROUND_TRIP, all);
     }
 
     static Key key(String name) {
@@ -71,7 +71,7 @@ final class RegionKeys {
     }
 
     @Nullable
-    KeyRecord held(int node, String name) {
+    KeyRecord storedRecord(int node, String name) {
         return records(node).lookup(Space.LIVE, key(name)) instanceof RecordStore.Held held
                 ? held.stored().record()
                 : null;
@@ -80,7 +80,7 @@ final class RegionKeys {
     /** Returns those of the nodes that store a record of the key, even a tombstone. */
     List<Integer> holders(String name, int... nodes) {
         return IntStream.of(nodes)
-                .filter(node -> held(node, name) != null)
+                .filter(node -> storedRecord(node, name) != null)
                 .boxed()
                 .toList();
     }
@@ -118,7 +118,7 @@ final class RegionKeys {
                                 && each.knownRing().regions().all().stream().allMatch(Region::isServing)));
     }
 
-    Outcome ask(int from, int to, Request request) {
+    Outcome request(int from, int to, Request request) {
         List<Outcome> outcomes = new ArrayList<>();
         Node node = scene.node(from);
         node.control()

@@ -22,8 +22,8 @@ class RegionLagSimTest {
     private RegionScene scene;
     private RegionReplicas replicas;
 
-    private void found(String layout) {
-        scene = RegionScene.found(layout, ROUND_TRIP);
+    private void bootstrap(String layout) {
+        scene = RegionScene.bootstrap(layout, ROUND_TRIP);
         replicas = new RegionReplicas(scene);
         replicas.untilAllCaughtUp();
     }
@@ -35,7 +35,7 @@ class RegionLagSimTest {
     /** The scenario of riak_repl#142 and #238, in which dropped writes went unseen or waited for a full sync. */
     @Test
     void fellowOwnersTakeOverTheMissesAndTheLagOfADeadCoordinator() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         replicas.put(0, "k", "v");
         scene.run(Duration.ofMinutes(1));
@@ -52,7 +52,7 @@ class RegionLagSimTest {
 
     @Test
     void theLagOfARegionIncludesMembersThatOnlyTheObserverCannotReach() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         scene.run(Duration.ofMinutes(1));
         replicas.put(4, "k", "v");
@@ -70,7 +70,7 @@ class RegionLagSimTest {
 
     @Test
     void aRoundWaitsForTheWriteWhoseRelayWasMissed() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.spec(3)
                 .files
                 .slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, Duration.ofMillis(900)));
@@ -90,7 +90,7 @@ class RegionLagSimTest {
 
     @Test
     void fellowOwnersPushAfterARestartThatGossipTookForNoDeath() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         // The coordinator lost its own copy with its power, after the other two owners had acknowledged.
         KeyRecord acknowledged = RegionReplicas.foreignRecord();
         replicas.plant(1, "k", acknowledged);
@@ -106,7 +106,7 @@ class RegionLagSimTest {
 
     @Test
     void aRestartedNodeKeepsItsLagAndPushesWhatItMissedBefore() {
-        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
         replicas = new RegionReplicas(scene);
         scene.cut("us");
         long before = wallMillis(0);
@@ -126,7 +126,7 @@ class RegionLagSimTest {
 
     @Test
     void aRestartedOwnerTakesOverTheLagOfACoordinatorThatDiedWithIt() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         replicas.put(0, "k", "v");
         scene.run(Duration.ofMinutes(1));
@@ -141,7 +141,7 @@ class RegionLagSimTest {
 
     @Test
     void aRestartedOwnerDoesNotTakeOverTheLagOfADeadMemberAgain() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.nodes.kill(0);
         scene.run(Duration.ofMinutes(1));
 
@@ -155,7 +155,7 @@ class RegionLagSimTest {
 
     @Test
     void anOwnerPushesWhatAHintBringsIt() {
-        found("eu:5,us:3");
+        bootstrap("eu:5,us:3");
         int[] owners = replicas.owners("eu", "k");
         int[] others = IntStream.range(0, 5)
                 .filter(node -> IntStream.of(owners).noneMatch(owner -> owner == node))
@@ -184,7 +184,7 @@ class RegionLagSimTest {
 
     @Test
     void theMissesOfAFormerOwnerMoveWithThePartitionAndKeepTheirAge() {
-        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
         replicas = new RegionReplicas(scene);
         int joining = scene.start("eu");
         scene.nodes.intercept((node, message) ->
@@ -205,7 +205,7 @@ class RegionLagSimTest {
 
     @Test
     void aMarkThatWasHandedOverCountsEvenIfTheNewOwnersLastReportIsOlder() {
-        scene = RegionScene.found("eu:2,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        scene = RegionScene.bootstrap("eu:2,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
         replicas = new RegionReplicas(scene);
         replicas.untilAllCaughtUp();
         scene.nodes.intercept((node, message) ->
@@ -231,7 +231,7 @@ class RegionLagSimTest {
 
     @Test
     void aNewOwnerPushesThePartitionsThatItGains() {
-        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
         replicas = new RegionReplicas(scene);
         int joining = scene.start("eu");
         List<String> keys = IntStream.range(0, 20).mapToObj(i -> "k" + i).toList();
@@ -248,7 +248,7 @@ class RegionLagSimTest {
 
     @Test
     void aSurvivorReportsSinceWhenWritesMayBeMissingAlsoAfterItsRestart() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         replicas.put(3, "arrived", "v");
         scene.run(Duration.ofSeconds(5));
         long cut = wallMillis(0);
@@ -274,7 +274,7 @@ class RegionLagSimTest {
 
     @Test
     void theUnsentWritesOfALostOwnerAreNotReportedAsSafe() {
-        scene = RegionScene.found("eu:3,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
+        scene = RegionScene.bootstrap("eu:3,us:1", ROUND_TRIP, Map.of("replication.n", "1"));
         replicas = new RegionReplicas(scene);
         replicas.untilAllCaughtUp();
         scene.cut("us");
@@ -294,7 +294,7 @@ class RegionLagSimTest {
 
     @Test
     void theSurvivorsOfALostRegionExchangeWhatOnlyOneOfThemReceived() {
-        found("ap:3,eu:3,us:3");
+        bootstrap("ap:3,eu:3,us:3");
         scene.cut("eu", "us");
         replicas.put(6, "k", "v");
         scene.run(Duration.ofSeconds(5));
@@ -309,7 +309,7 @@ class RegionLagSimTest {
 
     @Test
     void anyNodeDescribesAllRegions() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.run(Duration.ofSeconds(2));
 
         JsonNode all = scene.http.admin(4).get("/v1/admin/regions").json();

@@ -56,7 +56,7 @@ class RegionMembersSimTest {
     /** scylladb#19131: joins were slow, because they involved other data centres. */
     @Test
     void replacingANodeTransfersNothingBetweenRegions() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         IntStream.range(0, KEYS).forEach(i -> put(3, "k" + i));
         int added = scene.start("us");
         scene.run(Duration.ofSeconds(30));
@@ -74,7 +74,7 @@ class RegionMembersSimTest {
 
     @Test
     void aRegionThatIsCutOffKeepsItsVotersWhenANodeChangesItsAddress() {
-        scene = RegionScene.found("eu:5,us:2", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:5,us:2", ROUND_TRIP);
         List<Integer> voters = scene.ring(0).group().nodes();
         cutUntilDetected();
         scene.nodes.stop(2);
@@ -90,7 +90,7 @@ class RegionMembersSimTest {
 
     @Test
     void onlyItsOwnRegionRetiresALeavingMember() {
-        scene = RegionScene.found("eu:3,us:4", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:4", ROUND_TRIP);
         int leaving = scene.ringIndex(6);
         NodeId id = view(6).self();
         scene.commit(0, new Edit.Leave(leaving));
@@ -108,7 +108,7 @@ class RegionMembersSimTest {
 
     @Test
     void aRegionWithoutVotersSealsNoPartition() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         int added = scene.start("us");
         scene.nodes.kill(added);
         scene.commit(3, new Edit.Join(scene.joining(added)));
@@ -131,7 +131,7 @@ class RegionMembersSimTest {
 
     @Test
     void hintsAndFallbacksStayInTheirRegion() {
-        scene = RegionScene.found("eu:3,us:4", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:4", ROUND_TRIP);
         scene.nodes.kill(6);
         scene.nodes.kill(2);
         scene.run(Duration.ofSeconds(15));
@@ -147,7 +147,7 @@ class RegionMembersSimTest {
 
     @Test
     void aNodeRestartsAndServesWhileItsRegionIsCutOff() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         IntStream.range(0, KEYS).forEach(i -> put(3, "k" + i));
         scene.nodes.kill(4);
         scene.cut("us");
@@ -161,7 +161,7 @@ class RegionMembersSimTest {
 
     @Test
     void aCutIsReportedAsAnUnreachableRegionAndNotAsALostMajority() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         cutUntilDetected();
         scene.run(Duration.ofSeconds(2));
         assertThat(view(0).lostMajority()).isEmpty();
@@ -183,7 +183,7 @@ class RegionMembersSimTest {
 
     @Test
     void aOneWayCutMakesNoMemberSuspectInItsOwnRegion() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         scene.cutOneWay("eu", "us");
         for (int step = 0; step < 600; step++) {
             scene.run(Duration.ofMillis(50));
@@ -198,7 +198,7 @@ class RegionMembersSimTest {
 
     @Test
     void bucketSettingsChangeOnBothSidesOfACutAndConverge() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         cutUntilDetected();
         assertThat(scene.http
                         .data(0)
@@ -224,7 +224,7 @@ class RegionMembersSimTest {
 
     @Test
     void aRegionThatIsCutOffForHoursStillKnowsTheTime() {
-        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP);
         scene.cut("us");
         scene.run(Duration.ofMinutes(62));
         assertThat(scene.process(1).ports.agreed().earliestWallMillis())
@@ -233,7 +233,7 @@ class RegionMembersSimTest {
 
     @Test
     void aLinkThatIsSlowInOneDirectionShowsNoClockSkew() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         String slowFrom = scene.spec(0).at.host();
         scene.cluster.net.link(slowFrom, scene.spec(3).at.host(), Link.withRoundTrip(Duration.ofMillis(1_200)));
         scene.run(Duration.ofSeconds(20));
@@ -258,7 +258,7 @@ class RegionMembersSimTest {
 
     @Test
     void theNodesOfADroppedRegionAreRefusedWhenTheyReturn() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         cutUntilDetected();
         put(3, "unrelayed");
         scene.commit(0, new Edit.RemoveRegion(scene.ring(3).region().id(), true));
@@ -277,7 +277,7 @@ class RegionMembersSimTest {
 
     @Test
     void aDialToAnotherRegionMayTakeLongerThanASecond() {
-        scene = RegionScene.found("eu:1,us:1", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:1,us:1", ROUND_TRIP);
         scene.cut("us");
         scene.runUntil("the connections have ended", () -> liveness(0, 1) == Liveness.DEAD);
         scene.run(Duration.ofSeconds(10));

@@ -51,7 +51,7 @@ class RegionPlansSimTest {
     @Test
     void refusesEveryRegionEditBelowFeatureLevelFour() {
         SimNodes nodes = new SimNodes(1, Map.of());
-        nodes.speaks(0, new FeatureLevel(3, "0.3.0"));
+        nodes.setMaxLevel(0, new FeatureLevel(3, "0.3.0"));
         SimHttp http = new SimHttp(nodes);
         http.startNodes(0);
 
@@ -69,7 +69,7 @@ class RegionPlansSimTest {
 
     @Test
     void namesTheRegionAndAddsAnotherWithAllItsWaitingNodes() {
-        RegionScene scene = RegionScene.found("default:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("default:3", ROUND_TRIP);
         write(scene, 0, "");
         PlanCalls operator = new PlanCalls(scene, 1);
         assertThat(operator.cluster().has("regions")).isFalse();
@@ -101,7 +101,7 @@ class RegionPlansSimTest {
 
     @Test
     void changesAnotherRegionsMembersAndNFromAnyNodeButOnlyOneRegionPerPlan() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         write(scene, 0, "?regions=each");
         int added = scene.start("us");
         PlanCalls operator = new PlanCalls(scene, 0);
@@ -125,7 +125,7 @@ class RegionPlansSimTest {
 
     @Test
     void removingTheOldestRegionLeavesNothingBehind() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         scene.cut("eu");
         write(scene, 0, "");
         scene.heal();
@@ -145,7 +145,7 @@ class RegionPlansSimTest {
 
     @Test
     void dropsALostRegionByAPlanOnlyWhileItsNodesAreDown() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         write(scene, 3, "?regions=each");
         PlanCalls operator = new PlanCalls(scene, 0);
         String lost = "{'region':'us','lost':true}";
@@ -172,7 +172,7 @@ class RegionPlansSimTest {
     /** scylladb#23227: losing one of two data centres took two rolling restarts. */
     @Test
     void recoversFromTheLossOfTheHomeRegionWithOneRequestAndNoRestart() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         write(scene, 0, "?regions=each");
         PlanCalls operator = new PlanCalls(scene, 4);
         assertThat(operator.refusal("recover", "{'lostRegion':'eu'}")).contains("not down: n1, n2, n3");

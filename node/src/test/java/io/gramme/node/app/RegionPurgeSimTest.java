@@ -26,7 +26,7 @@ class RegionPurgeSimTest {
     private RegionKeys keys;
     private RegionScene scene;
 
-    private void found(String layout, String... settings) {
+    private void bootstrap(String layout, String... settings) {
         keys = new RegionKeys(layout, settings);
         scene = keys.scene;
         keys.put(0, "k", "deleted");
@@ -40,7 +40,7 @@ class RegionPurgeSimTest {
     /** riak_kv#1813 and #1869: a tombstone was reaped in one cluster only, and the value came back from the other. */
     @Test
     void aDeleteWithARemoteOwnerDownIsPurgedEverywhereOrNowhere() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         // The owner has this tombstone, so no hint for it blocks that purge.
         keys.delete(0, "earlier");
         scene.run(SECOND);
@@ -60,7 +60,7 @@ class RegionPurgeSimTest {
 
     @Test
     void aCutStopsPurgingAndTheHomeRegionResumesIt() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         scene.cut("us");
         keys.delete(3, "k");
 
@@ -78,7 +78,7 @@ class RegionPurgeSimTest {
 
     @Test
     void aRelayFromBeforeTheDeleteRevivesNothingEvenInARegionThatWasAddedLater() {
-        found("eu:3,us:3", "repair.ledgerKeep", "1h");
+        bootstrap("eu:3,us:3", "repair.ledgerKeep", "1h");
         Relay old = (Relay) scene.crossings.of(Relay.class).get(0).message();
         keys.delete(0, "k");
         untilPurged();
@@ -87,15 +87,15 @@ class RegionPurgeSimTest {
 
         ReplicaSetVersion current = ReplicaSetVersion.exactly(scene.ring(0).epoch());
         Relay delayed = new Relay(old.partition(), current, old.quorum(), old.key(), old.record());
-        assertThat(keys.ask(0, 3, delayed)).isEqualTo(new Relayed(true));
-        assertThat(keys.ask(0, 6, delayed)).isEqualTo(new Relayed(true));
+        assertThat(keys.request(0, 3, delayed)).isEqualTo(new Relayed(true));
+        assertThat(keys.request(0, 6, delayed)).isEqualTo(new Relayed(true));
 
         assertThat(keys.holders("k", IntStream.range(0, 9).toArray())).isEmpty();
     }
 
     @Test
     void aFillingRegionDefersPurges() {
-        found("eu:3");
+        bootstrap("eu:3");
         keys.delete(0, "k");
         // A member that never reports its lag keeps the region from opening.
         scene.nodes.intercept((node, message) -> node == 5 && message instanceof LagReport report
@@ -112,7 +112,7 @@ class RegionPurgeSimTest {
 
     @Test
     void aMoveInAnotherRegionDefersPurges() {
-        found("eu:3,us:3");
+        bootstrap("eu:3,us:3");
         keys.delete(0, "k");
         int added = scene.start("us");
         scene.commit(0, new Edit.Replace(scene.ringIndex(5), scene.joining(added)));
@@ -136,10 +136,10 @@ class RegionPurgeSimTest {
         keys.delete(0, "k");
         scene.run(SECOND);
         Key key = RegionKeys.key("k");
-        long hash = keys.records(0).versionHash(Objects.requireNonNull(keys.held(0, "k")));
+        long hash = keys.records(0).versionHash(Objects.requireNonNull(keys.storedRecord(0, "k")));
         Ring ring = scene.ring(0);
         for (int node : scene.in("eu")) {
-            keys.ask(
+            keys.request(
                     3,
                     node,
                     new PurgeApply(ring.partition(key), ring.epoch(), List.of(new PurgeItem(key, hash, false))));
@@ -151,12 +151,12 @@ class RegionPurgeSimTest {
 
     @Test
     void theRoundsOfSeveralPartitionsShareTheirRoundTrips() {
-        found("eu:1,us:1", "replication.n", "1", "replication.partitions", "64");
+        bootstrap("eu:1,us:1", "replication.n", "1", "replication.partitions", "64");
         List<String> names = IntStream.range(0, 200).mapToObj(i -> "k" + i).toList();
         names.forEach(name -> keys.delete(0, name));
         scene.run(SECOND);
-        assertThat(names).allMatch(name -> keys.held(1, name) != null);
-        keys.until("the first is purged", () -> names.stream().anyMatch(name -> keys.held(1, name) == null));
+        assertThat(names).allMatch(name -> keys.storedRecord(1, name) != null);
+        keys.until("the first is purged", () -> names.stream().anyMatch(name -> keys.storedRecord(1, name) == null));
 
         // One partition at a time would need three round trips each, about 36 seconds.
         scene.run(Duration.ofSeconds(18));
@@ -166,7 +166,7 @@ class RegionPurgeSimTest {
 
     @Test
     void aRegionThatIsCutOffStillEmptiesExpiredValues() {
-        found("eu:3,us:3", "repair.purgeAfter", "24h");
+        bootstrap("eu:3,us:3", "repair.purgeAfter", "24h");
         scene.cut("us");
         // A restart forgets the other region's clocks at once; otherwise that takes an hour.
         IntStream.of(scene.in("us")).forEach(scene.nodes::kill);
@@ -176,7 +176,7 @@ class RegionPurgeSimTest {
         scene.run(Duration.ofMinutes(1));
 
         for (int node : scene.in("us")) {
-            assertThat(Objects.requireNonNull(keys.held(node, "page")).holdsEmptied())
+            assertThat(Objects.requireNonNull(keys.storedRecord(node, "page")).holdsEmptied())
                     .isTrue();
         }
     }

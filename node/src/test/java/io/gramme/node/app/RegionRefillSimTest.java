@@ -24,7 +24,7 @@ class RegionRefillSimTest {
     private RegionScene scene;
     private RegionReplicas replicas;
 
-    private void found(String layout, int n) {
+    private void bootstrap(String layout, int n) {
         keys = new RegionKeys(
                 layout, "replication.partitions", "4", "replication.n", Integer.toString(n), "repair.interval", "10h");
         scene = keys.scene;
@@ -92,7 +92,7 @@ class RegionRefillSimTest {
 
     @Test
     void replacedOwnersServeNothingAndCountInTheLagUntilTheyAreRefilled() {
-        found("eu:3,us:3", 3);
+        bootstrap("eu:3,us:3", 3);
         putEverywhere();
         scene.commit(0, lose(3, 4, 5));
         IntStream.of(scene.in("eu")).forEach(scene.nodes::stallBackground);
@@ -119,7 +119,7 @@ class RegionRefillSimTest {
 
     @Test
     void refillsTheOnlyOwnerWithSeveralPagesAndThePurgeLedger() {
-        found("eu:2,us:2", 1);
+        bootstrap("eu:2,us:2", 1);
         KEYS.forEach(key -> keys.put(0, key + "?regions=each", "v".repeat(400_000)));
         String purged = IntStream.range(0, 99)
                 .mapToObj(i -> "p" + i)
@@ -139,7 +139,7 @@ class RegionRefillSimTest {
 
     @Test
     void refillsWritesThatTheSurvivingOwnerAndOneRemoteOwnerMissed() {
-        found("eu:3,us:3", 3);
+        bootstrap("eu:3,us:3", 3);
         Edit[] edits = lose(4, 5);
         plantOn(1, 2);
 
@@ -150,7 +150,7 @@ class RegionRefillSimTest {
 
     @Test
     void refillsTheSurvivorOfAShrinkingReplicaSet() {
-        found("eu:3,us:3", 3);
+        bootstrap("eu:3,us:3", 3);
         IntStream.of(4, 5).forEach(scene.nodes::kill);
         scene.run(DETECTION);
         plantOn(0, 1);
@@ -166,26 +166,27 @@ class RegionRefillSimTest {
 
     @Test
     void waitsForAnUnreachableRegionUntilItIsDropped() {
-        found("eu:5,us:1", 1);
+        bootstrap("eu:5,us:1", 1);
         putEverywhere();
         int lost = replicas.owners("eu", "k0")[0];
-        int desk = (lost + 1) % 5;
-        scene.commit(desk, lose(lost));
+        int survivor = (lost + 1) % 5;
+        scene.commit(survivor, lose(lost));
         scene.nodes.kill(5);
-        recover(desk, "{'lost':['n" + (lost + 1) + "']}");
+        recover(survivor, "{'lost':['n" + (lost + 1) + "']}");
         scene.run(DETECTION);
-        assertRefusesReads(desk);
-        assertThat(health(desk)).contains("region-refilling", "waits for n6", "gramme plan region remove us --lost");
+        assertRefusesReads(survivor);
+        assertThat(health(survivor))
+                .contains("region-refilling", "waits for n6", "gramme plan region remove us --lost");
 
-        scene.commit(desk, new Edit.RemoveRegion(replicas.id("us"), true));
+        scene.commit(survivor, new Edit.RemoveRegion(replicas.id("us"), true));
 
         scene.http.await(
-                "the partition starts empty", () -> keys.get(desk, "k0").status(), status -> status == 404);
+                "the partition starts empty", () -> keys.get(survivor, "k0").status(), status -> status == 404);
     }
 
     @Test
     void advisesARecoveryIfALostRegionAndDeadVotersElsewhereLeaveNoMajority() {
-        found("eu:3,us:2", 3);
+        bootstrap("eu:3,us:2", 3);
         IntStream.of(2, 3, 4).forEach(scene.nodes::kill);
         scene.run(DETECTION);
 
@@ -197,16 +198,16 @@ class RegionRefillSimTest {
 
     @Test
     void aPartitionThatEveryRegionLostStartsEmpty() {
-        found("eu:2,us:2", 1);
+        bootstrap("eu:2,us:2", 1);
         putEverywhere();
         int inEurope = replicas.owners("eu", "k0")[0];
         int inAmerica = replicas.owners("us", "k0")[0];
-        int desk = 1 - inEurope;
+        int survivor = 1 - inEurope;
         Edit[] edits = lose(inEurope, inAmerica);
 
-        recover(desk, "{'lost':['n" + (inEurope + 1) + "','n" + (inAmerica + 1) + "']}");
+        recover(survivor, "{'lost':['n" + (inEurope + 1) + "','n" + (inAmerica + 1) + "']}");
         scene.run(Duration.ofSeconds(5));
-        Stream.of(edits).forEach(edit -> scene.commit(desk, edit));
+        Stream.of(edits).forEach(edit -> scene.commit(survivor, edit));
 
         scene.untilBalanced();
         assertThat(keys.get(4, "k0").status()).isEqualTo(404);
@@ -215,7 +216,7 @@ class RegionRefillSimTest {
 
     @Test
     void restoredOwnersAreRefilledIfTheTrustedOneMayHaveMissedWrites() throws Exception {
-        found("eu:3,us:3", 3);
+        bootstrap("eu:3,us:3", 3);
         Map<Integer, SimFiles> backups = new TreeMap<>(Map.of(4, scene.nodes.backUp(4), 5, scene.nodes.backUp(5)));
         backups.keySet().forEach(scene.nodes::kill);
         plantOn(0, 1);
@@ -228,7 +229,7 @@ class RegionRefillSimTest {
 
     @Test
     void restoredOwnersAwaitTheirRefillEvenIfTheyBeginANewTerm() throws Exception {
-        found("eu:3,us:3,za:1", 3);
+        bootstrap("eu:3,us:3,za:1", 3);
         Map<Integer, SimFiles> backups = new TreeMap<>();
         for (int node = 0; node < 6; node++) {
             if (scene.ring(0).group().contains(scene.ringIndex(node))) {
@@ -248,7 +249,7 @@ class RegionRefillSimTest {
 
     @Test
     void aDamagedOnlyOwnerDeniesNoKeyUntilItIsRefilledEvenAfterARestart() {
-        found("eu:2,us:1", 1);
+        bootstrap("eu:2,us:1", 1);
         KEYS.forEach(key -> replicas.plant(replicas.owners("eu", key)[0], key, RegionReplicas.foreignRecord()));
         scene.cut("us");
 
@@ -269,7 +270,7 @@ class RegionRefillSimTest {
 
     @Test
     void damagedOnlyOwnersRefillEachOther() {
-        found("eu:1,us:1", 1);
+        bootstrap("eu:1,us:1", 1);
         plantOn(0);
         scene.cut("us");
         damage(0);
@@ -284,7 +285,7 @@ class RegionRefillSimTest {
 
     @Test
     void aDamagedOnlyOwnerAndARestoredOneDoNotWaitForEachOther() throws Exception {
-        found("eu:1,us:1", 1);
+        bootstrap("eu:1,us:1", 1);
         SimFiles backup = scene.nodes.backUp(1);
         putEverywhere();
         scene.nodes.kill(1);
@@ -304,7 +305,7 @@ class RegionRefillSimTest {
 
     @Test
     void aRestartInAnotherRegionMakesPartitionsDueBecauseItMayHaveLostUnsyncedWrites() {
-        found("eu:1,us:1", 1);
+        bootstrap("eu:1,us:1", 1);
         scene.nodes.kill(1);
         plantOn(0);
 
@@ -316,7 +317,7 @@ class RegionRefillSimTest {
 
     @Test
     void theRemovalOfOneDeadOwnerMakesPartitionsDueBecauseItMayHaveHeldTheOnlyCopy() {
-        found("eu:3,us:3", 3);
+        bootstrap("eu:3,us:3", 3);
         Edit[] edits = lose(5);
         plantOn(0, 1, 2);
 

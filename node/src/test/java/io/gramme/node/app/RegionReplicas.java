@@ -130,7 +130,7 @@ final class RegionReplicas {
     }
 
     RegionLag lag(int node, String to) {
-        return Objects.requireNonNull(scene.node(node).regions().ownLag(id(to)));
+        return Objects.requireNonNull(scene.node(node).regions().localLag(id(to)));
     }
 
     /** Runs until none of these nodes has a due partition, in a status that is newer than this call. */
@@ -146,7 +146,7 @@ final class RegionReplicas {
     private boolean isCaughtUp(int node) {
         Ring ring = scene.ring(node);
         return ring.regions().others().stream()
-                .map(region -> scene.node(node).regions().ownLag(region.id()))
+                .map(region -> scene.node(node).regions().localLag(region.id()))
                 .allMatch(lag -> lag != null && lag.partitionsDue() == 0);
     }
 

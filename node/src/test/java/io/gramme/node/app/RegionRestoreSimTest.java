@@ -105,7 +105,7 @@ class RegionRestoreSimTest {
     }
 
     @Test
-    void aRegionThatWasRestoredCanVouchForThePurgesThatItMissed() throws Exception {
+    void aRestoredRegionCanConfirmThePurgesThatItMissed() throws Exception {
         backUpAndMoveOn("eu:1,us:1", "replication.n", "1");
         restore(1);
         untilTrustedWithoutOldReads(1);

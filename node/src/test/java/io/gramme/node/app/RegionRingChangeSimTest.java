@@ -22,7 +22,7 @@ class RegionRingChangeSimTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/kv/b/k", "/v1/items/b/k"})
     void aReadThatBeganBeforeItsNodeJoinedIsNotServedByTheFillingRegion(String path) {
-        RegionScene scene = RegionScene.found("eu:3", ROUND_TRIP, SETTINGS);
+        RegionScene scene = RegionScene.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
         RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/kv/b/k", "value"));
         RegionKeys.succeeds(scene.http.data(0).send("PUT", "/v1/items/b/k/first", "value"));
         int added = scene.start("us");
@@ -38,13 +38,13 @@ class RegionRingChangeSimTest {
 
     @Test
     void aReadOfEachRegionIncludesOneThatWasAddedSinceItsNodesRing() {
-        RegionScene scene = RegionScene.found("eu:3", ROUND_TRIP, SETTINGS);
+        RegionScene scene = RegionScene.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
         int outdated = scene.start("eu");
         int added = scene.start("us");
-        RingMessage.RingPull inVain =
+        RingMessage.RingPull futilePull =
                 new RingMessage.RingPull(Epoch.unpack(scene.ring(0).epoch().packed() + 100));
         scene.nodes.intercept(
-                (node, message) -> node == outdated && message instanceof RingMessage.RingPull ? inVain : message);
+                (node, message) -> node == outdated && message instanceof RingMessage.RingPull ? futilePull : message);
         scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
         scene.runUntil(
                 "us serves", () -> scene.ring(0).regions().others().get(0).isServing());
@@ -61,7 +61,7 @@ class RegionRingChangeSimTest {
 
     @Test
     void aFetchOfTheRingAcrossACutDoesNotDelayOneWithinTheRegion() {
-        RegionScene scene = RegionScene.found("eu:3,us:2", ROUND_TRIP, SETTINGS);
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:2", ROUND_TRIP, SETTINGS);
         int notInTheRing = scene.start("us");
         List<Integer> fetching = new ArrayList<>();
         scene.nodes.intercept((node, message) -> {
@@ -77,7 +77,7 @@ class RegionRingChangeSimTest {
         for (int holder : new int[] {3, 4, notInTheRing, 1}) {
             scene.node(0)
                     .views(0)
-                    .wantRing(newer, scene.node(holder).membership().self());
+                    .requestRing(newer, scene.node(holder).membership().self());
             scene.run(Duration.ofMillis(10));
             fetchesSoFar.add(fetching.size());
         }

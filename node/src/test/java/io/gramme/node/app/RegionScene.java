@@ -47,16 +47,16 @@ public final class RegionScene {
      *
      * @param layout the regions with their numbers of nodes, such as {@code eu:3,us:3}
      */
-    public static RegionScene found(String layout, Duration roundTrip) {
-        return found(1, layout, roundTrip, Map.of());
+    public static RegionScene bootstrap(String layout, Duration roundTrip) {
+        return bootstrap(1, layout, roundTrip, Map.of());
     }
 
     /** @param settings configuration flags for every node */
-    public static RegionScene found(String layout, Duration roundTrip, Map<String, String> settings) {
-        return found(1, layout, roundTrip, settings);
+    public static RegionScene bootstrap(String layout, Duration roundTrip, Map<String, String> settings) {
+        return bootstrap(1, layout, roundTrip, settings);
     }
 
-    public static RegionScene found(long seed, String layout, Duration roundTrip, Map<String, String> settings) {
+    public static RegionScene bootstrap(long seed, String layout, Duration roundTrip, Map<String, String> settings) {
         List<String> regions = new ArrayList<>();
         for (String part : layout.split(",", -1)) {
             String[] nameAndSize = part.split(":", -1);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Feeds, clears, explanations and tokens with the regions eu (nodes 0 to 2) and us (nodes 3 to 5). */
 class RegionSurfaceSimTest {
-    private final RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(200));
+    private final RegionScene scene = RegionScene.bootstrap("eu:3,us:3", Duration.ofMillis(200));
 
     private void put(int node, String key, String value) {
         assertThat(scene.http.data(node).send("PUT", "/v1/kv/b/" + key, value).status())
@@ -112,10 +112,10 @@ class RegionSurfaceSimTest {
 
         scene.cut("us");
         scene.run(Duration.ofSeconds(40));
-        long beganNanos = scene.cluster.loop.nowNanos();
+        long startNanos = scene.cluster.loop.nowNanos();
 
         assertThat(explain()).containsExactly("us held", "us held", "us held", "eu silent", "eu silent", "eu silent");
-        assertThat(Duration.ofNanos(scene.cluster.loop.nowNanos() - beganNanos)).isLessThan(Duration.ofMillis(500));
+        assertThat(Duration.ofNanos(scene.cluster.loop.nowNanos() - startNanos)).isLessThan(Duration.ofMillis(500));
     }
 
     private List<String> explain() {

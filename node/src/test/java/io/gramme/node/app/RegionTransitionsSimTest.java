@@ -27,8 +27,8 @@ class RegionTransitionsSimTest {
     private RegionScene scene;
     private RegionReplicas replicas;
 
-    private void found(String layout, Map<String, String> settings) {
-        scene = RegionScene.found(layout, ROUND_TRIP, settings);
+    private void bootstrap(String layout, Map<String, String> settings) {
+        scene = RegionScene.bootstrap(layout, ROUND_TRIP, settings);
         replicas = new RegionReplicas(scene);
     }
 
@@ -59,7 +59,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void opensANewRegionUnderLoadAfterOneCopyHasCrossed() {
-        found("eu:3", Map.of());
+        bootstrap("eu:3", Map.of());
         List<String> keys = replicas.putAll(0, "k", 200, 1_000);
         addUs();
 
@@ -78,7 +78,7 @@ class RegionTransitionsSimTest {
     /** The scenario of scylladb#4208, in which a rebuild copied one stale replica. */
     @Test
     void waitsForEveryLiveOwnerBecauseEachMayBeStale() {
-        found("eu:3", Map.of());
+        bootstrap("eu:3", Map.of());
         replicas.putAll(0, "k", 40, 10);
         replicas.plant(2, "only", RegionReplicas.foreignRecord());
         failRequestsOf(2, RoundRequest.class::isInstance);
@@ -96,7 +96,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void waitsForEnoughOwnersToMeetEveryWriteQuorum() {
-        found("eu:5", Map.of());
+        bootstrap("eu:5", Map.of());
         String key = IntStream.range(0, 100)
                 .mapToObj(i -> "k" + i)
                 .filter(each -> replicas.owners("eu", each)[0] == 0)
@@ -122,7 +122,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void givesANewRegionTheLedgerOfEarlierPurges() {
-        found("eu:3", Map.of("repair.purgeAfter", "1m"));
+        bootstrap("eu:3", Map.of("repair.purgeAfter", "1m"));
         replicas.put(0, "k", "v");
         KeyRecord delayed = replicas.record(0, "k");
         replicas.delete(0, "k");
@@ -138,7 +138,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void dropsALeavingRegionOnlyAfterEveryOwnerHasPushed() {
-        found("eu:3,us:3", Map.of());
+        bootstrap("eu:3,us:3", Map.of());
         replicas.untilAllCaughtUp();
         replicas.plant(5, "only", RegionReplicas.foreignRecord());
         failRequestsOf(5, RoundRequest.class::isInstance);
@@ -159,7 +159,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void theNodesOfARemovedRegionSendNoRecordsAfterwards() {
-        found("eu:3,us:3", Map.of());
+        bootstrap("eu:3,us:3", Map.of());
         replicas.putAll(3, "k", 20, 10);
         scene.commit(0, new Edit.RemoveRegion(replicas.id("us"), false));
         scene.cluster.runUntil("us is gone", this::isGone);
@@ -172,7 +172,7 @@ class RegionTransitionsSimTest {
 
     @Test
     void dropsALeavingRegionOnlyAfterItsHintsAreDelivered() {
-        found("eu:3,us:5", Map.of());
+        bootstrap("eu:3,us:5", Map.of());
         int[] owners = replicas.owners("us", "k");
         int[] others = IntStream.range(3, 8)
                 .filter(node -> IntStream.of(owners).noneMatch(owner -> owner == node))

@@ -6,7 +6,7 @@ import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.kryo.KryoCodec;
 
-/** What a node of the first release makes of messages that came later. */
+/** Treats newer messages as a node of the first release does. */
 final class ReleasedCodec implements MessageCodec {
     private final MessageCodec codec = new KryoCodec();
 

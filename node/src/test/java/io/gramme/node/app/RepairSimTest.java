@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whole nodes repair each other, with the real engine and wire. */
+/** Anti-entropy between complete nodes, with the real storage engine and wire protocol. */
 class RepairSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
@@ -78,7 +78,7 @@ class RepairSimTest {
         return records(at).lookup(Space.LIVE, key) instanceof RecordStore.Held;
     }
 
-    /** Has everything compared at once; the task is in the list as soon as the node has begun. */
+    /** Starts a full repair. The task is listed as soon as the node has started it. */
     private static List<Task> repairAll(Process at, NodeRepair front) {
         List<Task> tasks = new ArrayList<>();
         at.node.control().execute(() -> tasks.add(front.start(null)));
@@ -86,7 +86,7 @@ class RepairSimTest {
     }
 
     @Test
-    void everyPairIsComparedWithinTheIntervalWithoutBeingAsked() throws Exception {
+    void everyPairIsComparedAutomaticallyWithinTheInterval() throws Exception {
         SimCluster cluster = new SimCluster(11);
         List<Process> nodes = three(cluster, "1m");
         List<Key> keys = keys(200);
@@ -101,7 +101,7 @@ class RepairSimTest {
     }
 
     @Test
-    void aDueMarkBringsTheRoundWithinSeconds() throws Exception {
+    void aDueMarkStartsARoundWithinSeconds() throws Exception {
         SimCluster cluster = new SimCluster(12);
         List<Process> nodes = three(cluster, "10m");
         Key key = keys(1).get(0);
@@ -118,7 +118,7 @@ class RepairSimTest {
     }
 
     @Test
-    void driftOfARealTreeIsAnAlarmAndIsPutRight() throws Exception {
+    void driftOfARealTreeRaisesAnAlarmAndIsCorrected() throws Exception {
         SimCluster cluster = new SimCluster(13);
         List<Process> nodes = three(cluster, "10m");
         List<Key> keys = keys(50);
@@ -161,9 +161,9 @@ class RepairSimTest {
         assertThat(node.node.identity().current().generation()).isEqualTo(1);
         assertThat(trust.untrusted()).as("one owner is out of reach").hasSize(16);
         assertThat(trust.allows(3, ReplicaUse.SERVE_RECORD)).isFalse();
-        // What it holds is no vote, neither where another node asks nor where it asks itself.
-        for (Process asked : List.of(nodes.get(1), node)) {
-            assertThat(read(cluster, asked, keys.get(0), 3)).isNotInstanceOf(ReadResult.Found.class);
+        // Its records do not count towards a quorum, whether another node or this one coordinates the read.
+        for (Process coordinator : List.of(nodes.get(1), node)) {
+            assertThat(read(cluster, coordinator, keys.get(0), 3)).isNotInstanceOf(ReadResult.Found.class);
         }
         assertThat(read(cluster, nodes.get(1), keys.get(0), 2)).isInstanceOf(ReadResult.Found.class);
 
@@ -187,7 +187,7 @@ class RepairSimTest {
     }
 
     @Test
-    void aWholeClusterOfRestoredDisksComesUpByItself() throws Exception {
+    void aFullyRestoredClusterRecoversAutomatically() throws Exception {
         SimCluster cluster = new SimCluster(15);
         List<Process> nodes = three(cluster, "10m");
         List<Key> keys = keys(60);
@@ -210,7 +210,7 @@ class RepairSimTest {
     }
 
     @Test
-    void aTaskComparesEverythingNowAndTellsHowFarItIs() throws Exception {
+    void aTaskComparesEverythingImmediatelyAndReportsProgress() throws Exception {
         SimCluster cluster = new SimCluster(16);
         List<Process> nodes = three(cluster, "1d");
         List<Key> keys = keys(90);
@@ -223,7 +223,7 @@ class RepairSimTest {
         List<Task> tasks = repairAll(node, front);
         cluster.runUntil(
                 "the task is over",
-                () -> !tasks.isEmpty() && tasks.get(0).state().isOver());
+                () -> !tasks.isEmpty() && tasks.get(0).state().isFinished());
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.DONE);
         assertThat(tasks.get(0).done()).isEqualTo(32);
         assertThat(tasks.get(0).total()).isEqualTo(32);
@@ -243,7 +243,7 @@ class RepairSimTest {
     }
 
     @Test
-    void aTaskSaysWhomItCouldNotReachAndStopsWhenAsked() throws Exception {
+    void aTaskReportsUnreachableOwnersAndCanBeCancelled() throws Exception {
         SimCluster cluster = new SimCluster(17);
         List<Process> nodes = three(cluster, "1d");
         nodes.get(2).kill();
@@ -258,7 +258,7 @@ class RepairSimTest {
         node.node.control().execute(() -> tasks.get(1).cancel());
         cluster.runUntil(
                 "both are over",
-                () -> tasks.stream().allMatch(task -> task.state().isOver()));
+                () -> tasks.stream().allMatch(task -> task.state().isFinished()));
         assertThat(tasks.get(0).state()).isEqualTo(Task.State.FAILED);
         assertThat(tasks.get(0).detail()).contains("1 failed").contains("unreachable");
         assertThat(tasks.get(1).state()).isEqualTo(Task.State.CANCELLED);
@@ -266,7 +266,7 @@ class RepairSimTest {
     }
 
     @Test
-    void aTaskGoesOnWithOthersWhileADeadOwnerWaitsForAnotherTry() throws Exception {
+    void aTaskContinuesWithOtherOwnersWhileADeadOneAwaitsARetry() throws Exception {
         SimCluster cluster = new SimCluster(19);
         List<Process> nodes = three(cluster, "1d");
         nodes.get(2).kill();
@@ -289,7 +289,7 @@ class RepairSimTest {
         empty.node
                 .control()
                 .execute(() -> empty.node.shards.repair().shard(0).exchanges().markAllDue());
-        // 16 partitions that differ, half a second between two looks at each, two exchanges at once that do something.
+        // 16 partitions differ, each is checked every half second, and two exchanges can transfer data at once.
         cluster.run(Duration.ofMillis(2_500));
         assertThat(keys).allMatch(key -> holds(empty, key));
         assertThat(empty.node.shards.repair().shard(0).exchanges().due()).isZero();

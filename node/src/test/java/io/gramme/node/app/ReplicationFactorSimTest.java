@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Changes of N in a running cluster of one region. */
 class ReplicationFactorSimTest {
     private static RegionScene cluster(int nodes, int replicas) {
-        return RegionScene.found(
+        return RegionScene.bootstrap(
                 "default:" + nodes, Duration.ofMillis(1), Map.of("replication.n", Integer.toString(replicas)));
     }
 
@@ -349,7 +349,7 @@ class ReplicationFactorSimTest {
         scene.untilMoved(all);
         scene.stopRepair();
         Planning planning = Planner.plan(scene.b.ring(), PlanRequest.of(new Edit.Replicas(0, 3)));
-        ReplicaSet smaller = ((Planning.Planned) planning).plan().wanted().row(scene.partition);
+        ReplicaSet smaller = ((Planning.Planned) planning).plan().owners().row(scene.partition);
         List<StrongNode> staying = scene.nodes.stream()
                 .filter(node -> smaller.contains(node.index()))
                 .toList();

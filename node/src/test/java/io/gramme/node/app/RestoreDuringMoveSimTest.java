@@ -42,7 +42,7 @@ class RestoreDuringMoveSimTest {
     void startThreeMembersAndAJoiningNode() throws IOException {
         for (int i = 0; i <= NEW_OWNER; i++) {
             Spec spec = new Spec("n" + (i + 1), 7072 + 100 * i, RingMoves.PORTS);
-            spec.speaks = FeatureLevel.SPOKEN;
+            spec.maxLevel = FeatureLevel.SUPPORTED;
             spec.codec = i == NEW_OWNER ? CountingCodec::new : spec.codec;
             nodes.add(cluster.start(spec));
         }

@@ -45,13 +45,13 @@ class RestoreUnderLoadSimTest {
     void aNewHintDoesNotHideAPurgedHintFromTheCheck() throws Exception {
         scene.put(0, PURGED, "deleted");
         cutRestoredFromSecond();
-        scene.keepAsHint(0, RESTORED, 1, PURGED, held(0, PURGED));
+        scene.keepAsHint(0, RESTORED, 1, PURGED, storedRecord(0, PURGED));
         SimFiles backup = snapshot();
         scene.cluster.net.heal();
         restoreAfterAPurge(backup);
 
         scene.put(0, PURGED, "new");
-        scene.keepAsHint(0, RESTORED, 1, PURGED, held(0, PURGED));
+        scene.keepAsHint(0, RESTORED, 1, PURGED, storedRecord(0, PURGED));
 
         completeTheCheck();
         assertEverywhere(PURGED, "new");
@@ -66,7 +66,7 @@ class RestoreUnderLoadSimTest {
         scene.put(RESTORED, KEPT, "third");
         scene.put(RESTORED, Key.of("cart", "carol"), "first");
 
-        assertThat(held(RESTORED, KEPT).siblings()).hasSize(3);
+        assertThat(storedRecord(RESTORED, KEPT).siblings()).hasSize(3);
     }
 
     private SimFiles backUp() throws Exception {
@@ -85,7 +85,7 @@ class RestoreUnderLoadSimTest {
     private void restoreAfterAPurge(SimFiles backup) throws Exception {
         scene.delete(0, PURGED);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(PURGED)).isTrue();
+        assertThat(scene.isPurged(PURGED)).isTrue();
         assertThat(scene.isListed(0, PURGED) || scene.isListed(1, PURGED)).isFalse();
         scene.kill(RESTORED);
         cutRestoredFromSecond();
@@ -112,11 +112,11 @@ class RestoreUnderLoadSimTest {
     private void assertEverywhere(Key key, String value) {
         for (int node = 0; node < 3; node++) {
             assertThat(scene.get(node, key)).containsExactly(value);
-            assertThat(held(node, key).siblings()).hasSize(1);
+            assertThat(storedRecord(node, key).siblings()).hasSize(1);
         }
     }
 
-    private KeyRecord held(int node, Key key) {
-        return Objects.requireNonNull(scene.held(node, key));
+    private KeyRecord storedRecord(int node, Key key) {
+        return Objects.requireNonNull(scene.storedRecord(node, key));
     }
 }

@@ -38,7 +38,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void aForwardedPutIsNotBasedOnAnUncheckedRecord() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         backUp();
         purge(PurgeScene.LONG);
@@ -53,7 +53,7 @@ class RestoredCopiesSimTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPatchIsNotBasedOnAnUncheckedRecord(boolean forwarded) throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         BucketSettings merge =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
         Node first = scene.nodes.get(0).node;
@@ -73,7 +73,7 @@ class RestoredCopiesSimTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anUncheckedHintDoesNotCountInARead(boolean atTheFallback) throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         cut(OUTSIDER, 2);
         scene.keepAsHint(
@@ -81,7 +81,7 @@ class RestoredCopiesSimTest {
                 OUTSIDER,
                 RingMoves.index(scene.nodes.get(2)),
                 purged,
-                Objects.requireNonNull(scene.held(0, purged)));
+                Objects.requireNonNull(scene.storedRecord(0, purged)));
         backUp();
         scene.cluster.net.heal();
         purge(PurgeScene.LONG);
@@ -96,7 +96,7 @@ class RestoredCopiesSimTest {
     @ParameterizedTest
     @ValueSource(ints = {3, 4})
     void twoRestoredOwnersDoNotConfirmEachOthersPurgedRecord(int level) throws Exception {
-        start(FeatureLevel.SPOKEN.atMost(level));
+        start(FeatureLevel.SUPPORTED.atMost(level));
         scene.put(0, purged, "deleted");
         backUp();
         purge(PurgeScene.LONG);
@@ -104,13 +104,13 @@ class RestoredCopiesSimTest {
         restore(1, 2);
 
         completeChecks();
-        assertThat(scene.isGone(purged)).isTrue();
+        assertThat(scene.isPurged(purged)).isTrue();
         assertThat(scene.get(1, kept)).containsExactly("kept");
     }
 
     @Test
     void ownersThatAreRestoredInTurnPassOnThePurgeHorizon() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         backUp();
         purge(PurgeScene.LONG);
@@ -120,13 +120,13 @@ class RestoredCopiesSimTest {
             completeChecks();
         }
 
-        assertThat(scene.isGone(purged)).isTrue();
+        assertThat(scene.isPurged(purged)).isTrue();
         assertThat(scene.get(1, kept)).containsExactly("kept");
     }
 
     @Test
     void ownersThatAreAllRestoredKeepTheirRecordsBehindThePurgeHorizon() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         purge(PurgeScene.LONG);
         backUp();
@@ -139,7 +139,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void anUnmarkedOldDiskServesNothingBeforeItIsRecognised() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         scene.run(Duration.ofSeconds(1));
         scene.nodes.forEach(node -> backups.add(node.spec.files.image(Crash.syncedOnly())));
@@ -153,13 +153,13 @@ class RestoredCopiesSimTest {
         }
 
         completeChecks();
-        assertThat(scene.isGone(purged)).isTrue();
+        assertThat(scene.isPurged(purged)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNewTermDoesNotEndTheWaitForAnOwnerThatIsOnlyDown(boolean restarts) throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         backUp();
         purge(PurgeScene.LONG);
@@ -176,13 +176,13 @@ class RestoredCopiesSimTest {
         scene.restart(2);
 
         completeChecks();
-        assertThat(scene.isGone(purged)).isTrue();
+        assertThat(scene.isPurged(purged)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void restoredOwnersWaitForALeavingIntactOwnerUntilItReturnsOrIsDeclaredLost(boolean returns) throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         backUp();
         purge(PurgeScene.LONG);
@@ -210,7 +210,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void restoredOwnersKeepWaitingForALeavingIntactOwnerWhileOneOfThemRestarts() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         backUp();
         Key later = keyOfAnEmptyPartition();
         scene.put(0, later, "later");
@@ -234,7 +234,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void aPartitionDoesNotMoveAwayFromItsOnlyIntactOwnerWhileThatIsDown() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         backUp();
         Key later = keyOfAnEmptyPartition();
         scene.put(0, later, "later");
@@ -267,7 +267,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void theSoleOwnerInASnapshotIsCheckedAgainstTheOwnersThatWereAddedSince() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         setReplicas(1);
         int sole = owner(0);
         scene.put(0, purged, "deleted");
@@ -286,10 +286,10 @@ class RestoredCopiesSimTest {
     @ParameterizedTest
     @ValueSource(ints = {11, 31})
     void aRestoredMajorityKeepsARunningNodeThatJoinedAfterTheSnapshot(int seed) throws Exception {
-        scene = PurgeScene.of(seed, 3, FeatureLevel.SPOKEN);
+        scene = PurgeScene.of(seed, 3, FeatureLevel.SUPPORTED);
         backUp();
         SimCluster.Spec spec = new SimCluster.Spec("n4", PurgeScene.PORTS.get(3), PurgeScene.PORTS.subList(0, 3));
-        spec.speaks = FeatureLevel.SPOKEN;
+        spec.maxLevel = FeatureLevel.SUPPORTED;
         SimCluster.Process joined = scene.cluster.start(spec);
         scene.run(Duration.ofSeconds(5));
         RingMoves.commit(scene.cluster, scene.nodes.get(0), RingMoves.join(joined));
@@ -305,7 +305,7 @@ class RestoredCopiesSimTest {
 
     @Test
     void restoredOwnersWaitForANewerRingWhileNoIntactMemberIsUp() throws Exception {
-        start(FeatureLevel.SPOKEN);
+        start(FeatureLevel.SUPPORTED);
         scene.put(0, purged, "deleted");
         backUp();
         setReplicas(4);
@@ -334,10 +334,10 @@ class RestoredCopiesSimTest {
         scene.put(0, kept, "kept");
     }
 
-    private static Key keyOf(String bucket, Predicate<Key> wanted) {
+    private static Key keyOf(String bucket, Predicate<Key> filter) {
         return IntStream.iterate(0, i -> i + 1)
                 .mapToObj(i -> Key.of(bucket, "k" + i))
-                .filter(wanted)
+                .filter(filter)
                 .findFirst()
                 .orElseThrow();
     }
@@ -367,7 +367,7 @@ class RestoredCopiesSimTest {
     private void purge(Duration wait) {
         scene.delete(0, purged);
         scene.run(wait);
-        assertThat(scene.isGone(purged)).isTrue();
+        assertThat(scene.isPurged(purged)).isTrue();
         assertThat(IntStream.range(0, 3)).noneMatch(node -> scene.isListed(node, purged));
     }
 

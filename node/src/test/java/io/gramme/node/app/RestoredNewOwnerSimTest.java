@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class RestoredNewOwnerSimTest {
     @Test
     void aNewOwnerThatIsRestoredBeforeTheSwitchVotesAndCompletesItsMoves() throws Exception {
-        LostNodesScene scene = new LostNodesScene(1, Map.of(), FeatureLevel.SPOKEN);
+        LostNodesScene scene = new LostNodesScene(1, Map.of(), FeatureLevel.SUPPORTED);
         scene.cluster.enableStrongKeys();
         scene.add(4);
         scene.commit(new PlanEdit.Join("n4"));

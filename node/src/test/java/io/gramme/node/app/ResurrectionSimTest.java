@@ -29,33 +29,38 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** How deleted values came back elsewhere, one test each: the letters are those of the table of known cases. */
+/**
+ * One test for each way in which other stores have resurrected deleted values. The letters refer to the table of known
+ * cases.
+ */
 class ResurrectionSimTest {
     private static final Key KEY = Key.of("cart", "anna");
     private static final Key OTHER = Key.of("cart", "bob");
 
-    private static KeyRecord held(PurgeScene scene, int node) {
-        return Objects.requireNonNull(scene.held(node, KEY), "node " + node + " holds nothing");
+    private static KeyRecord storedRecord(PurgeScene scene, int node) {
+        return Objects.requireNonNull(scene.storedRecord(node, KEY), "node " + node + " holds nothing");
     }
 
-    /** (a) An owner sleeps through the delete, and through more than the age of the tombstone. */
+    /** (a) An owner is down during the delete, and for longer than the tombstone's purge age. */
     @Test
-    void anOwnerThatSleptThroughTheDeleteBringsNothingBack() throws Exception {
+    void anOwnerThatWasDownDuringTheDeleteResurrectsNothing() throws Exception {
         PurgeScene scene = PurgeScene.three(11);
         scene.put(0, KEY, "dead");
         scene.run(Duration.ofSeconds(1));
-        assertThat(scene.held(2, KEY)).isNotNull();
+        assertThat(scene.storedRecord(2, KEY)).isNotNull();
         scene.kill(2);
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
-        assertThat(held(scene, 0).holdsOnlyTombstones()).as("silence blocks").isTrue();
+        assertThat(storedRecord(scene, 0).holdsOnlyTombstones())
+                .as("silence blocks")
+                .isTrue();
         scene.restart(2);
         assertThat(scene.get(2, KEY)).isEmpty();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
     }
 
-    /** (h) The same, and the sleeper is asked at once, in a quorum and alone. */
+    /** (h) As before, but that owner is read immediately, both in a quorum and alone. */
     @Test
     void aQuorumWithTheOwnerThatMissedTheDeleteSeesTheDelete() throws Exception {
         PurgeScene scene = PurgeScene.three(12);
@@ -64,18 +69,20 @@ class ResurrectionSimTest {
         scene.cut(2);
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
-        assertThat(held(scene, 0).holdsOnlyTombstones()).isTrue();
+        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
         scene.cluster.net.heal();
         scene.run(Duration.ofSeconds(2));
         assertThat(scene.get(2, KEY)).isEmpty();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
     }
 
-    /** (h) An owner lives, and no hint tells it of the delete any more: the others keep the tombstone for it. */
+    /**
+     * (h) An owner is alive, but no hint of the delete remains for it. The others keep the tombstone for that owner.
+     */
     @Test
-    void anOwnerThatNeverHeardOfTheDeleteBlocksThePurge() throws Exception {
+    void anOwnerThatNeverReceivedTheDeleteBlocksThePurge() throws Exception {
         PurgeScene scene = PurgeScene.three(21, "repair.interval", "1d");
         scene.put(0, KEY, "dead");
         scene.run(Duration.ofSeconds(1));
@@ -89,36 +96,36 @@ class ResurrectionSimTest {
         }
         scene.cluster.net.heal();
         scene.run(PurgeScene.LONG);
-        assertThat(held(scene, 0).holdsOnlyTombstones()).isTrue();
-        assertThat(held(scene, 2).holdsOnlyTombstones()).isFalse();
+        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
+        assertThat(storedRecord(scene, 2).holdsOnlyTombstones()).isFalse();
         assertThat(scene.get(2, KEY)).isEmpty();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).as("a read has repaired it").isTrue();
+        assertThat(scene.isPurged(KEY)).as("a read has repaired it").isTrue();
     }
 
-    /** (b) A copy on its way since before the delete arrives after the purge. */
+    /** (b) A copy that was sent before the delete arrives after the purge. */
     @Test
-    void aHintFromBeforeTheDeleteIsDeadAfterThePurge() throws Exception {
+    void aHintFromBeforeTheDeleteIsIgnoredAfterThePurge() throws Exception {
         PurgeScene scene = PurgeScene.three(13);
         scene.put(0, KEY, "dead");
-        KeyRecord late = held(scene, 0);
+        KeyRecord late = storedRecord(scene, 0);
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         for (WriteKind kind : WriteKind.values()) {
             scene.deliver(0, 1, KEY, late, kind);
             scene.deliver(1, 0, KEY, late, kind);
         }
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.get(1, KEY)).isEmpty();
     }
 
-    /** (b) A hint that is still kept somewhere blocks; once it is delivered, the purge goes on. */
+    /** (b) A hint on any node blocks the purge, which continues once the hint is delivered. */
     @Test
-    void aHintThatIsKeptAnywhereBlocksThePurge() throws Exception {
+    void aHintOnAnyNodeBlocksThePurge() throws Exception {
         PurgeScene scene = PurgeScene.three(14);
         scene.put(0, KEY, "dead");
-        KeyRecord old = held(scene, 0);
+        KeyRecord old = storedRecord(scene, 0);
         scene.delete(0, KEY);
         scene.run(Duration.ofSeconds(30));
         scene.cut(2);
@@ -126,22 +133,22 @@ class ResurrectionSimTest {
         scene.cluster.net.heal();
         scene.cluster.cut(List.of(scene.nodes.get(1).spec.at), List.of(scene.nodes.get(2).spec.at));
         scene.run(PurgeScene.LONG);
-        assertThat(held(scene, 0).holdsOnlyTombstones()).isTrue();
-        assertThat(held(scene, 2).holdsOnlyTombstones()).isTrue();
+        assertThat(storedRecord(scene, 0).holdsOnlyTombstones()).isTrue();
+        assertThat(storedRecord(scene, 2).holdsOnlyTombstones()).isTrue();
         scene.cluster.net.heal();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
     }
 
-    /** (b) A late copy that became a hint after the purge keeps the ledger's entry alive until it has been delivered. */
+    /** (b) A late copy that became a hint after the purge retains the ledger entry until it has been delivered. */
     @Test
-    void theLedgerForgetsNothingWhileAnOldCopyIsKept() throws Exception {
+    void theLedgerKeepsItsEntryWhileAnOldCopyExists() throws Exception {
         PurgeScene scene = PurgeScene.three(15, "repair.ledgerKeep", "2m");
         scene.put(0, KEY, "dead");
-        KeyRecord old = held(scene, 0);
+        KeyRecord old = storedRecord(scene, 0);
         scene.delete(0, KEY);
         scene.run(Duration.ofSeconds(100));
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         scene.cluster.cut(List.of(scene.nodes.get(1).spec.at), List.of(scene.nodes.get(2).spec.at));
         scene.keepAsHint(0, 1, 2, KEY, old);
         scene.run(Duration.ofMinutes(6));
@@ -149,16 +156,16 @@ class ResurrectionSimTest {
         assertThat(scene.get(2, KEY)).as("and counts for nothing").isEmpty();
         scene.cluster.net.heal();
         scene.run(Duration.ofMinutes(6));
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.isListed(2, KEY)).isFalse();
     }
 
-    /** (c) Settings of a bucket may be reset; that touches no key, so nothing has to be fenced by it. */
+    /** (c) Resetting a bucket's settings changes no key, so it needs no fencing. */
     @Test
-    void resettingABucketBringsNothingBack() throws Exception {
+    void resettingABucketResurrectsNothing() throws Exception {
         PurgeScene scene = PurgeScene.three(16);
         scene.put(0, KEY, "dead");
-        KeyRecord late = held(scene, 0);
+        KeyRecord late = storedRecord(scene, 0);
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
         Node node = scene.nodes.get(0).node;
@@ -166,49 +173,49 @@ class ResurrectionSimTest {
                 .execute(() -> node.bucketEditor(0).reset("cart".getBytes(StandardCharsets.UTF_8), outcome -> {}));
         scene.run(Duration.ofSeconds(1));
         scene.deliverLate(0, 1, KEY, late);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
     }
 
-    /** (d) One owner has purged, the others have not: the tombstone goes back and forth and is not taken for missing. */
+    /** (d) Only one owner has purged. The tombstone is exchanged between the owners and is not treated as missing. */
     @Test
-    void anOwnerThatHasPurgedTakesTheTombstoneForDead() throws Exception {
+    void anOwnerThatHasPurgedTreatsTheTombstoneAsPurged() throws Exception {
         PurgeScene scene = PurgeScene.three(17);
         scene.put(0, KEY, "dead");
         scene.delete(0, KEY);
         scene.run(Duration.ofSeconds(2));
-        KeyRecord tombstone = held(scene, 0);
+        KeyRecord tombstone = storedRecord(scene, 0);
         PurgeItem item = new PurgeItem(KEY, scene.records(0).versionHash(tombstone), false);
-        var applied = scene.ask(
+        var applied = scene.request(
                 0, 1, new PurgeApply(scene.ring().partition(KEY), scene.ring().epoch(), List.of(item)));
         assertThat(applied).isInstanceOf(PurgeHoldings.class);
         assertThat(((PurgeHoldings) applied).each()).containsExactly(Holding.LISTED);
         scene.deliver(0, 1, KEY, tombstone, WriteKind.ANTI_ENTROPY);
-        assertThat(scene.held(1, KEY)).isNull();
+        assertThat(scene.storedRecord(1, KEY)).isNull();
         assertThat(scene.get(1, KEY)).isEmpty();
-        assertThat(held(scene, 2).holdsOnlyTombstones())
-                .as("reads repair nobody with what is gone")
+        assertThat(storedRecord(scene, 2).holdsOnlyTombstones())
+                .as("read repair spreads no purged value")
                 .isTrue();
-        assertThat(held(scene, 2).siblings()).hasSize(1);
+        assertThat(storedRecord(scene, 2).siblings()).hasSize(1);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
     }
 
-    /** (e) While a partition moves, nothing of it is purged. */
+    /** (e) No key of a partition is purged while it moves. */
     @Test
     void aPartitionThatMovesIsNotPurged() throws Exception {
         PurgeScene scene = PurgeScene.three(18);
         scene.put(0, KEY, "dead");
         scene.delete(0, KEY);
         scene.run(Duration.ofSeconds(2));
-        KeyRecord tombstone = held(scene, 0);
+        KeyRecord tombstone = storedRecord(scene, 0);
         int partition = scene.ring().partition(KEY);
         Ring before = scene.ring();
         moved(scene);
         PurgeItem item = new PurgeItem(KEY, scene.records(0).versionHash(tombstone), false);
-        assertThat(scene.ask(0, 1, new PurgeApply(partition, before.epoch(), List.of(item))))
+        assertThat(scene.request(0, 1, new PurgeApply(partition, before.epoch(), List.of(item))))
                 .as("asked by the ring from before the move")
                 .isNotInstanceOf(PurgeHoldings.class);
-        assertThat(held(scene, 1).holdsOnlyTombstones()).isTrue();
+        assertThat(storedRecord(scene, 1).holdsOnlyTombstones()).isTrue();
     }
 
     /** Decides an epoch in which the key's partition is to have other owners. */
@@ -232,9 +239,9 @@ class ResurrectionSimTest {
                         .allMatch(one -> !one.knownRing().epoch().equals(Epoch.FIRST)));
     }
 
-    /** (f) The round met an owner that was behind; nobody asks for it again, and still it is done. */
+    /** (f) The round found a lagging owner. The purge still completes without another request. */
     @Test
-    void aPurgeThatMetASlowOwnerIsDoneLater() throws Exception {
+    void aPurgeBlockedByALaggingOwnerCompletesLater() throws Exception {
         PurgeScene scene = PurgeScene.three(19);
         scene.put(0, KEY, "dead");
         scene.cut(2);
@@ -249,13 +256,13 @@ class ResurrectionSimTest {
         }
         scene.untilServing();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).as("after all processes died, too").isTrue();
+        assertThat(scene.isPurged(KEY)).as("after all processes died, too").isTrue();
         assertThat(scene.get(2, KEY)).isEmpty();
     }
 
-    /** (g) A disk is put back from before the delete, after the purge, and after the ledger forgot it. */
+    /** (g) A disk from before the delete is restored after the purge and after the ledger entry has expired. */
     @Test
-    void aDiskFromBeforeTheDeleteBringsNothingBack() throws Exception {
+    void aDiskFromBeforeTheDeleteResurrectsNothing() throws Exception {
         PurgeScene scene = PurgeScene.three(22, "repair.ledgerKeep", "2m");
         scene.put(0, KEY, "dead");
         scene.put(0, OTHER, "alive");
@@ -264,7 +271,7 @@ class ResurrectionSimTest {
         scene.delete(0, KEY);
         scene.run(PurgeScene.LONG);
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.isListed(0, KEY)).as("even the ledger has forgotten").isFalse();
         scene.kill(2);
         scene.nodes.get(2).spec.files = backup;
@@ -272,16 +279,16 @@ class ResurrectionSimTest {
         scene.run(PurgeScene.LONG);
         ShardTrust trust = scene.nodes.get(2).node.shards.get(0).trust();
         assertThat(trust.untrusted()).as("it serves again").isEmpty();
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         assertThat(scene.read(2, KEY, 1)).isInstanceOf(ReadResult.NotFound.class);
         assertThat(scene.get(2, OTHER)).containsExactly("alive");
-        assertThat(scene.held(2, OTHER)).isNotNull();
+        assertThat(scene.storedRecord(2, OTHER)).isNotNull();
         assertThat(backup.list("quarantine")).as("put aside, not thrown away").hasSize(1);
     }
 
-    /** (g) The same, where the key was written anew since: the old value is no sibling of the new one. */
+    /** (g) As before, but the key has been written again. The old value does not become a sibling of the new one. */
     @Test
-    void aDiskFromBeforeTheDeleteAddsNoSiblingToAKeyWrittenAnew() throws Exception {
+    void aDiskFromBeforeTheDeleteAddsNoSiblingToARewrittenKey() throws Exception {
         PurgeScene scene = PurgeScene.three(23, "repair.ledgerKeep", "2m");
         scene.put(0, KEY, "dead");
         scene.run(Duration.ofSeconds(1));
@@ -297,13 +304,13 @@ class ResurrectionSimTest {
         scene.run(PurgeScene.LONG);
         for (int node = 0; node < 3; node++) {
             assertThat(scene.get(node, KEY)).containsExactly("new");
-            assertThat(held(scene, node).siblings()).hasSize(1);
+            assertThat(storedRecord(scene, node).siblings()).hasSize(1);
         }
     }
 
-    /** (g) All disks are put back: there is nobody to ask, and all that was saved is there again. */
+    /** (g) All disks are restored. No intact owner remains to check against, so all saved data is served again. */
     @Test
-    void aClusterThatIsRestoredWholeComesUpByItself() throws Exception {
+    void aFullyRestoredClusterRecoversAutomatically() throws Exception {
         PurgeScene scene = PurgeScene.three(24, "repair.ledgerKeep", "2m");
         scene.put(0, KEY, "saved");
         scene.run(Duration.ofSeconds(1));
@@ -319,20 +326,23 @@ class ResurrectionSimTest {
         }
     }
 
-    /** (i) Expiry is part of the version, the same on every owner, and goes the way of a delete. */
+    /**
+     * (i) The expiry time is part of the version and equal on every owner. An expired version is purged like a
+     * tombstone.
+     */
     @Test
-    void anExpiredVersionLeavesEveryOwnerAndIsNotHealed() throws Exception {
+    void anExpiredVersionIsPurgedOnEveryOwnerAndNotRepaired() throws Exception {
         PurgeScene scene = PurgeScene.three(20);
         scene.putExpiring(0, KEY, "dead", Duration.ofSeconds(20));
         scene.run(Duration.ofSeconds(2));
-        KeyRecord expiring = held(scene, 0);
+        KeyRecord expiring = storedRecord(scene, 0);
         assertThat(scene.get(1, KEY)).containsExactly("dead");
         scene.run(Duration.ofSeconds(40));
         assertThat(scene.get(1, KEY)).isEmpty();
-        assertThat(scene.held(1, KEY)).as("expired, not old enough").isNotNull();
+        assertThat(scene.storedRecord(1, KEY)).as("expired, not old enough").isNotNull();
         scene.run(PurgeScene.LONG);
-        assertThat(scene.isGone(KEY)).isTrue();
+        assertThat(scene.isPurged(KEY)).isTrue();
         scene.deliver(0, 1, KEY, expiring, WriteKind.ANTI_ENTROPY);
-        assertThat(scene.held(1, KEY)).isNull();
+        assertThat(scene.storedRecord(1, KEY)).isNull();
     }
 }

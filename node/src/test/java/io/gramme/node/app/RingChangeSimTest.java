@@ -13,9 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole nodes under load, whose ring changes. */
+/** Ring changes on complete nodes under load. */
 class RingChangeSimTest {
-    /** Seeds 102 to 116 once timed out: a write whose owner changed under it waited for a ring that was already here. */
+    /**
+     * Seeds 102 to 116 once timed out: a write whose owner changed in flight waited for a ring that the node already
+     * had.
+     */
     @ParameterizedTest
     @ValueSource(longs = {81, 102, 104, 116})
     void threeNodesBecomeFourAndThreeAgain(long seed) throws Exception {

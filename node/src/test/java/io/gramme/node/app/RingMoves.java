@@ -51,10 +51,10 @@ public final class RingMoves {
         return process.node.isReady() && process.node.views(0).current().mayCoordinate();
     }
 
-    /** A further node that has no seat yet. */
+    /** Starts a further node that is not in the ring yet. */
     public static Process joiningNode(SimCluster cluster, int number) throws Exception {
         Process process = cluster.start(new Spec("n" + number, 7072 + 100 * (number - 1), PORTS));
-        cluster.runUntil("the newcomer has the ring", () -> process.ring() != null);
+        cluster.runUntil("the new node has the ring", () -> process.ring() != null);
         return process;
     }
 
@@ -88,7 +88,7 @@ public final class RingMoves {
                 .orElseThrow();
     }
 
-    /** Plans and commits at a node, again and again until it is decided. */
+    /** Plans and commits at a node, and retries until the plan is decided. */
     static Ring commit(SimCluster cluster, Process by, PlanRequest request) {
         return commit(cluster, by, request, Set.of());
     }
@@ -128,7 +128,7 @@ public final class RingMoves {
         return new PlanRequest(edits, false);
     }
 
-    /** Until no partition moves and everybody knows it. */
+    /** Runs until all nodes know that no partition moves. */
     static void untilBalanced(SimCluster cluster, List<Process> nodes) {
         cluster.runUntil(
                 "no target rows",
@@ -140,7 +140,7 @@ public final class RingMoves {
                                         .equals(nodes.get(0).knownRing().epoch())));
     }
 
-    /** Writes through a node, to {@code w} replicas; waits for the answer. */
+    /** Writes through a node to {@code w} replicas, and waits for the result. */
     static WriteResult put(SimCluster cluster, Process at, Key key, String value, int w) {
         Content content = Content.value(
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", at.clock.wallMillis());
@@ -152,7 +152,7 @@ public final class RingMoves {
         return results.get(0);
     }
 
-    /** Reads through a node; one reply is enough with {@code r} 1, and its own comes first. */
+    /** Reads through a node. If {@code r} is 1, one reply suffices, and the node's own arrives first. */
     static ReadResult get(SimCluster cluster, Process at, Key key, @Nullable Integer r) {
         ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
         List<ReadResult> results = new ArrayList<>();

@@ -71,11 +71,11 @@ class SecondClusterSimTest {
                         .live().stream().anyMatch(node -> node.name().startsWith(empty.spec.name + "~")));
     }
 
-    private static List<String> troubles(Process process) {
+    private static List<String> problems(Process process) {
         return ClusterHealthGauges.of(process.node.views(0).current(), List.of(), List.of(), ReplicationLag.NONE)
-                .troubles()
+                .problems()
                 .stream()
-                .map(trouble -> trouble.member() + " " + trouble.reason())
+                .map(problem -> problem.member() + " " + problem.reason())
                 .toList();
     }
 
@@ -170,19 +170,19 @@ class SecondClusterSimTest {
         nodes.forEach(Process::kill);
         Process second = cluster.start(spec(1, ONE_SEED));
         cluster.runUntil("it has bootstrapped", () -> codes(second).isEmpty());
-        assertThat(troubles(second)).isEmpty();
+        assertThat(problems(second)).isEmpty();
 
         Process member = cluster.start(nodes.get(1).spec);
         for (int seconds : new int[] {5, 150}) {
             cluster.run(Duration.ofSeconds(seconds));
-            assertThat(troubles(second)).containsExactly("n1 other-cluster");
+            assertThat(problems(second)).containsExactly("n1 other-cluster");
             assertThat(codes(second)).containsExactly("other-cluster");
-            assertThat(troubles(member)).contains("n1 other-cluster");
+            assertThat(problems(member)).contains("n1 other-cluster");
         }
 
         member.kill();
         cluster.run(Duration.ofMinutes(2));
-        assertThat(troubles(second)).isEmpty();
+        assertThat(problems(second)).isEmpty();
     }
 
     @Test
@@ -196,7 +196,7 @@ class SecondClusterSimTest {
 
         Process member = cluster.start(nodes.get(1).spec);
         cluster.run(Duration.ofSeconds(5));
-        assertThat(troubles(member)).contains("n1 other-cluster").doesNotContain("n2 other-cluster");
+        assertThat(problems(member)).contains("n1 other-cluster").doesNotContain("n2 other-cluster");
     }
 
     @Test
@@ -206,7 +206,7 @@ class SecondClusterSimTest {
         cluster.run(Duration.ofSeconds(40));
 
         assertThat(codes(unrelated)).isEmpty();
-        assertThat(troubles(unrelated)).isEmpty();
+        assertThat(problems(unrelated)).isEmpty();
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three whole nodes serve: through restarts, a dead node, a clean stop. */
+/** Three complete nodes serve requests across restarts, a dead node and a clean stop. */
 class ServingSimTest {
     private static final List<Integer> PORTS = List.of(7072, 7172, 7272);
 
@@ -74,7 +74,7 @@ class ServingSimTest {
     }
 
     @Test
-    void whatOneNodeWritesEveryNodeReads() throws Exception {
+    void everyNodeReadsTheWritesOfAnother() throws Exception {
         SimCluster cluster = new SimCluster(1);
         List<Process> nodes = three(cluster);
         for (int i = 0; i < 30; i++) {
@@ -85,30 +85,33 @@ class ServingSimTest {
         }
     }
 
-    /** Founders start one after the other; the write comes in the millisecond in which the last says that it is ready. */
+    /**
+     * The initial members start one after another. The write arrives in the millisecond in which the last becomes
+     * ready.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void foundersThatSayTheyAreReadyTakeAWrite(long seed) throws Exception {
+    void initialMembersAcceptAWriteAsSoonAsTheyAreReady(long seed) throws Exception {
         SimCluster cluster = new SimCluster(seed);
         List<Process> nodes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             nodes.add(cluster.start(new Spec("n" + (i + 1), PORTS.get(i), PORTS)));
             cluster.run(Duration.ofMillis(30 * seed));
         }
-        for (int millis = 0; millis < 10_000 && !allSayReady(nodes); millis++) {
+        for (int millis = 0; millis < 10_000 && !allReady(nodes); millis++) {
             cluster.run(Duration.ofMillis(1));
         }
 
-        assertThat(allSayReady(nodes)).isTrue();
+        assertThat(allReady(nodes)).isTrue();
         assertThat(put(cluster, nodes.get(0), key(0), "first")).isInstanceOf(WriteResult.Written.class);
     }
 
-    private static boolean allSayReady(List<Process> nodes) {
+    private static boolean allReady(List<Process> nodes) {
         return nodes.stream().allMatch(one -> Readiness.waitingFor(one.node).isEmpty());
     }
 
     @Test
-    void aNodeThatRestartsAloneBecomesReadyWithoutAnAnswer() throws Exception {
+    void aNodeThatRestartsAloneBecomesReadyWithoutItsPeers() throws Exception {
         SimCluster cluster = new SimCluster(5);
         List<Process> nodes = three(cluster);
         cluster.run(Duration.ofSeconds(1));
@@ -121,7 +124,7 @@ class ServingSimTest {
     }
 
     @Test
-    void aNodeThatWasLongAwayCountsFromTheMomentItIsHeardOfAgain() throws Exception {
+    void aReturningNodeCountsTowardsQuorumsOnceItIsSeenAlive() throws Exception {
         SimCluster cluster = new SimCluster(4);
         List<Process> nodes = three(cluster);
         nodes.get(2).kill();
@@ -135,7 +138,7 @@ class ServingSimTest {
     }
 
     @Test
-    void writesGoOnWithoutOneNodeAndSurviveTheDeathOfAll() throws Exception {
+    void writesContinueWithoutOneNodeAndSurviveACrashOfAll() throws Exception {
         SimCluster cluster = new SimCluster(2);
         List<Process> nodes = three(cluster);
         nodes.get(2).kill();
@@ -161,7 +164,7 @@ class ServingSimTest {
     }
 
     @Test
-    void aCleanStopKeepsWhatWasWrittenAndTheNextStartIsARunOfItsOwn() throws Exception {
+    void aCleanStopKeepsAllWritesAndTheNextStartIsANewRun() throws Exception {
         SimCluster cluster = new SimCluster(3);
         Process alone = cluster.start(new Spec("n1", 7072, List.of()));
         untilServing(cluster, List.of(alone));

@@ -24,7 +24,7 @@ class SharedKeysSimTest {
         return new Spec("n" + number, 7072 + 100 * (number - 1), RingMoves.PORTS).with("cluster.secret", secret);
     }
 
-    /** Three nodes, whose secret was replaced in three rounds as the manual says. */
+    /** Three nodes whose secret was rotated in the three rounds that the manual describes. */
     private static List<Process> rotated(SimCluster cluster) throws Exception {
         List<Process> nodes = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
@@ -48,13 +48,13 @@ class SharedKeysSimTest {
     }
 
     @Test
-    void partitionsMoveToANodeThatNeverHadTheFoundersSecret() throws Exception {
+    void partitionsMoveToANodeThatNeverHadTheOriginalSecret() throws Exception {
         SimCluster cluster = new SimCluster(91);
         List<Process> nodes = rotated(cluster);
         SimLoad load = new SimLoad(cluster, 91, 50, 10);
         load.start();
         Process fourth = cluster.start(spec(4, SECOND));
-        cluster.runUntil("the newcomer has the ring", () -> fourth.ring() != null);
+        cluster.runUntil("the new node has the ring", () -> fourth.ring() != null);
         RingMoves.commit(cluster, nodes.get(0), RingMoves.join(fourth));
         nodes.add(fourth);
         RingMoves.untilBalanced(cluster, nodes);
@@ -101,15 +101,15 @@ class SharedKeysSimTest {
         assertThat(cell(again, NodeDisk.Cell.KEYS)).isEqualTo(cell(nodes.get(0), NodeDisk.Cell.KEYS));
     }
 
-    /** They cannot say what their keys are, and the dead one may never come back. */
+    /** Older releases cannot report their keys, and the dead node may never return. */
     @Test
-    void aNewcomerAmongOlderReleasesDoesNotWaitForOneThatIsDead() throws Exception {
+    void aJoiningNodeAmongOlderReleasesDoesNotWaitForADeadOne() throws Exception {
         SimCluster cluster = new SimCluster(93);
         List<Process> nodes = new ArrayList<>();
         for (int number = 1; number <= 3; number++) {
             Spec spec = spec(number, FIRST);
             spec.codec = ReleasedCodec::new;
-            spec.speaks = FeatureLevel.FIRST;
+            spec.maxLevel = FeatureLevel.FIRST;
             nodes.add(cluster.start(spec));
         }
         RingMoves.untilServing(cluster, nodes);

@@ -76,7 +76,7 @@ public final class SimCluster {
         SimFiles files = SimFiles.empty();
         Supplier<MessageCodec> codec = KryoCodec::new;
         UnaryOperator<NodeTransport> transportTap = UnaryOperator.identity();
-        FeatureLevel speaks = NEW_RELEASE;
+        FeatureLevel maxLevel = NEW_RELEASE;
         Spans spans = Spans.NONE;
         int shards = 1;
         NodeMetrics metrics = NodeMetrics.NONE;
@@ -100,7 +100,7 @@ public final class SimCluster {
         /** Configures the node's region and places its machine there; see {@link SimNetwork#betweenRegions}. */
         Spec in(String name) {
             region = name;
-            speaks = FeatureLevel.SPOKEN;
+            maxLevel = FeatureLevel.SUPPORTED;
             return with("node.region", name);
         }
     }
@@ -190,18 +190,18 @@ public final class SimCluster {
                 new NodeLauncher.Peering(advertised, this::lookup, spec.codec, randomness, TransportMetrics.NONE),
                 UnaryOperator.identity(),
                 UnaryOperator.identity(),
-                spec.speaks,
+                spec.maxLevel,
                 spec.metrics,
                 spec.spans);
     }
 
-    private NameLookup lookup(SimExecutor asking) {
+    private NameLookup lookup(SimExecutor caller) {
         return (name, onFound) -> {
             lookups++;
             loop.schedule(
                     LOOKUP_NANOS,
                     "name service",
-                    () -> asking.execute(() -> onFound.accept(names.getOrDefault(name, List.of()))));
+                    () -> caller.execute(() -> onFound.accept(names.getOrDefault(name, List.of()))));
         };
     }
 
@@ -218,7 +218,9 @@ public final class SimCluster {
         return processes.stream().filter(each -> !each.process.hasEnded()).toList();
     }
 
-    /** Enables strong keys and waits until all running nodes know. Their specs must speak {@link FeatureLevel#SPOKEN}. */
+    /**
+     * Enables strong keys and waits until all running nodes know. Their specs must support {@link FeatureLevel#SUPPORTED}.
+     */
     public void enableStrongKeys() {
         Node first = alive().get(0).node;
         List<PlanResult> results = new ArrayList<>();
@@ -237,9 +239,9 @@ public final class SimCluster {
     }
 
     /** Runs until the condition holds, for at most a minute of virtual time. */
-    public void runUntil(String what, BooleanSupplier condition) {
+    public void runUntil(String description, BooleanSupplier condition) {
         if (!loop.runUntil(Duration.ofMinutes(1), Duration.ofMillis(50), condition)) {
-            throw new AssertionError("not within a minute: " + what);
+            throw new AssertionError("not within a minute: " + description);
         }
     }
 }

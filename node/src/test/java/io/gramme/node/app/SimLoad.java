@@ -26,16 +26,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients on virtual time. Every write goes to a key with one writer, which goes on from the context of its last answer: so
- * each key has one newest acknowledged number, and nothing older may ever be read once it was acknowledged.
+ * Clients on virtual time. Each key has one writer, which uses the context of its last response. Each key therefore has
+ * one newest acknowledged number, and no later read may return an older one.
  */
 final class SimLoad {
     private static final int BUDGET_MILLIS = 2_000;
 
     private final SimCluster cluster;
-    private final Randomness chance;
+    private final Randomness random;
     private final List<Writer> writers = new ArrayList<>();
-    private final long everyNanos;
+    private final long intervalNanos;
     private Predicate<Process> usable = process -> true;
     private boolean running;
     int acknowledged;
@@ -55,16 +55,16 @@ final class SimLoad {
         }
     }
 
-    SimLoad(SimCluster cluster, long seed, int keys, int everyMillis) {
+    SimLoad(SimCluster cluster, long seed, int keys, int intervalMillis) {
         this.cluster = cluster;
-        this.chance = new SeededRandomness(seed);
-        this.everyNanos = everyMillis * 1_000_000L;
+        this.random = new SeededRandomness(seed);
+        this.intervalNanos = intervalMillis * 1_000_000L;
         for (int i = 0; i < keys; i++) {
             writers.add(new Writer(Key.of("load", "key" + i)));
         }
     }
 
-    /** Only these nodes are asked from now on. */
+    /** Sends all further requests to these nodes only. */
     void use(Predicate<Process> nodes) {
         usable = nodes;
     }
@@ -83,11 +83,11 @@ final class SimLoad {
         if (!running) {
             return;
         }
-        cluster.loop.schedule(everyNanos, "client", () -> {
+        cluster.loop.schedule(intervalNanos, "client", () -> {
             List<Process> nodes = nodes();
-            Writer writer = writers.get(chance.nextInt(writers.size()));
+            Writer writer = writers.get(random.nextInt(writers.size()));
             if (!nodes.isEmpty() && !writer.busy) {
-                write(writer, nodes.get(chance.nextInt(nodes.size())));
+                write(writer, nodes.get(random.nextInt(nodes.size())));
             }
             next();
         });
@@ -114,16 +114,16 @@ final class SimLoad {
                 WriteRequest.Options.DEFAULT,
                 BUDGET_MILLIS,
                 "put");
-        boolean[] told = {false};
+        boolean[] completed = {false};
         at.node
                 .control()
                 .execute(() -> at.node.coordinator(0).execute(request, result -> {
-                    told[0] = true;
+                    completed[0] = true;
                     onResult(writer, number, result);
                 }));
         cluster.loop.schedule(4_000_000_000L, "client gives up", () -> {
-            if (!told[0]) {
-                told[0] = true;
+            if (!completed[0]) {
+                completed[0] = true;
                 writer.busy = false;
             }
         });
@@ -140,7 +140,7 @@ final class SimLoad {
         }
     }
 
-    /** Reads every key at every node: what was acknowledged last is there, or something that was sent later. */
+    /** Reads every key at every node, and expects the last acknowledged write or a later one. */
     void assertNothingLost() {
         for (Process at : nodes()) {
             Map<String, String> wrong = new TreeMap<>();

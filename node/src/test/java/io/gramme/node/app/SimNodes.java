@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 public final class SimNodes {
     private static final long DISK_BYTES = 1L << 40;
 
-    /** Above the watermark, but with room for deletes. */
+    /** Above the watermark, but with space for deletes. */
     private static final long FREE_BYTES_WHEN_FULL = 1L << 30;
 
     private static final long STALLED_BYTES_PER_SECOND = 64 << 10;
@@ -84,7 +84,7 @@ public final class SimNodes {
     int add() {
         int node = specs.size();
         SimCluster.Spec spec = new SimCluster.Spec("n" + (node + 1), port(node), seedPorts);
-        spec.speaks = FeatureLevel.SPOKEN;
+        spec.maxLevel = FeatureLevel.SUPPORTED;
         spec.with("storage.segment", "1MiB");
         settings.forEach(spec::with);
         spec.shards = Integer.parseInt(settings.getOrDefault("node.shards", "1"));
@@ -136,8 +136,8 @@ public final class SimNodes {
     }
 
     /** Sets the highest feature level that a node supports from its next start on. */
-    public void speaks(int node, FeatureLevel level) {
-        specs.get(node).speaks = level;
+    public void setMaxLevel(int node, FeatureLevel level) {
+        specs.get(node).maxLevel = level;
     }
 
     /** Starts a node on its disk. It is not ready yet when this method returns. */
@@ -171,7 +171,7 @@ public final class SimNodes {
                 Path.of("/"),
                 SnapshotCells.ALL);
         NodeHttpSource source = new NodeHttpSource(
-                node, snapshots, new OperatorRoutes.Settings(loaded.shown(), Logging::level, Logging::newest));
+                node, snapshots, new OperatorRoutes.Settings(loaded.settings(), Logging::level, Logging::newest));
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(
                 config.node().name(),
@@ -259,7 +259,7 @@ public final class SimNodes {
     /** Fills a node's disk beyond the watermark. */
     public void fillDisk(int node) {
         disk(node).capacity(DISK_BYTES);
-        disk(node).takenByOthers(DISK_BYTES - FREE_BYTES_WHEN_FULL);
+        disk(node).setOthersBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
     }
 
     /** Makes every fsync on a node's disk take this long. */

@@ -38,16 +38,16 @@ public final class SimSnapshots {
     /**
      * Waits for a snapshot and restores it to a new disk.
      *
-     * @param begun the result of {@link #begin}
+     * @param pending the result of {@link #begin}
      * @throws IOException if the snapshot failed
      */
-    public static SimFiles restore(SimLoop loop, List<String> begun, SimFiles disk) throws IOException {
-        loop.runUntil(Duration.ofMinutes(1), Duration.ofMillis(10), () -> !begun.isEmpty());
-        if (!begun.equals(List.of("snapshots/" + NAME))) {
-            throw new IOException("the snapshot failed: " + begun);
+    public static SimFiles restore(SimLoop loop, List<String> pending, SimFiles disk) throws IOException {
+        loop.runUntil(Duration.ofMinutes(1), Duration.ofMillis(10), () -> !pending.isEmpty());
+        if (!pending.equals(List.of("snapshots/" + NAME))) {
+            throw new IOException("the snapshot failed: " + pending);
         }
         SimFiles restored = SimFiles.empty();
-        Restore.copy(disk, begun.get(0), restored);
+        Restore.copy(disk, pending.get(0), restored);
         return restored;
     }
 

@@ -30,6 +30,6 @@ record SlowAccess(SimLoop loop, Access slow, Duration each) implements DiskLaten
 
     @Override
     public long turn() {
-        return loop.turn();
+        return loop.eventId();
     }
 }

@@ -85,7 +85,7 @@ final class SlowMemberMoves {
     }
 
     /** Starts another node, and then slows down the fourth member. */
-    private Process newcomer() throws IOException {
+    private Process startJoiningNode() throws IOException {
         Process node = start();
         await("the new node has the ring", () -> node.ring() != null);
         cluster.run(Duration.ofSeconds(10));
@@ -98,7 +98,7 @@ final class SlowMemberMoves {
     }
 
     Traffic join() throws IOException {
-        return move(RingMoves.join(newcomer()), Set.of());
+        return move(RingMoves.join(startJoiningNode()), Set.of());
     }
 
     /** Kills the fifth member and replaces it. */
@@ -106,12 +106,12 @@ final class SlowMemberMoves {
         Process dead = nodes.remove(4);
         int index = RingMoves.index(dead);
         dead.kill();
-        return move(PlanRequest.of(new Edit.Replace(index, RingMoves.card(newcomer()))), Set.of(index));
+        return move(PlanRequest.of(new Edit.Replace(index, RingMoves.card(startJoiningNode()))), Set.of(index));
     }
 
     /** Measures a join that makes no progress, as if its partitions were very large: the new node is down. */
     Traffic stall(Duration duration) throws IOException {
-        Process node = newcomer();
+        Process node = startJoiningNode();
         nodes.remove(node);
         node.kill();
         RingMoves.commit(cluster, first(), RingMoves.join(node));
@@ -141,9 +141,9 @@ final class SlowMemberMoves {
         messages = 0;
         polls = 0;
         long packets = cluster.net.packets();
-        long began = first().clock.monotonicMillis();
+        long startMillis = first().clock.monotonicMillis();
         step.run();
-        double seconds = (first().clock.monotonicMillis() - began) / 1000.0;
+        double seconds = (first().clock.monotonicMillis() - startMillis) / 1000.0;
         return new Traffic(nodes.size(), seconds, messages, polls, cluster.net.packets() - packets);
     }
 
@@ -157,9 +157,9 @@ final class SlowMemberMoves {
                                         .equals(first().knownRing().epoch())));
     }
 
-    private void await(String what, BooleanSupplier condition) {
+    private void await(String description, BooleanSupplier condition) {
         if (!cluster.loop.runUntil(Duration.ofMinutes(3), Duration.ofMillis(250), condition)) {
-            throw new AssertionError("not within three minutes: " + what);
+            throw new AssertionError("not within three minutes: " + description);
         }
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose data directory takes long to open, as during an index rebuild. */
 class SlowStartIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final int[] ports = LiveCluster.freePorts(3);
     private final int admin = ports[0];
@@ -43,7 +43,7 @@ class SlowStartIT {
     private void awaitReady() throws Exception {
         Awaiting.until(
                 "the node is ready",
-                PATIENCE,
+                TIMEOUT,
                 () -> RawHttp.get(admin, "/health/ready").status(),
                 status -> status == 200);
     }
@@ -61,7 +61,7 @@ class SlowStartIT {
                 }));
         new Thread(start, "start").start();
         try {
-            opening.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            opening.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(RawHttp.get(admin, "/health/live").status()).isEqualTo(200);
             var ready = RawHttp.get(admin, "/health/ready");
             assertThat(ready.status()).isEqualTo(503);
@@ -72,7 +72,7 @@ class SlowStartIT {
             awaitReady();
         } finally {
             mayOpen.complete(null);
-            start.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).stop();
+            start.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
         }
     }
 
@@ -96,7 +96,7 @@ class SlowStartIT {
                 () -> NodeProcess.start(loaded, Optional.empty(), disk -> beforeLogReads(disk, pause)));
         new Thread(start, "start").start();
         try {
-            reading.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            reading.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             assertThat(RawHttp.get(admin, "/health/live").status()).isEqualTo(200);
             var ready = RawHttp.get(admin, "/health/ready");
             assertThat(ready.status()).isEqualTo(503);
@@ -107,7 +107,7 @@ class SlowStartIT {
             awaitReady();
         } finally {
             mayRead.complete(null);
-            start.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).stop();
+            start.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).stop();
         }
     }
 

@@ -32,20 +32,20 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The folders of a cluster's snapshot, on three nodes with sockets and disks. */
+/** The directories of a cluster's snapshot, taken on three nodes with real sockets and disks. */
 class SnapshotCommandIT {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final int KEYS = 40;
 
     private static LiveCluster cluster;
-    private static final List<String> FOLDERS = new ArrayList<>();
+    private static final List<String> DIRECTORIES = new ArrayList<>();
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @BeforeAll
-    static void takeOne() throws Exception {
+    static void takeSnapshot() throws Exception {
         cluster = LiveCluster.start(3, Map.of());
         for (int i = 0; i < KEYS; i++) {
             assertThat(data(i % 3, "PUT", "b/k" + i + "?ttl=1h", "value " + i)).isEqualTo(204);
@@ -61,7 +61,7 @@ class SnapshotCommandIT {
                     () -> parts(port).path(0),
                     one -> one.path("complete").asBoolean());
             assertThat(part.path("epoch").asText()).isNotEmpty();
-            FOLDERS.add(part.path("path").asText());
+            DIRECTORIES.add(part.path("path").asText());
         }
         for (int node = 0; node < 3; node++) {
             String body = "{\"id\":\"x1\",\"parts\":[{\"node\":\"n1\"},{\"node\":\"n2\"},{\"node\":\"n3\"}]}";
@@ -102,14 +102,14 @@ class SnapshotCommandIT {
                 Arrays.asList(arguments), new SystemClock(), new PrintStream(out, true), new PrintStream(errors, true));
     }
 
-    private int export(List<String> folders) {
+    private int export(List<String> directories) {
         List<String> arguments = new ArrayList<>(List.of("export"));
-        arguments.addAll(folders);
+        arguments.addAll(directories);
         return run(arguments.toArray(new String[0]));
     }
 
     @Test
-    void linesThatTheDiskDidNotTakeAreAFault() {
+    void exportFailsIfItsOutputCannotBeWritten() {
         OutputStream full = new OutputStream() {
             @Override
             public void write(int one) throws IOException {
@@ -117,7 +117,7 @@ class SnapshotCommandIT {
             }
         };
         List<String> arguments = new ArrayList<>(List.of("export"));
-        arguments.addAll(FOLDERS);
+        arguments.addAll(DIRECTORIES);
         int code =
                 SnapshotCommand.run(arguments, new SystemClock(), new PrintStream(full), new PrintStream(errors, true));
         assertThat(errors.toString()).contains("could not be written").doesNotContain("keys written");
@@ -137,8 +137,8 @@ class SnapshotCommandIT {
     }
 
     @Test
-    void allPartsTogetherAreLinesWithSiblingsMetadataAndLifetimes() throws Exception {
-        assertThat(export(FOLDERS)).as(errors.toString()).isZero();
+    void exportsAllPartsWithSiblingsMetadataAndTtls() throws Exception {
+        assertThat(export(DIRECTORIES)).as(errors.toString()).isZero();
         Map<String, JsonNode> lines = lines();
         assertThat(lines).hasSize(KEYS - 1).doesNotContainKey("k2");
         assertThat(lines.get("k1").findValuesAsText("text")).containsExactlyInAnyOrder("value 1", "its sibling");
@@ -150,9 +150,9 @@ class SnapshotCommandIT {
         assertThat(errors.toString()).doesNotContain("!");
     }
 
-    /** As a process without the tests' settings of logging: what a library logs must not get among the lines. */
+    /** Runs a process without the tests' logging configuration. Library logs must not mix with the exported lines. */
     @Test
-    void standardOutputHoldsLinesForAnImportAndNothingElse(@TempDir Path directory) throws Exception {
+    void standardOutputContainsOnlyImportableLines(@TempDir Path directory) throws Exception {
         String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !Files.exists(Path.of(entry, "logback-test.xml"))
                         && !Files.exists(Path.of(entry, "logback.xml")))
@@ -160,7 +160,7 @@ class SnapshotCommandIT {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-cp", classPath));
         command.addAll(List.of(Main.class.getName(), "snapshot", "export"));
-        command.addAll(FOLDERS);
+        command.addAll(DIRECTORIES);
         Path lines = directory.resolve("lines");
         Process export = new ProcessBuilder(command)
                 .redirectOutput(lines.toFile())
@@ -171,17 +171,17 @@ class SnapshotCommandIT {
         } finally {
             export.destroyForcibly();
         }
-        String said = Files.readString(directory.resolve("errors"));
+        String errorText = Files.readString(directory.resolve("errors"));
         assertThat(Files.readAllLines(lines))
-                .as(said)
+                .as(errorText)
                 .hasSizeGreaterThanOrEqualTo(KEYS - 1)
                 .allMatch(line -> line.startsWith("{"));
-        assertThat(said).doesNotContain("DEBUG");
+        assertThat(errorText).doesNotContain("DEBUG");
     }
 
     @Test
     void onePartMayBeMissingAndIsNamed() throws Exception {
-        assertThat(export(FOLDERS.subList(0, 2))).isZero();
+        assertThat(export(DIRECTORIES.subList(0, 2))).isZero();
         assertThat(lines()).hasSize(KEYS - 1);
         assertThat(errors.toString()).contains("the parts of n3 are not among the directories");
     }
@@ -190,11 +190,11 @@ class SnapshotCommandIT {
     void restoreEndsWithTheCommandForTheConfigurationThatNamesTheDirectory(@TempDir Path directory) throws IOException {
         Path node = Files.createDirectory(directory.resolve("my node"));
         Files.writeString(node.resolve("gramme.yaml"), "node: {dataDir: '" + node.resolve("data") + "'}\n");
-        assertThat(run("restore", FOLDERS.get(0), node.resolve("data").toString()))
+        assertThat(run("restore", DIRECTORIES.get(0), node.resolve("data").toString()))
                 .isZero();
         assertThat(out.toString()).endsWith("with: gramme server -c '" + node + "/gramme.yaml'\n");
 
-        assertThat(run("restore", FOLDERS.get(0), node.resolve("other").toString()))
+        assertThat(run("restore", DIRECTORIES.get(0), node.resolve("other").toString()))
                 .isZero();
         assertThat(out.toString())
                 .contains("no valid configuration names this directory")
@@ -205,7 +205,10 @@ class SnapshotCommandIT {
     void restoreByRootGivesTheFilesToTheOwnerOfTheParent(@TempDir Path directory) throws IOException {
         assumeThat(Files.getAttribute(directory, "unix:uid")).isEqualTo(0);
         Files.setAttribute(directory, "unix:uid", 4711);
-        assertThat(run("restore", FOLDERS.get(0), directory.resolve("node/data").toString()))
+        assertThat(run(
+                        "restore",
+                        DIRECTORIES.get(0),
+                        directory.resolve("node/data").toString()))
                 .isZero();
         try (Stream<Path> paths = Files.walk(directory)) {
             assertThat(paths)
@@ -215,16 +218,16 @@ class SnapshotCommandIT {
     }
 
     @Test
-    void theFolderIsNotChangedAndSaysWhatItIsWhenItIsRestored(@TempDir Path directory) throws IOException {
+    void restoresAnExportedPartAndReportsItsOrigin(@TempDir Path directory) throws IOException {
         Files.createDirectory(directory.resolve("lost+found"));
-        assertThat(export(FOLDERS.subList(1, 2))).isZero();
-        assertThat(run("restore", FOLDERS.get(1), directory.toString()))
+        assertThat(export(DIRECTORIES.subList(1, 2))).isZero();
+        assertThat(run("restore", DIRECTORIES.get(1), directory.toString()))
                 .as(errors.toString())
                 .isZero();
         assertThat(out.toString()).contains("is restored");
         assertThat(errors.toString()).contains("the part of n2 in a snapshot of n1, n2, n3");
         assertThat(directory.resolve("meta/identity")).exists();
-        assertThat(run("restore", FOLDERS.get(1), directory.toString())).isEqualTo(1);
+        assertThat(run("restore", DIRECTORIES.get(1), directory.toString())).isEqualTo(1);
         assertThat(errors.toString()).contains("not empty");
     }
 
@@ -233,14 +236,14 @@ class SnapshotCommandIT {
         Path data = directory.resolve("data");
         Files.writeString(directory.resolve("gramme.yaml"), "node:\n  name: n3\n  dataDir: " + data + "\n");
 
-        assertThat(run("restore", FOLDERS.get(1), data.toString())).isZero();
+        assertThat(run("restore", DIRECTORIES.get(1), data.toString())).isZero();
 
         assertThat(errors.toString()).contains("configured for n3, but now has the identity of n2");
     }
 
     @Test
     void marksAStoppedDirectoryForItsOwner(@TempDir Path directory) throws IOException {
-        assertThat(run("restore", FOLDERS.get(0), directory.toString())).isZero();
+        assertThat(run("restore", DIRECTORIES.get(0), directory.toString())).isZero();
         Path mark = directory.resolve("RESTORED");
         byte[] afterRestore = Files.readAllBytes(mark);
         Files.delete(mark);
@@ -258,7 +261,7 @@ class SnapshotCommandIT {
 
     @Test
     void refusesToMarkARunningNodeASnapshotOrAnotherDirectory(@TempDir Path other) {
-        Path snapshot = Path.of(FOLDERS.get(0));
+        Path snapshot = Path.of(DIRECTORIES.get(0));
         Map.of(
                         snapshot.getParent().getParent(),
                         "stop it first",
@@ -275,7 +278,7 @@ class SnapshotCommandIT {
     }
 
     @Test
-    void whatIsNoSnapshotIsNamed(@TempDir Path directory) {
+    void reportsADirectoryThatIsNotASnapshot(@TempDir Path directory) {
         assertThat(export(List.of(directory.toString()))).isEqualTo(1);
         assertThat(errors.toString()).contains(directory + " is not a snapshot part");
         assertThat(run("export")).isEqualTo(2);

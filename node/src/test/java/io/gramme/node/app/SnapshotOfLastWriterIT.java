@@ -16,19 +16,21 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A record may hold more versions than a bucket of the last writer shows: an export has what a read has. */
+/**
+ * A record may hold more versions than a last-writer-wins bucket returns. An export contains only what a read returns.
+ */
 class SnapshotOfLastWriterIT {
     private static String send(int port, String method, String path, String body) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> answer = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
-        return answer.body();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+        return response.body();
     }
 
     @Test
-    void anExportHasTheValueThatAReadHas() throws Exception {
+    void anExportContainsTheValueThatAReadReturns() throws Exception {
         try (LiveCluster cluster = LiveCluster.start(1, Map.of())) {
             int data = cluster.dataPort(0);
             send(data, "PUT", "/v1/kv/flags/k?timeout=30s", "the older");
@@ -37,7 +39,7 @@ class SnapshotOfLastWriterIT {
             assertThat(send(data, "GET", "/v1/kv/flags/k?timeout=30s", "")).isEqualTo("newer");
 
             send(cluster.adminPort(0), "POST", "/v1/admin/snapshot", "{\"name\":\"one\"}");
-            String folder = Awaiting.until(
+            String directory = Awaiting.until(
                             "a snapshot",
                             Duration.ofSeconds(30),
                             () -> new ObjectMapper()
@@ -49,7 +51,7 @@ class SnapshotOfLastWriterIT {
                     .asText();
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             int code = SnapshotCommand.run(
-                    List.of("export", folder),
+                    List.of("export", directory),
                     new SystemClock(),
                     new PrintStream(out, true),
                     new PrintStream(out, true));

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code config check} reports what stops a real node from starting. */
 class StartChecksIT {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Loaded load(String... flags) {
-        List<String> all = new ArrayList<>(List.of("--node.dataDir=" + folder.resolve("data"), "--node.shards=1"));
+        List<String> all = new ArrayList<>(List.of("--node.dataDir=" + directory.resolve("data"), "--node.shards=1"));
         List.of("data", "admin", "peer").forEach(port -> all.add("--listen." + port + "=127.0.0.1:0"));
         all.addAll(List.of(flags));
         return (Loaded) Main.load(all);
@@ -39,7 +39,7 @@ class StartChecksIT {
     @Test
     void acceptsADirectoryThatDoesNotExistAndDoesNotCreateIt() {
         assertThat(StartChecks.of(load().config())).isEqualTo(new StartChecks(List.of(), List.of()));
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
@@ -54,7 +54,7 @@ class StartChecksIT {
 
     @Test
     void refusesADataDirectoryBeneathAFile() throws IOException {
-        Path file = Files.createFile(folder.resolve("file"));
+        Path file = Files.createFile(directory.resolve("file"));
         Loaded loaded = load("--node.dataDir=" + file.resolve("data"));
         assertThat(Fault.message(StartChecks.of(loaded.config()).faults())).contains(file + " is not a directory");
         assertDoesNotStart(loaded, file.toString());
@@ -75,7 +75,8 @@ class StartChecksIT {
         assumeTrue(TlsProvider.get() == TlsProvider.NATIVE, "only BoringSSL lacks Ed448");
         Issued issued = new TestAuthority("ca")
                 .server(KeyPairGenerator.getInstance("Ed448").generateKeyPair(), "127.0.0.1");
-        Loaded loaded = load("--tls.cert=" + Files.writeString(folder.resolve("pem"), issued.chain() + issued.key()));
+        Loaded loaded =
+                load("--tls.cert=" + Files.writeString(directory.resolve("pem"), issued.chain() + issued.key()));
         String problem = "rejects the certificate of CN=node or its EdDSA key";
         assertThat(Fault.message(StartChecks.of(loaded.config()).faults())).contains(problem);
         assertDoesNotStart(loaded, problem);

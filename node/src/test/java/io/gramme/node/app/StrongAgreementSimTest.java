@@ -51,7 +51,7 @@ class StrongAgreementSimTest {
         assertThat(a.get()).isEqualTo("x");
         late.end();
 
-        assertThat(rival.await(Refused.class).why()).isEqualTo(Refusal.PRECONDITION_FAILED);
+        assertThat(rival.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
         assertThat(c.get()).isEqualTo("x");
     }
 
@@ -183,7 +183,7 @@ class StrongAgreementSimTest {
 
         late.end();
 
-        assertThat(delayed.await(Refused.class).why()).isEqualTo(Refusal.PRECONDITION_FAILED);
+        assertThat(delayed.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
         assertThat(c.get()).isEqualTo(StrongNode.ABSENT);
     }
 
@@ -191,7 +191,7 @@ class StrongAgreementSimTest {
     void aRepeatWhoseReceiptWasDroppedIsNotAppliedAgain() {
         Attempt attempt = scene.first(0);
         a.begin(add(1), attempt).await(Applied.class);
-        IntStream.range(0, Receipts.MOST).forEach(i -> a.apply(add(1)));
+        IntStream.range(0, Receipts.MAX_KEPT).forEach(i -> a.apply(add(1)));
 
         TooLate late = b.begin(add(1), StrongScene.repeat(attempt)).await(TooLate.class);
 

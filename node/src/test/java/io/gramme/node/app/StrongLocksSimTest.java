@@ -52,7 +52,7 @@ class StrongLocksSimTest {
         Call rival = a.begin(acquire("rival", TTL_MILLIS));
         a.process().resume();
 
-        assertThat(rival.await(Refused.class).why()).isEqualTo(Refusal.LOCK_HELD);
+        assertThat(rival.await(Refused.class).reason()).isEqualTo(Refusal.LOCK_HELD);
         b.apply(renew(token, TTL_MILLIS));
     }
 

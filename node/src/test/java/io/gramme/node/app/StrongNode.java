@@ -55,7 +55,7 @@ final class StrongNode {
 
     /** A request that may still be in flight. */
     final class Call {
-        private final long beganNanos = scene.cluster.loop.nowNanos();
+        private final long startNanos = scene.cluster.loop.nowNanos();
         private @Nullable StrongResult result;
         private long endedNanos;
         private Consumer<StrongResult> onResult = each -> {};
@@ -80,7 +80,7 @@ final class StrongNode {
 
         Duration took() {
             await();
-            return Duration.ofNanos(endedNanos - beganNanos);
+            return Duration.ofNanos(endedNanos - startNanos);
         }
     }
 
@@ -138,7 +138,7 @@ final class StrongNode {
     }
 
     Refusal refuse(StrongCommand command) {
-        return begin(command).await(Refused.class).why();
+        return begin(command).await(Refused.class).reason();
     }
 
     RequestFailure fail(StrongCommand command) {
@@ -270,10 +270,10 @@ final class StrongNode {
         spec.files.slowDown(new SlowAccess(scene.cluster.loop, DiskLatency.Access.FORCE, each));
     }
 
-    /** Fills the disk beyond the watermark, and leaves room for deletes. */
+    /** Fills the disk beyond the watermark, and leaves space for deletes. */
     void fillDisk() {
         spec.files.capacity(1L << 40);
-        spec.files.takenByOthers((1L << 40) - (1L << 30));
+        spec.files.setOthersBytes((1L << 40) - (1L << 30));
     }
 
     @Override

@@ -47,7 +47,7 @@ final class StrongRegions {
         for (int i = 0; i < settings.length; i += 2) {
             flags.put(settings[i], settings[i + 1]);
         }
-        scene = RegionScene.found(seed, layout, ROUND_TRIP, flags);
+        scene = RegionScene.bootstrap(seed, layout, ROUND_TRIP, flags);
         scene.cluster.enableStrongKeys();
         scene.run(Duration.ofSeconds(3));
     }
@@ -73,9 +73,9 @@ final class StrongRegions {
     }
 
     Duration timed(Runnable step) {
-        long beganNanos = scene.cluster.loop.nowNanos();
+        long startNanos = scene.cluster.loop.nowNanos();
         step.run();
-        return Duration.ofNanos(scene.cluster.loop.nowNanos() - beganNanos);
+        return Duration.ofNanos(scene.cluster.loop.nowNanos() - startNanos);
     }
 
     int partition() {

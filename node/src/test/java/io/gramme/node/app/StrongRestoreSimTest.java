@@ -39,7 +39,7 @@ class StrongRestoreSimTest {
 
     @Test
     void aRejoinEndsTheBallotsThatCountedOnALostPromise() throws IOException {
-        StrongScene scene = StrongScene.three(StrongScene.PATIENT);
+        StrongScene scene = StrongScene.three(StrongScene.LONG_TIMEOUTS);
         SimFiles backup = scene.c.backUp();
         scene.proposeLocally();
         // The ballots end up above the first one that the restored node would choose.
@@ -58,7 +58,7 @@ class StrongRestoreSimTest {
         assertThat(late.isDone()).isFalse();
         promise.end();
 
-        assertThat(late.await(Refused.class).why()).isEqualTo(Refusal.PRECONDITION_FAILED);
+        assertThat(late.await(Refused.class).reason()).isEqualTo(Refusal.PRECONDITION_FAILED);
         assertThat(scene.c.get()).isEqualTo("y");
     }
 

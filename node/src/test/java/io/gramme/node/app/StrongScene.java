@@ -35,7 +35,7 @@ final class StrongScene {
     static final String[] PURGING = {"repair.purgeAfter", "1m", "repair.ledgerKeep", "1m"};
 
     /** Settings with which a held request outlasts the restore of a node. */
-    static final String[] PATIENT = {"timeouts.request", "2m", "timeouts.replica", "1m"};
+    static final String[] LONG_TIMEOUTS = {"timeouts.request", "2m", "timeouts.replica", "1m"};
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -106,7 +106,7 @@ final class StrongScene {
 
     private StrongNode startNode() {
         Spec spec = new Spec("n" + (nodes.size() + 1), port(nodes.size()), seeds).with("storage.segment", "1MiB");
-        spec.speaks = FeatureLevel.SPOKEN;
+        spec.maxLevel = FeatureLevel.SUPPORTED;
         for (int i = 0; i < settings.length; i += 2) {
             spec.with(settings[i], settings[i + 1]);
         }
@@ -158,7 +158,7 @@ final class StrongScene {
 
     /** Makes each owner propose its own requests, as it does when the preferred proposer is not ready. */
     Rule proposeLocally() {
-        return wire.answer(Propose.class, ProposerReplies.notReady());
+        return wire.replyWith(Propose.class, ProposerReplies.notReady());
     }
 
     /** Runs a step in which an owner neither sends nor receives the protocol's messages, and every owner proposes. */
@@ -238,10 +238,10 @@ final class StrongScene {
         assertNoFatalFault();
     }
 
-    void until(String what, BooleanSupplier condition) {
+    void until(String description, BooleanSupplier condition) {
         boolean reached = cluster.loop.runUntil(LIMIT, Duration.ofMillis(1), condition);
         assertNoFatalFault();
-        assertThat(reached).as(what).isTrue();
+        assertThat(reached).as(description).isTrue();
     }
 
     void untilVoting(StrongNode... owners) {

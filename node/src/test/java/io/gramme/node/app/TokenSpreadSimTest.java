@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tokens on their way to all nodes. */
+/** The propagation of access tokens to all nodes. */
 class TokenSpreadSimTest {
-    private static AccessTokenSpec terms(String name, Permission... allow) {
+    private static AccessTokenSpec spec(String name, Permission... allow) {
         return new AccessTokenSpec(name, Set.of(allow), List.of(), 0, 0);
     }
 
@@ -38,7 +38,7 @@ class TokenSpreadSimTest {
                         .tokens()
                         .create(
                                 AccessTokenHash.of(name),
-                                terms(name, allow),
+                                spec(name, allow),
                                 lifetimeMillis,
                                 new AccessTokenCreator("anyone", () -> true),
                                 outcome::add));
@@ -65,14 +65,14 @@ class TokenSpreadSimTest {
         return (Done) edited;
     }
 
-    private static AccessTokenTable book(Process process) {
-        return process.node.maps.tokens().books(0).get();
+    private static AccessTokenTable table(Process process) {
+        return process.node.maps.tokens().tables(0).get();
     }
 
-    private static AccessTokenStatus standing(Process process, String token) {
-        return book(process)
-                .judge(AccessTokenHash.of(token), process.clock.wallMillis())
-                .standing();
+    private static AccessTokenStatus status(Process process, String token) {
+        return table(process)
+                .check(AccessTokenHash.of(token), process.clock.wallMillis())
+                .status();
     }
 
     private static PurgeScene withRoot(long seed) throws Exception {
@@ -84,35 +84,35 @@ class TokenSpreadSimTest {
     }
 
     @Test
-    void anAnswerSaysThatEveryLiveNodeGoesByIt() throws Exception {
+    void anEditAppliesOnEveryLiveNodeOnceItIsAcknowledged() throws Exception {
         for (int seed = 1; seed <= 5; seed++) {
             PurgeScene scene = withRoot(seed);
-            assertThat(scene.nodes).noneMatch(node -> book(node).isOpen());
+            assertThat(scene.nodes).noneMatch(node -> table(node).isOpen());
             for (int round = 0; round < 5; round++) {
                 String name = "t" + round;
-                Done made = done(scene.cluster, create(scene.nodes.get(round % 3), name, Permission.READ));
-                assertThat(made.reach().pending()).isEmpty();
-                assertThat(scene.nodes).allMatch(node -> standing(node, name) == AccessTokenStatus.GOOD);
+                Done created = done(scene.cluster, create(scene.nodes.get(round % 3), name, Permission.READ));
+                assertThat(created.reach().pending()).isEmpty();
+                assertThat(scene.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.GOOD);
                 done(scene.cluster, revoke(scene.nodes.get((round + 1) % 3), name));
-                assertThat(scene.nodes).allMatch(node -> standing(node, name) == AccessTokenStatus.REVOKED);
+                assertThat(scene.nodes).allMatch(node -> status(node, name) == AccessTokenStatus.REVOKED);
             }
         }
     }
 
     @Test
-    void theFirstMustAdministerAndTheLastThatDoesStays() throws Exception {
+    void theFirstTokenMustBeAdminAndTheLastAdminCannotBeRevoked() throws Exception {
         PurgeScene scene = PurgeScene.three(6);
         Process first = scene.nodes.get(0);
         Edited refused = ended(scene.cluster, create(first, "app", Permission.READ, Permission.WRITE));
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_ADMIN_LEFT);
         Edited brief = ended(scene.cluster, create(first, "brief", 60_000, Permission.ADMIN));
         assertThat(brief).isInstanceOf(Refused.class);
-        assertThat(scene.nodes).allMatch(node -> book(node).isOpen());
+        assertThat(scene.nodes).allMatch(node -> table(node).isOpen());
         done(scene.cluster, create(first, "root", Permission.ADMIN));
         done(scene.cluster, create(first, "app", Permission.READ));
         assertThat(((Refused) ended(scene.cluster, revoke(first, "root"))).reason())
                 .isEqualTo(Reason.NO_ADMIN_LEFT);
-        assertThat(((Refused) ended(scene.cluster, revoke(first, "nobody"))).reason())
+        assertThat(((Refused) ended(scene.cluster, revoke(first, "unknown"))).reason())
                 .isEqualTo(Reason.UNKNOWN);
         assertThat(((Refused) ended(scene.cluster, create(first, "app", Permission.READ))).reason())
                 .isEqualTo(Reason.CONFLICT);
@@ -123,44 +123,44 @@ class TokenSpreadSimTest {
         done(scene.cluster, revoke(first, "root"));
     }
 
-    /** It holds the token for good, and others hold that it is revoked. */
+    /** The node still considers the token valid, while the others have revoked it. */
     @Test
-    void aNodeThatSleptTakesARevokedTokenNoMoreWhenItIsBack() throws Exception {
+    void aReconnectedNodeRejectsATokenThatWasRevokedMeanwhile() throws Exception {
         for (int seed = 10; seed < 15; seed++) {
             PurgeScene scene = withRoot(seed);
             done(scene.cluster, create(scene.nodes.get(0), "app", Permission.READ));
             scene.cut(2);
             Done revoked = done(scene.cluster, revoke(scene.nodes.get(0), "app"));
             assertThat(revoked.reach().pending()).containsExactly("n3");
-            assertThat(standing(scene.nodes.get(2), "app")).isEqualTo(AccessTokenStatus.GOOD);
+            assertThat(status(scene.nodes.get(2), "app")).isEqualTo(AccessTokenStatus.GOOD);
             scene.cluster.net.heal();
             scene.run(Duration.ofSeconds(2));
-            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
+            assertThat(scene.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
         }
     }
 
-    /** Its disk has the tokens of yesterday, so it takes none before it has asked. */
+    /** The tokens on its disk are stale, so it accepts none until it has queried its peers. */
     @Test
-    void aNodeThatStartsTakesNoTokenThatWasRevokedMeanwhile() throws Exception {
+    void aStartingNodeRejectsATokenThatWasRevokedMeanwhile() throws Exception {
         for (int seed = 20; seed < 25; seed++) {
             PurgeScene scene = withRoot(seed);
             done(scene.cluster, create(scene.nodes.get(0), "app", Permission.READ));
             scene.kill(2);
             done(scene.cluster, revoke(scene.nodes.get(0), "app"));
             Process back = scene.cluster.start(scene.nodes.get(2).spec);
-            assertThat(book(back).isBehind()).isTrue();
-            for (int i = 0; book(back).isBehind(); i++) {
+            assertThat(table(back).isBehind()).isTrue();
+            for (int i = 0; table(back).isBehind(); i++) {
                 assertThat(i).as("it knows within seconds").isLessThan(10_000);
-                assertThat(standing(back, "app")).as("seed %d", seed).isNotEqualTo(AccessTokenStatus.GOOD);
+                assertThat(status(back, "app")).as("seed %d", seed).isNotEqualTo(AccessTokenStatus.GOOD);
                 scene.run(Duration.ofMillis(1));
             }
-            assertThat(standing(back, "app")).as("seed %d", seed).isEqualTo(AccessTokenStatus.REVOKED);
-            assertThat(standing(back, "root")).isEqualTo(AccessTokenStatus.GOOD);
+            assertThat(status(back, "app")).as("seed %d", seed).isEqualTo(AccessTokenStatus.REVOKED);
+            assertThat(status(back, "root")).isEqualTo(AccessTokenStatus.GOOD);
         }
     }
 
     @Test
-    void tokensOutliveACrashOfAllNodesAndOneThatIsAloneGoesByThem() throws Exception {
+    void tokensSurviveACrashOfAllNodesAndApplyOnALoneNode() throws Exception {
         PurgeScene scene = withRoot(30);
         done(scene.cluster, create(scene.nodes.get(0), "app", Permission.READ));
         done(scene.cluster, revoke(scene.nodes.get(0), "app"));
@@ -169,20 +169,20 @@ class TokenSpreadSimTest {
         }
         Process alone = scene.cluster.start(scene.nodes.get(1).spec);
         scene.run(Duration.ofSeconds(4));
-        assertThat(standing(alone, "root")).isEqualTo(AccessTokenStatus.GOOD);
-        assertThat(standing(alone, "app")).isEqualTo(AccessTokenStatus.REVOKED);
-        assertThat(book(alone).isOpen()).isFalse();
+        assertThat(status(alone, "root")).isEqualTo(AccessTokenStatus.GOOD);
+        assertThat(status(alone, "app")).isEqualTo(AccessTokenStatus.REVOKED);
+        assertThat(table(alone).isOpen()).isFalse();
     }
 
-    /** Somebody revokes a token while another one makes one of the same name: what was revoked stays so. */
+    /** One operator revokes a token while another creates one with the same name. The revoked token stays revoked. */
     @Test
-    void whatIsMadeAndRevokedAtOnceIsSoEverywhere() throws Exception {
+    void aConcurrentCreateAndRevokeConvergeOnAllNodes() throws Exception {
         for (int seed = 40; seed < 60; seed++) {
             PurgeScene scene = withRoot(seed);
             done(scene.cluster, create(scene.nodes.get(0), "app", Permission.READ));
             List<Edited> revoked = revoke(scene.nodes.get(1), "app");
             scene.cluster.loop.runFor(Duration.ofNanos(seed % 10 * 60_000));
-            List<Edited> made = new ArrayList<>();
+            List<Edited> created = new ArrayList<>();
             Process other = scene.nodes.get(2);
             other.node
                     .control()
@@ -191,39 +191,40 @@ class TokenSpreadSimTest {
                             .tokens()
                             .create(
                                     AccessTokenHash.of("again"),
-                                    terms("app", Permission.READ),
+                                    spec("app", Permission.READ),
                                     0,
                                     new AccessTokenCreator("anyone", () -> true),
-                                    made::add));
+                                    created::add));
             scene.run(Duration.ofSeconds(3));
             assertThat(revoked).hasSize(1).allMatch(Done.class::isInstance);
-            assertThat(made).hasSize(1);
-            assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
-            AccessTokenStatus wanted = made.get(0) instanceof Done ? AccessTokenStatus.GOOD : AccessTokenStatus.UNKNOWN;
-            assertThat(scene.nodes).as("seed %d", seed).allMatch(node -> standing(node, "again") == wanted);
+            assertThat(created).hasSize(1);
+            assertThat(scene.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
+            AccessTokenStatus expected =
+                    created.get(0) instanceof Done ? AccessTokenStatus.GOOD : AccessTokenStatus.UNKNOWN;
+            assertThat(scene.nodes).as("seed %d", seed).allMatch(node -> status(node, "again") == expected);
         }
     }
 
-    /** The answer says that others have to wait for it. */
+    /** The response reports that the revocation is still waiting to be stored. */
     @Test
     void aFullDiskKeepsNoRevokedTokenAlive() throws Exception {
         PurgeScene scene = withRoot(62);
         Process full = scene.nodes.get(0);
         done(scene.cluster, create(full, "app", Permission.READ));
         full.spec.files.capacity(64 << 20);
-        full.spec.files.takenByOthers(64 << 20);
+        full.spec.files.setOthersBytes(64 << 20);
         assertThat(done(scene.cluster, revoke(full, "app")).reach().waiting()).isTrue();
-        assertThat(standing(full, "app")).isEqualTo(AccessTokenStatus.REVOKED);
+        assertThat(status(full, "app")).isEqualTo(AccessTokenStatus.REVOKED);
         Edited refused = ended(scene.cluster, create(full, "more", Permission.READ));
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.NO_ROOM);
-        full.spec.files.takenByOthers(0);
+        full.spec.files.setOthersBytes(0);
         scene.run(Duration.ofSeconds(5));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
+        assertThat(scene.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
     }
 
-    /** What it let in would be let in everywhere once it is back. */
+    /** A token that it created would become valid everywhere once the partition heals. */
     @Test
-    void aNodeThatIsCutOffRevokesTokensAndMakesNone() throws Exception {
+    void aNodeThatIsCutOffRevokesTokensButCreatesNone() throws Exception {
         PurgeScene scene = withRoot(60);
         done(scene.cluster, create(scene.nodes.get(0), "app", Permission.READ));
         scene.cut(2);
@@ -233,20 +234,22 @@ class TokenSpreadSimTest {
         done(scene.cluster, revoke(scene.nodes.get(2), "app"));
         scene.cluster.net.heal();
         scene.run(Duration.ofSeconds(2));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "app") == AccessTokenStatus.REVOKED);
-        assertThat(scene.nodes).allMatch(node -> standing(node, "more") == AccessTokenStatus.GOOD);
+        assertThat(scene.nodes).allMatch(node -> status(node, "app") == AccessTokenStatus.REVOKED);
+        assertThat(scene.nodes).allMatch(node -> status(node, "more") == AccessTokenStatus.GOOD);
     }
 
-    /** It was open when it went away, and is asked for a token before it has heard that there are some. */
+    /**
+     * The node required no token when it was cut off, and is asked to create one before it learns that tokens exist.
+     */
     @Test
-    void whoIsLetInByANodeThatKnewOfNoTokenMakesNone() throws Exception {
+    void aCallerAdmittedBeforeTheNodeKnewOfTokensCannotCreateOne() throws Exception {
         PurgeScene scene = PurgeScene.three(61);
         scene.cut(2);
         done(scene.cluster, create(scene.nodes.get(0), "root", Permission.ADMIN));
         Process late = scene.nodes.get(2);
-        assertThat(book(late).isOpen()).isTrue();
+        assertThat(table(late).isOpen()).isTrue();
         scene.cluster.net.heal();
-        List<Edited> made = new ArrayList<>();
+        List<Edited> created = new ArrayList<>();
         late.node
                 .control()
                 .execute(() -> late.node
@@ -254,26 +257,26 @@ class TokenSpreadSimTest {
                         .tokens()
                         .create(
                                 AccessTokenHash.of("thief"),
-                                terms("thief", Permission.ADMIN),
+                                spec("thief", Permission.ADMIN),
                                 0,
                                 new AccessTokenCreator(
-                                        "anyone", () -> book(late).isOpen()),
-                                made::add));
-        assertThat(ended(scene.cluster, made)).isInstanceOf(Refused.class);
+                                        "anyone", () -> table(late).isOpen()),
+                                created::add));
+        assertThat(ended(scene.cluster, created)).isInstanceOf(Refused.class);
         scene.run(Duration.ofSeconds(2));
-        assertThat(scene.nodes).allMatch(node -> standing(node, "thief") == AccessTokenStatus.UNKNOWN);
+        assertThat(scene.nodes).allMatch(node -> status(node, "thief") == AccessTokenStatus.UNKNOWN);
     }
 
     @Test
-    void aNewcomerIsOpenToNobodyBeforeItKnowsTheTokens() throws Exception {
+    void aJoiningNodeIsNotOpenBeforeItHasTheTokens() throws Exception {
         for (int seed = 1; seed <= 5; seed++) {
             SimCluster cluster = new SimCluster(seed);
             List<Process> nodes = RingMoves.three(cluster);
             done(cluster, create(nodes.get(0), "root", Permission.ADMIN));
             Process joiningNode = RingMoves.joiningNode(cluster, 4);
-            for (int i = 0; standing(joiningNode, "root") != AccessTokenStatus.GOOD; i++) {
+            for (int i = 0; status(joiningNode, "root") != AccessTokenStatus.GOOD; i++) {
                 assertThat(i).isLessThan(60_000);
-                assertThat(joiningNode.ring() != null && book(joiningNode).isOpen())
+                assertThat(joiningNode.ring() != null && table(joiningNode).isOpen())
                         .as("seed %d", seed)
                         .isFalse();
                 cluster.run(Duration.ofMillis(1));
@@ -281,7 +284,7 @@ class TokenSpreadSimTest {
         }
     }
 
-    /** Nodes of the first release know no such tokens; the answer says so, and they disturb nothing. */
+    /** Nodes of the first release do not support these tokens. The response names them, and they cause no failure. */
     @Test
     void aNodeOfTheFirstReleaseIsNamed() throws Exception {
         SimCluster cluster = new SimCluster(70);
@@ -293,22 +296,22 @@ class TokenSpreadSimTest {
             nodes.add(cluster.start(spec));
         }
         RingMoves.untilServing(cluster, nodes);
-        Done made = done(cluster, create(nodes.get(0), "root", Permission.ADMIN));
-        assertThat(made.reach().older()).containsExactly("n3");
-        assertThat(made.reach().pending()).isEmpty();
-        assertThat(standing(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.GOOD);
+        Done created = done(cluster, create(nodes.get(0), "root", Permission.ADMIN));
+        assertThat(created.reach().older()).containsExactly("n3");
+        assertThat(created.reach().pending()).isEmpty();
+        assertThat(status(nodes.get(1), "root")).isEqualTo(AccessTokenStatus.GOOD);
     }
 
     @Test
     void aRegionThatIsCutOffRevokesTokensButCreatesNone() {
-        RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(200));
+        RegionScene scene = RegionScene.bootstrap("eu:3,us:3", Duration.ofMillis(200));
         done(scene.cluster, create(scene.process(0), "root", Permission.ADMIN));
         done(scene.cluster, create(scene.process(0), "cart", Permission.READ));
         scene.cut("us");
 
         done(scene.cluster, revoke(scene.process(3), "cart"));
-        assertThat(standing(scene.process(5), "cart")).isEqualTo(AccessTokenStatus.REVOKED);
-        assertThat(standing(scene.process(0), "cart")).isEqualTo(standing(scene.process(0), "root"));
+        assertThat(status(scene.process(5), "cart")).isEqualTo(AccessTokenStatus.REVOKED);
+        assertThat(status(scene.process(0), "cart")).isEqualTo(status(scene.process(0), "root"));
         // The other region may have revoked the caller's token.
         assertThat(ended(scene.cluster, create(scene.process(3), "late", Permission.READ)))
                 .isInstanceOfSatisfying(
@@ -317,6 +320,6 @@ class TokenSpreadSimTest {
         scene.run(Duration.ofMinutes(1));
         scene.heal();
         scene.run(Duration.ofSeconds(15));
-        assertThat(scene.cluster.alive()).allMatch(process -> standing(process, "cart") == AccessTokenStatus.REVOKED);
+        assertThat(scene.cluster.alive()).allMatch(process -> status(process, "cart") == AccessTokenStatus.REVOKED);
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How the spans of several whole nodes fit together. */
+/** How the spans of several complete nodes form a trace. */
 class TraceSimTest {
     private static final String CALLER = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
@@ -34,7 +34,7 @@ class TraceSimTest {
     private final List<Process> nodes = new ArrayList<>();
     private SimCluster cluster;
 
-    private void start(FeatureLevel lastSpeaks) throws Exception {
+    private void start(FeatureLevel lastNodeLevel) throws Exception {
         cluster = new SimCluster(4711);
         for (int i = 1; i <= 3; i++) {
             Spec spec = new Spec("n" + i, 6972 + 100 * i, List.of(7072, 7172, 7272))
@@ -42,10 +42,10 @@ class TraceSimTest {
                     .with("replication.n", "2")
                     .with("traces.exporter", "otlp")
                     .with("traces.ratio", "0");
-            spec.speaks = i == 3 ? lastSpeaks : FeatureLevel.SPOKEN;
-            List<Span> its = new ArrayList<>();
-            spans.put(spec.name, its);
-            spec.spans = its::add;
+            spec.maxLevel = i == 3 ? lastNodeLevel : FeatureLevel.SUPPORTED;
+            List<Span> nodeSpans = new ArrayList<>();
+            spans.put(spec.name, nodeSpans);
+            spec.spans = nodeSpans::add;
             nodes.add(cluster.start(spec));
         }
         cluster.runUntil(
@@ -56,7 +56,7 @@ class TraceSimTest {
         cluster.run(Duration.ofSeconds(5));
     }
 
-    /** Puts a key that two others than n3 own. */
+    /** Puts a key whose two owners do not include n3. */
     private void put(Process at, String traceparent) {
         Ring ring = at.knownRing();
         Key key = IntStream.range(0, 1_000)
@@ -108,8 +108,8 @@ class TraceSimTest {
     }
 
     @Test
-    void aReplicaTellsItsPartToTheCoordinatorsTrace() throws Exception {
-        start(FeatureLevel.SPOKEN);
+    void aReplicaAddsItsSpanToTheCoordinatorsTrace() throws Exception {
+        start(FeatureLevel.SUPPORTED);
         put(nodes.get(0), CALLER);
         assertThat(names("n1")).containsExactly("fsync", "write n1", "write n2");
         assertThat(names("n2")).containsExactly("fsync", "write");
@@ -123,21 +123,21 @@ class TraceSimTest {
     }
 
     @Test
-    void aWriteThatIsPassedOnTakesItsTraceAlong() throws Exception {
-        start(FeatureLevel.SPOKEN);
+    void aForwardedWritePropagatesItsTrace() throws Exception {
+        start(FeatureLevel.SUPPORTED);
         put(nodes.get(2), CALLER);
-        Span passedOn = Objects.requireNonNull(spans.get("n3").get(0));
-        assertThat(passedOn.name()).startsWith("forward n");
-        String coordinator = passedOn.name().substring("forward ".length());
+        Span forwarded = Objects.requireNonNull(spans.get("n3").get(0));
+        assertThat(forwarded.name()).startsWith("forward n");
+        String coordinator = forwarded.name().substring("forward ".length());
         String replica = coordinator.equals("n1") ? "n2" : "n1";
-        assertWithin(span(coordinator, "put carts"), passedOn);
+        assertWithin(span(coordinator, "put carts"), forwarded);
         assertWithin(span(coordinator, "write " + coordinator), span(coordinator, "put carts"));
         assertWithin(span(replica, "write"), span(coordinator, "write " + replica));
     }
 
-    /** Whoever does not know the message would refuse it. */
+    /** A node that does not know the message would refuse it. */
     @Test
-    void nothingGoesAlongWhileOneNodeSpeaksTheLevelBefore() throws Exception {
+    void propagatesNoTraceWhileOneNodeIsAtThePreviousLevel() throws Exception {
         start(SimCluster.NEW_RELEASE);
         put(nodes.get(0), CALLER);
         assertThat(names("n1")).containsExactly("fsync", "write n1", "write n2");
@@ -145,8 +145,8 @@ class TraceSimTest {
     }
 
     @Test
-    void whatIsNotSampledIsNotTraced() throws Exception {
-        start(FeatureLevel.SPOKEN);
+    void anUnsampledRequestIsNotTraced() throws Exception {
+        start(FeatureLevel.SUPPORTED);
         put(nodes.get(0), CALLER.replaceFirst("1$", "0"));
         put(nodes.get(0), null);
         assertThat(spans.values()).allMatch(List::isEmpty);

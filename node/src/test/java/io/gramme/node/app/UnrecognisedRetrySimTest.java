@@ -71,7 +71,7 @@ class UnrecognisedRetrySimTest {
         flood(A, FLOOD);
         scene.node(FALLBACK).kill();
         scene.start(C);
-        assertThat(scene.held(C)).isNull();
+        assertThat(scene.localRecord(C)).isNull();
 
         assertTooLate(scene.increment(1).id(0).as(Attempt.REPEAT).failsAt(C));
     }

@@ -22,7 +22,7 @@ class VolumeRollbackSimTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 30})
     void refusesACursorFromAfterTheVolumeSnapshots(int secondsUntilResume) throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN);
+        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED);
         scene.put(0, EARLY, "1");
         List<SimFiles> volumes = scene.nodes.stream()
                 .map(node -> node.spec.files.image(Crash.syncedOnly()))
@@ -57,7 +57,7 @@ class VolumeRollbackSimTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void refusesACursorOnlyIfMostOwnersOfAPartitionWereRestored(int replicas) throws Exception {
-        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SPOKEN, "replication.n", Integer.toString(replicas));
+        PurgeScene scene = PurgeScene.of(1, 3, FeatureLevel.SUPPORTED, "replication.n", Integer.toString(replicas));
         int owner = scene.nodes.stream()
                 .map(RingMoves::index)
                 .toList()

@@ -155,7 +155,7 @@ final class Wiretap {
     }
 
     /** Replies to requests in place of their receivers. */
-    Rule answer(Class<?> type, Reply reply) {
+    Rule replyWith(Class<?> type, Reply reply) {
         Rule rule = new Rule(type);
         rule.action = sent -> sent.onSender(() -> sent.end(reply));
         return rule;

@@ -29,12 +29,12 @@ public final class InitialRing {
      * same ring regardless of the order in which it discovered the others. The members may name several regions, each of
      * which gets the N of {@code shape}; the first in alphabetical order is the home region.
      */
-    public static Change found(RingShape shape, List<JoiningNode> initialMembers) {
-        return found(shape, initialMembers, FeatureLevel.FIRST);
+    public static Change create(RingShape shape, List<JoiningNode> initialMembers) {
+        return create(shape, initialMembers, FeatureLevel.FIRST);
     }
 
     /** @param level the feature level that all initial members support */
-    public static Change found(RingShape shape, List<JoiningNode> initialMembers, FeatureLevel level) {
+    public static Change create(RingShape shape, List<JoiningNode> initialMembers, FeatureLevel level) {
         if (initialMembers.isEmpty()) {
             return RingChanges.refused(Reason.NO_NODES, "a ring needs at least one initial member");
         }
@@ -84,12 +84,12 @@ public final class InitialRing {
         List<Member> activeInRing = new ArrayList<>();
         for (JoiningNode node :
                 nodes.stream().sorted(Comparator.comparing(JoiningNode::id)).toList()) {
-            activeInRing.add(node.seat(activeInRing.size()).withRegion(Math.max(0, names.indexOf(node.region()))));
+            activeInRing.add(node.toMember(activeInRing.size()).withRegion(Math.max(0, names.indexOf(node.region()))));
         }
         Members members = new Members(activeInRing, List.of(), activeInRing.size());
         List<Region> all = new ArrayList<>();
         for (String name : names) {
-            Ownership ownership = Ownership.founding(Planner.found(shape, members.in(all.size())), Epoch.FIRST);
+            Ownership ownership = Ownership.founding(Planner.initialTable(shape, members.in(all.size())), Epoch.FIRST);
             all.add(new Region(
                     all.size(),
                     name,

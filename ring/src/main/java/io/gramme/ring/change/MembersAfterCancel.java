@@ -18,18 +18,18 @@ final class MembersAfterCancel {
         for (Region region : ring.regions().all()) {
             if (region.ownership().pending() > 0) {
                 int[] owned = region.ownership().current().loads(Member.MAX_INDICES);
-                int[] wasToOwn = region.ownership().targets().loads(Member.MAX_INDICES);
+                int[] targeted = region.ownership().targets().loads(Member.MAX_INDICES);
                 for (Member member : ring.members().in(region.id())) {
-                    changed.add(seat(member, owned[member.index()], wasToOwn[member.index()]));
+                    changed.add(revertState(member, owned[member.index()], targeted[member.index()]));
                 }
             }
         }
         return ProvisionalNames.settle(ring.members().with(changed));
     }
 
-    private static Member seat(Member member, int owned, int wasToOwn) {
+    private static Member revertState(Member member, int owned, int targeted) {
         return switch (member.state()) {
-            case SEATED -> owned == 0 && wasToOwn > 0 ? member.withState(MemberState.LEAVING) : member;
+            case SEATED -> owned == 0 && targeted > 0 ? member.withState(MemberState.LEAVING) : member;
             case LEAVING -> owned > 0 ? member.withState(MemberState.SEATED) : member;
             case LOST -> member;
         };

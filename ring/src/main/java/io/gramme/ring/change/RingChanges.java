@@ -65,10 +65,10 @@ public final class RingChanges {
     private static Regions withTargets(Regions regions, Plan plan, Epoch at) {
         Region region = regions.local();
         Map<Integer, ReplicaSets> rows = new TreeMap<>();
-        for (int p = 0; p < plan.wanted().partitions(); p++) {
-            ReplicaSet wanted = plan.wanted().row(p);
-            boolean there = region.current(p).sameOwners(wanted);
-            rows.put(p, new ReplicaSets(region.current(p), there ? ReplicaSet.EMPTY : wanted));
+        for (int p = 0; p < plan.owners().partitions(); p++) {
+            ReplicaSet planned = plan.owners().row(p);
+            boolean there = region.current(p).sameOwners(planned);
+            rows.put(p, new ReplicaSets(region.current(p), there ? ReplicaSet.EMPTY : planned));
         }
         return regions.with(region.withOwnership(region.ownership().with(rows, at)));
     }

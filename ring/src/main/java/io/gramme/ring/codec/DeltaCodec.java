@@ -23,7 +23,7 @@ import java.util.List;
  */
 public final class DeltaCodec {
     /** One byte each for the gap, two empty replica sets and the age. */
-    private static final int LEAST_ROW_BYTES = 4;
+    private static final int MIN_ROW_BYTES = 4;
 
     private DeltaCodec() {}
 
@@ -76,7 +76,7 @@ public final class DeltaCodec {
     }
 
     private static List<ReplicaSetChange> rows(ByteReader<MalformedException> in, Epoch to) {
-        int count = in.count(Partitions.MAX, LEAST_ROW_BYTES);
+        int count = in.count(Partitions.MAX, MIN_ROW_BYTES);
         List<ReplicaSetChange> rows = new ArrayList<>(count);
         int partition = -1;
         for (int i = 0; i < count; i++) {

@@ -21,9 +21,9 @@ import java.util.List;
 final class Parts {
     private static final MemberState[] STATES = {MemberState.SEATED, MemberState.LEAVING, MemberState.LOST};
     /** The minimum size of a member: index, id, name and zone, weight, three addresses, and state. */
-    private static final int LEAST_MEMBER_BYTES = 1 + 16 + 4 + 1 + 6 + 1;
+    private static final int MIN_MEMBER_BYTES = 1 + 16 + 4 + 1 + 6 + 1;
 
-    private static final int LEAST_DEPARTED_BYTES = 1 + 16;
+    private static final int MIN_DEPARTED_BYTES = 1 + 16;
 
     /** The format versions of rings and deltas at feature level 1, from level 2, and with strong keys. */
     private static final int FIRST_VERSION = 1;
@@ -116,7 +116,7 @@ final class Parts {
     }
 
     static List<Member> members(ByteReader<MalformedException> in) {
-        int count = in.count(Member.MAX_INDICES, LEAST_MEMBER_BYTES);
+        int count = in.count(Member.MAX_INDICES, MIN_MEMBER_BYTES);
         List<Member> members = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int index = in.upTo(Member.MAX_INDICES - 1);
@@ -159,7 +159,7 @@ final class Parts {
     }
 
     static List<Departed> departed(ByteReader<MalformedException> in) {
-        int count = in.count(Member.MAX_INDICES, LEAST_DEPARTED_BYTES);
+        int count = in.count(Member.MAX_INDICES, MIN_DEPARTED_BYTES);
         List<Departed> departed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             departed.add(new Departed(in.upTo(Member.MAX_INDICES - 1), id(in)));

@@ -141,7 +141,7 @@ public record RingDelta(
         return Ownership.of(current, targets, changedAt);
     }
 
-    private Map<Integer, ReplicaSet> column(Function<ReplicaSetChange, ReplicaSet> which) {
-        return rows.stream().collect(Collectors.toMap(ReplicaSetChange::partition, which));
+    private Map<Integer, ReplicaSet> column(Function<ReplicaSetChange, ReplicaSet> selector) {
+        return rows.stream().collect(Collectors.toMap(ReplicaSetChange::partition, selector));
     }
 }

@@ -52,7 +52,7 @@ final class FairShares {
             }
         }
         System.arraycopy(sharesAt(low), 0, shares, 0, shares.length);
-        settleThoseAtALimit();
+        settleNodesAtLimit();
     }
 
     private double[] sharesAt(double level) {
@@ -83,7 +83,7 @@ final class FairShares {
         return Arrays.stream(at).sum() <= total() + EPSILON;
     }
 
-    private void settleThoseAtALimit() {
+    private void settleNodesAtLimit() {
         if (Arrays.stream(shares).sum() >= total() - EPSILON * shares.length) {
             settled.set(0, shares.length);
             return;

@@ -25,7 +25,7 @@ public record JoiningNode(NodeId id, String name, String zone, int weight, Addre
     }
 
     /** This node as an active member of the first region, with the given node index. */
-    public Member seat(int index) {
+    public Member toMember(int index) {
         return new Member(index, id, name, zone, weight, addresses, MemberState.SEATED);
     }
 }

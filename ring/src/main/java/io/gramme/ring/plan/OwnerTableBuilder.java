@@ -89,12 +89,12 @@ final class OwnerTableBuilder {
     PlacementTask task() {
         List<String> zones = activeInRing.stream().map(Member::zone).distinct().toList();
         int width = Math.min(shape.replicas(), activeInRing.size());
-        int wantedZones = Math.min(Math.min(shape.zones(), width), zones.size());
+        int requiredZones = Math.min(Math.min(shape.zones(), width), zones.size());
         int[] weights = activeInRing.stream().mapToInt(Member::weight).toArray();
         int[] zoneOf = activeInRing.stream()
                 .mapToInt(member -> zones.indexOf(member.zone()))
                 .toArray();
-        return new PlacementTask(shape.partitions().count(), width, wantedZones, weights, zoneOf, holdings(), seed);
+        return new PlacementTask(shape.partitions().count(), width, requiredZones, weights, zoneOf, holdings(), seed);
     }
 
     private Holding[][] holdings() {

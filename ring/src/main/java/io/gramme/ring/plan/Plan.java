@@ -16,13 +16,13 @@ import java.util.List;
  *
  * @param base the ring that the plan was made for, seen from the plan's region if that is in it
  * @param members the resulting members
- * @param wanted the resulting replica set of every partition in the plan's region
+ * @param owners the resulting replica set of every partition in the plan's region
  * @param regions the resulting regions, seen from the plan's region, or from home if that is dropped as lost
  */
-public record Plan(Ring base, Members members, OwnerTable wanted, Regions regions) {
+public record Plan(Ring base, Members members, OwnerTable owners, Regions regions) {
     /** A plan that leaves the regions as they are. */
-    public Plan(Ring base, Members members, OwnerTable wanted) {
-        this(base, members, wanted, base.regions());
+    public Plan(Ring base, Members members, OwnerTable owners) {
+        this(base, members, owners, base.regions());
     }
 
     /** The region whose replica sets the plan sets, with its resulting name and N. */
@@ -69,7 +69,7 @@ public record Plan(Ring base, Members members, OwnerTable wanted, Regions region
             return false;
         }
         Ownership now = ring.in(base.region().id()).ownership();
-        for (int p = 0; p < wanted.partitions(); p++) {
+        for (int p = 0; p < owners.partitions(); p++) {
             if (!now.intended(p).equals(base.ownership().intended(p))) {
                 return false;
             }
@@ -92,8 +92,8 @@ public record Plan(Ring base, Members members, OwnerTable wanted, Regions region
     /** The number of replicas to transfer: owners in the plan that are not current owners of the partition. */
     public int moves() {
         int moves = 0;
-        for (int p = 0; p < wanted.partitions(); p++) {
-            ReplicaSet row = wanted.row(p);
+        for (int p = 0; p < owners.partitions(); p++) {
+            ReplicaSet row = owners.row(p);
             for (int slot = 0; slot < row.size(); slot++) {
                 moves += before(p).contains(row.owner(slot)) ? 0 : 1;
             }

@@ -45,22 +45,23 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
         Map<Pair, PairMoves> pairs =
                 new TreeMap<>(Comparator.comparingInt(Pair::from).thenComparingInt(Pair::to));
         Map<Integer, Long> received = new TreeMap<>();
-        for (int p = 0; p < plan.wanted().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitions(); p++) {
             long bytes = partitionBytes.applyAsLong(p);
-            for (Pair pair : pairsOf(plan.before(p), plan.wanted().row(p))) {
+            for (Pair pair : pairsOf(plan.before(p), plan.owners().row(p))) {
                 PairMoves one = new PairMoves(pair.from(), pair.to(), 1, bytes);
                 pairs.merge(pair, one, PlanCost::sum);
                 received.merge(pair.to(), bytes, Long::sum);
             }
         }
-        long most = received.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long maxReceived =
+                received.values().stream().mapToLong(Long::longValue).max().orElse(0);
         List<PairMoves> sorted = pairs.values().stream()
                 .sorted(Comparator.comparingInt(PairMoves::partitions).reversed())
                 .toList();
         return new PlanCost(
                 sorted.stream().mapToLong(PairMoves::partitions).sum(),
                 sorted.stream().mapToLong(PairMoves::bytes).sum(),
-                most / bytesPerSecond,
+                maxReceived / bytesPerSecond,
                 sorted,
                 loads(plan));
     }
@@ -89,9 +90,9 @@ public record PlanCost(long moves, long bytes, double seconds, List<PairMoves> p
 
     private static List<Load> loads(Plan plan) {
         Members members = plan.members();
-        OwnerTable current = OwnerTable.of(plan.wanted().partitions(), plan::before);
+        OwnerTable current = OwnerTable.of(plan.owners().partitions(), plan::before);
         int[] before = current.loads(members.nextIndex());
-        int[] after = plan.wanted().loads(members.nextIndex());
+        int[] after = plan.owners().loads(members.nextIndex());
         Map<Integer, Double> shares = new TreeMap<>();
         double[] fair = FairShares.of(
                 OwnerTableBuilder.founding(plan.shape(), plan.activeMembers()).task());

@@ -71,7 +71,7 @@ public final class Planner {
         }
         RingShape shape = base.shape().in(region);
         if (region.id() != base.region().id()) {
-            OwnerTable table = found(shape, members.activeIn(region.id()));
+            OwnerTable table = initialTable(shape, members.activeIn(region.id()));
             Region added = region.withOwnership(Ownership.founding(table, base.epoch()));
             return new Planning.Planned(new Plan(base, members, table, regions.with(added)));
         }
@@ -83,12 +83,12 @@ public final class Planner {
     }
 
     /** Computes the table of a first ring, which has no previous owners. Requires at least one active member. */
-    public static OwnerTable found(RingShape shape, Members members) {
-        return found(shape, members.activeInRing());
+    public static OwnerTable initialTable(RingShape shape, Members members) {
+        return initialTable(shape, members.activeInRing());
     }
 
     /** Computes the first table of a region with these active members. */
-    public static OwnerTable found(RingShape shape, List<Member> active) {
+    public static OwnerTable initialTable(RingShape shape, List<Member> active) {
         return OwnerTableBuilder.founding(shape, active).make();
     }
 
@@ -116,8 +116,8 @@ public final class Planner {
                 || !plan.regions().hasSameSettings(plan.base().regions())) {
             return false;
         }
-        for (int p = 0; p < plan.wanted().partitions(); p++) {
-            if (!plan.wanted().row(p).sameOwners(plan.base().ownership().intended(p))) {
+        for (int p = 0; p < plan.owners().partitions(); p++) {
+            if (!plan.owners().row(p).sameOwners(plan.base().ownership().intended(p))) {
                 return false;
             }
         }

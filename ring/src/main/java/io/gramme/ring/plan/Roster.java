@@ -49,9 +49,9 @@ final class Roster {
             return join(join.joiningNode());
         }
         if (edit instanceof Edit.Replace replace) {
-            int seat = members.nextIndex();
+            int index = members.nextIndex();
             Refusal refusal = join(replace.joiningNode());
-            replaced.put(seat, replace.node());
+            replaced.put(index, replace.node());
             return refusal != null ? refusal : leave(replace.node());
         }
         if (edit instanceof Edit.Leave leave) {
@@ -81,7 +81,7 @@ final class Roster {
         if (members.nextIndex() >= Member.MAX_INDICES) {
             return new Refusal(Reason.NO_INDEX_LEFT, "all " + Member.MAX_INDICES + " node indices have been used");
         }
-        members = members.with(List.of(joiningNode.seat(members.nextIndex()).withRegion(region)));
+        members = members.with(List.of(joiningNode.toMember(members.nextIndex()).withRegion(region)));
         return null;
     }
 
@@ -94,7 +94,7 @@ final class Roster {
         return change(node, leaving -> leaving.withState(MemberState.LEAVING));
     }
 
-    private @Nullable Refusal change(int node, UnaryOperator<Member> how) {
+    private @Nullable Refusal change(int node, UnaryOperator<Member> update) {
         Member member = members.at(node);
         if (member == null) {
             return new Refusal(Reason.UNKNOWN_MEMBER, "node " + node + " is not a member");
@@ -106,7 +106,7 @@ final class Roster {
                             ? member.name() + " is already leaving"
                             : member.name() + " was declared lost");
         }
-        members = members.with(List.of(how.apply(member)));
+        members = members.with(List.of(update.apply(member)));
         return null;
     }
 }

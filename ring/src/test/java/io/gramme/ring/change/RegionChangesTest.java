@@ -4,7 +4,7 @@ import static io.gramme.ring.RegionFixture.index;
 import static io.gramme.ring.RegionFixture.node;
 import static io.gramme.ring.RegionFixture.nodesOf;
 import static io.gramme.ring.RegionFixture.ring;
-import static io.gramme.ring.RegionFixture.seats;
+import static io.gramme.ring.RegionFixture.voterCounts;
 import static io.gramme.ring.RingFixture.changed;
 import static io.gramme.ring.RingFixture.commit;
 import static io.gramme.ring.RingFixture.plan;
@@ -58,14 +58,14 @@ class RegionChangesTest {
 
     @Test
     void dividesTheVotersAmongTheServingRegions() {
-        assertThat(seats(ring(3, 3))).containsExactly(3L, 2L);
-        assertThat(seats(ring(3, 1))).containsExactly(3L, 0L);
-        assertThat(seats(ring(2, 3))).containsExactly(2L, 1L);
-        assertThat(seats(ring(1, 3))).containsExactly(1L, 0L);
-        assertThat(seats(ring(3, 3, 3))).containsExactly(2L, 2L, 1L);
-        assertThat(seats(ring(2, 1, 1))).containsExactly(1L, 1L, 1L);
-        assertThat(seats(commit(ring(3, 3), new Edit.Home(US)))).containsExactly(2L, 3L);
-        assertThat(seats(withUsFilling())).containsExactly(3L, 0L);
+        assertThat(voterCounts(ring(3, 3))).containsExactly(3L, 2L);
+        assertThat(voterCounts(ring(3, 1))).containsExactly(3L, 0L);
+        assertThat(voterCounts(ring(2, 3))).containsExactly(2L, 1L);
+        assertThat(voterCounts(ring(1, 3))).containsExactly(1L, 0L);
+        assertThat(voterCounts(ring(3, 3, 3))).containsExactly(2L, 2L, 1L);
+        assertThat(voterCounts(ring(2, 1, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(voterCounts(commit(ring(3, 3), new Edit.Home(US)))).containsExactly(2L, 3L);
+        assertThat(voterCounts(withUsFilling())).containsExactly(3L, 0L);
     }
 
     @Test
@@ -89,7 +89,7 @@ class RegionChangesTest {
         }
         Ring open = changed(RegionChanges.open(ring, US, NONE));
         assertThat(open.in(US).region().isServing()).isTrue();
-        assertThat(seats(open)).containsExactly(3L, 2L);
+        assertThat(voterCounts(open)).containsExactly(3L, 2L);
     }
 
     @Test
@@ -104,7 +104,7 @@ class RegionChangesTest {
         Ring ring = ring(3, 3);
         Ring leaving = commit(ring, new Edit.RemoveRegion(EU, false));
         assertThat(leaving.regions().home().name()).isEqualTo("us");
-        assertThat(seats(leaving)).containsExactly(0L, 3L);
+        assertThat(voterCounts(leaving)).containsExactly(0L, 3L);
 
         Ring after = changed(RegionChanges.drop(leaving, EU, NONE));
         assertThat(after.regions().names()).isEqualTo("us");
@@ -184,9 +184,9 @@ class RegionChangesTest {
             Set<Integer> owners = nodesOf(ring, region);
             String name = ring.in(region).region().name();
             Ring joining = commit(ring, new Edit.Join(node(7, name)));
-            Ring bereft = changed(Recovery.abandon(joining, owners, NONE));
+            Ring withoutOwners = changed(Recovery.abandon(joining, owners, NONE));
 
-            Refusal refusal = refused(RingChanges.cancel(bereft, NONE));
+            Refusal refusal = refused(RingChanges.cancel(withoutOwners, NONE));
             assertThat(refusal.reason()).isEqualTo(Reason.NO_NODES);
             assertThat(refusal.text()).contains("region " + name);
         }
@@ -194,9 +194,9 @@ class RegionChangesTest {
 
     @Test
     void noneOfThreeRegionsHoldsAMajorityOfTheVoters() {
-        assertThat(seats(ring(3, 1, 1))).containsExactly(1L, 1L, 1L);
-        assertThat(seats(ring(1, 5, 1))).containsExactly(1L, 1L, 1L);
-        assertThat(seats(ring(3, 2, 1))).containsExactly(2L, 2L, 1L);
+        assertThat(voterCounts(ring(3, 1, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(voterCounts(ring(1, 5, 1))).containsExactly(1L, 1L, 1L);
+        assertThat(voterCounts(ring(3, 2, 1))).containsExactly(2L, 2L, 1L);
     }
 
     @Test

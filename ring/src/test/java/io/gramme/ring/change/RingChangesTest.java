@@ -33,26 +33,26 @@ import org.junit.jupiter.api.Test;
 
 class RingChangesTest {
     @Test
-    void foundersProposeOneRingInWhateverOrderTheyMet() {
+    void initialMembersProposeTheSameRingInAnyDiscoveryOrder() {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             initialMembers.add(node(i, "z" + i, 100));
         }
         RingShape shape = RingShape.of(RingFixture.CLUSTER, 256, 3);
-        Ring first = changed(InitialRing.found(shape, initialMembers));
+        Ring first = changed(InitialRing.create(shape, initialMembers));
         Collections.shuffle(initialMembers, new Random(1));
-        assertThat(changed(InitialRing.found(shape, initialMembers))).isEqualTo(first);
+        assertThat(changed(InitialRing.create(shape, initialMembers))).isEqualTo(first);
         assertThat(first.epoch()).isEqualTo(Epoch.FIRST);
         assertThat(first.members().all()).hasSize(5);
         assertThat(first.ownership().pending()).isZero();
     }
 
     @Test
-    void foundingRefusesNobodyAndTwins() {
+    void theInitialRingRejectsNoMembersAndDuplicates() {
         RingShape shape = RingShape.of(RingFixture.CLUSTER, 256, 3);
-        assertThat(refused(InitialRing.found(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
+        assertThat(refused(InitialRing.create(shape, List.of())).reason()).isEqualTo(Reason.NO_NODES);
         JoiningNode one = node(1, "z", 1);
-        assertThat(refused(InitialRing.found(shape, List.of(one, one))).reason())
+        assertThat(refused(InitialRing.create(shape, List.of(one, one))).reason())
                 .isEqualTo(Reason.ALREADY_KNOWN);
     }
 
@@ -105,7 +105,7 @@ class RingChangesTest {
         assertThat(next.epoch()).isEqualTo(new Epoch(1, 5));
         assertThat(next.members().at(2).addresses()).isEqualTo(addresses(99));
         for (int p = 0; p < 64; p++) {
-            assertThat(next.ownership().intended(p).sameOwners(plan.wanted().row(p)))
+            assertThat(next.ownership().intended(p).sameOwners(plan.owners().row(p)))
                     .isTrue();
             assertThat(next.current(p)).isEqualTo(moved.current(p));
         }
@@ -134,7 +134,7 @@ class RingChangesTest {
     }
 
     @Test
-    void cancelDropsTargetsAndGivesSeatsBack() {
+    void cancelDropsTargetsAndRestoresMemberStates() {
         Ring ring = ring(64, 3, 5, 1);
         Ring changing = commit(ring, new Edit.Leave(2), join(5, "z0"));
         Ring cancelled = changed(RingChanges.cancel(changing, Set.of()));
@@ -179,7 +179,7 @@ class RingChangesTest {
     }
 
     @Test
-    void aPlanThatRemovesADeciderNamesALiveSuccessor() {
+    void aPlanThatRemovesAVoterNamesALiveSuccessor() {
         Ring ring = ring(64, 3, 5, 5);
         int voter = ring.group().nodes().get(0);
         Set<Integer> dead = Set.of(ring.group().nodes().get(1));
@@ -235,7 +235,7 @@ class RingChangesTest {
     }
 
     private static Ring withStrongKeys(Ring ring) {
-        return changed(RingChanges.enableStrongKeys(ring.with(FeatureLevel.SPOKEN), Set.of()));
+        return changed(RingChanges.enableStrongKeys(ring.with(FeatureLevel.SUPPORTED), Set.of()));
     }
 
     @Test
@@ -252,7 +252,7 @@ class RingChangesTest {
                 Recovery.returned(ring, Map.of(), Set.of()))) {
             assertThat(changed(recovery).level().strongSince()).isEqualTo(3);
         }
-        assertThat(changed(Recovery.abandon(ring(64, 3, 5, 5).with(FeatureLevel.SPOKEN), Set.of(4), Set.of()))
+        assertThat(changed(Recovery.abandon(ring(64, 3, 5, 5).with(FeatureLevel.SUPPORTED), Set.of(4), Set.of()))
                         .hasStrongKeys())
                 .isFalse();
     }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 class RingCodecTest {
     private static final FeatureLevel SECOND = new FeatureLevel(2, "0.2");
 
-    /** A ring's life: founded, changed, half switched, cancelled, changed again, retired, recovered. */
+    /** Successive versions of a ring: created, changed, half switched, cancelled, changed again, retired, recovered. */
     private static List<Ring> life() {
         return life(FeatureLevel.FIRST);
     }
@@ -71,7 +71,7 @@ class RingCodecTest {
 
     /** So the first release reads every ring and delta of level 1, and none of a later one. */
     @Test
-    void onlyTheHeadTellsTheLevel() {
+    void onlyTheHeaderEncodesTheLevel() {
         byte[] head = {2, 2, 3, '0', '.', '2'};
         List<Ring> life = life();
         for (Ring ring : life) {
@@ -110,7 +110,7 @@ class RingCodecTest {
     }
 
     @Test
-    void whatALaterReleaseWroteIsRefusedWithItsName() {
+    void rejectsDataOfALaterReleaseAndNamesThatRelease() {
         byte[] level = RingCodec.encode(life().get(0).with(SECOND));
         level[1] = FeatureLevel.NEWEST + 1;
         assertThat(((Decoded.Invalid<Ring>) RingCodec.decode(level)).problem())
@@ -177,7 +177,7 @@ class RingCodecTest {
         assertThat(RingCodec.hash(ring)).isEqualTo(RingCodec.hash(ring(16, 3, 4, 2)));
     }
 
-    /** Frozen: rings of this format lie on disks and travel between nodes of different builds. */
+    /** Frozen: rings in this format are stored on disk and exchanged between nodes of different builds. */
     @Test
     void readsAndWritesTheGoldenBytes() throws IOException {
         byte[] bytes = golden("ring-v1.hex");
@@ -188,7 +188,7 @@ class RingCodecTest {
         assertThat(ring.shape()).isEqualTo(RingShape.of(RingFixture.CLUSTER, 16, 3));
         assertThat(ring.members().all()).hasSize(5);
         assertThat(ring.members().at(4))
-                .isEqualTo(RingFixture.node(4, "z2", 100).seat(4));
+                .isEqualTo(RingFixture.node(4, "z2", 100).toMember(4));
         assertThat(ring.members().at(1).state()).isEqualTo(MemberState.LEAVING);
         assertThat(ring.current(0)).isEqualTo(ReplicaSet.of(0, 4, 3));
         assertThat(ring.target(15)).isEqualTo(ReplicaSet.of(0, 3, 4));
@@ -254,7 +254,7 @@ class RingCodecTest {
 
     @Test
     void aDeltaEnablesStrongKeys() {
-        Ring ring = life(FeatureLevel.SPOKEN).get(1);
+        Ring ring = life(FeatureLevel.SUPPORTED).get(1);
         Ring enabled = changed(RingChanges.enableStrongKeys(ring, Set.of()));
         RingDelta delta = RingDelta.between(ring, enabled);
         assertThat(RingCodec.encode(ring)[0]).isEqualTo((byte) 2);
@@ -281,7 +281,7 @@ class RingCodecTest {
     }
 
     @Test
-    void answersForAnyPrefixAndAnyTrailer() {
+    void rejectsEveryTruncationAndTrailingBytes() {
         byte[] bytes = RingCodec.encode(life().get(2));
         for (int length = 0; length < bytes.length; length++) {
             assertInvalid(RingCodec.decode(Arrays.copyOf(bytes, length)));
@@ -307,9 +307,9 @@ class RingCodecTest {
             byte[] damagedDelta = damage(random, delta);
             if (DeltaCodec.decode(damagedDelta) instanceof Decoded.Valid<RingDelta> read) {
                 assertThat(DeltaCodec.encode(read.value())).isEqualTo(damagedDelta);
-                boolean astray = read.value().applyTo(first) instanceof Decoded.Valid<Ring> next
+                boolean yieldsWrongRing = read.value().applyTo(first) instanceof Decoded.Valid<Ring> next
                         && !next.value().equals(later);
-                assertThat(astray).isFalse();
+                assertThat(yieldsWrongRing).isFalse();
             }
         }
         assertThat(refused).isGreaterThan(1000);
@@ -324,7 +324,7 @@ class RingCodecTest {
     }
 
     @Test
-    void randomBytesAndHugeCountsAreRefusedWithoutTheMemoryTheyAskFor() {
+    void rejectsRandomBytesAndHugeCountsWithoutLargeAllocations() {
         Random random = new Random(12);
         for (int i = 0; i < 10_000; i++) {
             byte[] noise = new byte[random.nextInt(300)];

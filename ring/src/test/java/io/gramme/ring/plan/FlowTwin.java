@@ -8,9 +8,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * The fewest moves by a textbook minimum-cost flow over the graph of Garage's report: for each partition a source for its
- * distinct zones (one unit a zone) and one for the rest, then (partition, zone), then nodes with their bounds. It shares
- * nothing with {@link Placement} but the question.
+ * Computes the fewest moves by a textbook minimum-cost flow over the graph of Garage's report: for each partition a
+ * source for its distinct zones (one unit per zone) and one for the rest, then (partition, zone), then nodes with their
+ * bounds. It shares only the problem definition with {@link Placement}.
  */
 final class FlowTwin {
     /** Outweighs all moves: the units that lift a node to its lower bound must flow. */
@@ -23,20 +23,20 @@ final class FlowTwin {
 
     /** Copies that the cheapest table with loads in {@code low..high} needs. Throws when there is no such table. */
     static long fewestMoves(PlacementTask task, int[] low, int[] high) {
-        FlowTwin twin = new FlowTwin();
-        int source = twin.vertex();
-        int sink = twin.vertex();
+        FlowTwin model = new FlowTwin();
+        int source = model.vertex();
+        int sink = model.vertex();
         int[] nodes = new int[task.nodes()];
-        Arrays.setAll(nodes, node -> twin.vertex());
+        Arrays.setAll(nodes, node -> model.vertex());
         for (int p = 0; p < task.partitions(); p++) {
-            twin.addPartition(task, p, source, nodes);
+            model.addPartition(task, p, source, nodes);
         }
         for (int node = 0; node < nodes.length; node++) {
-            twin.arc(nodes[node], sink, low[node], -REWARD);
-            twin.arc(nodes[node], sink, high[node] - low[node], 0);
+            model.arc(nodes[node], sink, low[node], -REWARD);
+            model.arc(nodes[node], sink, high[node] - low[node], 0);
         }
         int units = task.partitions() * task.width();
-        long cost = twin.cost(source, sink, units)
+        long cost = model.cost(source, sink, units)
                 + (long) REWARD * Arrays.stream(low).sum();
         if (cost >= REWARD) {
             throw new AssertionError("lower bounds " + Arrays.toString(low) + " cannot be met");
@@ -66,10 +66,10 @@ final class FlowTwin {
         return leaving.size() - 1;
     }
 
-    /** An arc {from, to, room, cost} and beside it its reverse. */
-    private void arc(int from, int to, int room, int cost) {
+    /** Adds an arc {from, to, capacity, cost}, followed by its reverse. */
+    private void arc(int from, int to, int capacity, int cost) {
         leaving.get(from).add(arcs.size());
-        arcs.add(new int[] {from, to, room, cost});
+        arcs.add(new int[] {from, to, capacity, cost});
         leaving.get(to).add(arcs.size());
         arcs.add(new int[] {to, from, 0, -cost});
     }
@@ -81,16 +81,16 @@ final class FlowTwin {
             if (via[sink] < 0) {
                 throw new AssertionError("only " + sent + " of " + units + " units fit");
             }
-            int room = units - sent;
+            int capacity = units - sent;
             for (int v = sink; v != source; v = arcs.get(via[v])[0]) {
-                room = Math.min(room, arcs.get(via[v])[2]);
+                capacity = Math.min(capacity, arcs.get(via[v])[2]);
             }
             for (int v = sink; v != source; v = arcs.get(via[v])[0]) {
-                arcs.get(via[v])[2] -= room;
-                arcs.get(via[v] ^ 1)[2] += room;
-                total += (long) room * arcs.get(via[v])[3];
+                arcs.get(via[v])[2] -= capacity;
+                arcs.get(via[v] ^ 1)[2] += capacity;
+                total += (long) capacity * arcs.get(via[v])[3];
             }
-            sent += room;
+            sent += capacity;
         }
         return total;
     }

@@ -61,8 +61,8 @@ final class NaiveRules {
     }
 
     /**
-     * Loads rise in proportion to weight. A subset of nodes cannot bear more than Q times what its best row holds of it;
-     * the subset that meets this first stops, the others go on.
+     * Loads rise in proportion to weight. A subset of nodes can take at most Q times the most of its nodes that one row
+     * holds. The first subset to reach this limit stops, and the others continue.
      */
     private double[] fairShares() {
         double[] fixed = new double[task.nodes()];

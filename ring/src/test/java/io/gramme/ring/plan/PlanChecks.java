@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What every plan must keep, computed anew from the plan alone. */
+/** The invariants of every plan, recomputed from the plan alone. */
 final class PlanChecks {
     final PlacementTask task;
     private final Plan plan;
@@ -23,14 +23,14 @@ final class PlanChecks {
         this.task = new OwnerTableBuilder(base.shape(), plan.members(), base, Map.of()).task();
     }
 
-    /** Distinct seated owners, as many as there can be, in as many zones as there can be. */
+    /** Each row has as many distinct active owners as possible, in as many zones as possible. */
     void rowsKeepTheRules() {
         int width = Math.min(base.shape().replicas(), activeInRing.size());
         Set<String> allZones = new HashSet<>();
         activeInRing.forEach(member -> allZones.add(member.zone()));
         int zones = Math.min(Math.min(base.shape().zones(), width), allZones.size());
-        for (int p = 0; p < plan.wanted().partitions(); p++) {
-            ReplicaSet row = plan.wanted().row(p);
+        for (int p = 0; p < plan.owners().partitions(); p++) {
+            ReplicaSet row = plan.owners().row(p);
             Set<Integer> owners = new HashSet<>();
             Set<String> zonesOfRow = new HashSet<>();
             for (int node : row.toArray()) {
@@ -58,15 +58,15 @@ final class PlanChecks {
     }
 
     int[] loads() {
-        int[] byIndex = plan.wanted().loads(plan.members().nextIndex());
+        int[] byIndex = plan.owners().loads(plan.members().nextIndex());
         return activeInRing.stream().mapToInt(member -> byIndex[member.index()]).toArray();
     }
 
     /** Staying owners keep their slots. */
     void stayingOwnersKeepTheirSlots() {
-        for (int p = 0; p < plan.wanted().partitions(); p++) {
+        for (int p = 0; p < plan.owners().partitions(); p++) {
             ReplicaSet before = base.current(p);
-            ReplicaSet after = plan.wanted().row(p);
+            ReplicaSet after = plan.owners().row(p);
             for (int slot = 0; slot < Math.min(before.size(), after.size()); slot++) {
                 int node = before.owner(slot);
                 require(
@@ -77,8 +77,8 @@ final class PlanChecks {
     }
 
     /**
-     * Copies that no plan can do without: a node keeps at most the lesser of what it has and its upper bound, and gains at
-     * least what its lower bound wants beyond what it has.
+     * A lower bound on the copies of any plan: a node keeps at most the lesser of its current load and its upper bound,
+     * and gains at least the difference between its lower bound and its current load.
      */
     int simpleBound(double[] shares) {
         int kept = 0;
@@ -92,7 +92,7 @@ final class PlanChecks {
         return Math.max(task.partitions() * task.width() - kept, gained);
     }
 
-    /** The current rows as bits of seated nodes. */
+    /** The current rows as bit sets of active nodes. */
     int[] currentRows() {
         int[] rows = new int[task.partitions()];
         for (int p = 0; p < rows.length; p++) {

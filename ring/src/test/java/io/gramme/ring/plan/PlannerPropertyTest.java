@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of rings, every plan in them held against the rules, against shares by brute force, and its moves
- * against the fewest that brute force or a textbook flow finds.
+ * Checks every plan in random ring histories against the rules and against brute-force shares, and compares its moves
+ * with the minimum that brute force or a textbook flow finds.
  */
 class PlannerPropertyTest {
     private static final long SEED = Long.getLong("ring.seed", 20_000);
@@ -30,7 +30,7 @@ class PlannerPropertyTest {
 
     @Test
     @Tag("slow")
-    void soDoThoseOfThreeTimesAsManyHistories() {
+    void plansKeepRulesBalanceAndTheFewestMovesOverThreeTimesAsManyHistories() {
         play(SEED + HISTORIES, 3 * HISTORIES);
     }
 
@@ -63,7 +63,7 @@ class PlannerPropertyTest {
                 check(planned.plan(), request, seed);
                 history.commit(planned.plan());
             }
-            history.goOn();
+            history.advance();
             history.checkCurrentRows();
         }
     }

@@ -37,7 +37,7 @@ class PlannerTest {
         Ring ring = ring(256, 3, 5, 1);
         Plan plan = plan(ring, join(5, "z0"));
         assertThat(plan.moves()).isEqualTo(128);
-        assertThat(plan.wanted().loads(6)).containsOnly(128);
+        assertThat(plan.owners().loads(6)).containsOnly(128);
     }
 
     @Test
@@ -67,7 +67,7 @@ class PlannerTest {
         assertThat(refused(Planner.plan(ring, leave)).reason()).isEqualTo(Reason.TOO_FEW_NODES);
         assertThat(refused(Planner.plan(ring, leave)).text()).contains("2 nodes", "N is 3");
         Plan fewer = planned(Planner.plan(ring, leave.allowingFewer()));
-        assertThat(fewer.wanted().row(0).size()).isEqualTo(2);
+        assertThat(fewer.owners().row(0).size()).isEqualTo(2);
         PlanRequest all = new PlanRequest(List.of(new Edit.Leave(0), new Edit.Leave(1), new Edit.Leave(2)), true);
         assertThat(refused(Planner.plan(ring, all)).reason()).isEqualTo(Reason.NO_NODES);
     }
@@ -98,7 +98,7 @@ class PlannerTest {
     }
 
     @Test
-    void refusesANewcomerWhenAllIndicesAreGiven() {
+    void refusesAJoinWhenNodeIndicesAreExhausted() {
         Ring ring = ring(8, 1, 1, 1);
         Ring full = new Ring(
                 ring.shape(),
@@ -122,7 +122,7 @@ class PlannerTest {
             int[] expected = Arrays.stream(ring.current(p).toArray())
                     .map(node -> node == old.index() ? 6 : node)
                     .toArray();
-            assertThat(plan.wanted().row(p).toArray()).isEqualTo(expected);
+            assertThat(plan.owners().row(p).toArray()).isEqualTo(expected);
         }
         assertThat(plan.members().at(6).name()).isEqualTo("n1");
         assertThat(plan.members().at(old.index()).name())
@@ -137,18 +137,18 @@ class PlannerTest {
     }
 
     @Test
-    void aPlanDuringAChangeKeepsWhatTheTargetsHaveBegun() {
+    void aPlanDuringAChangeKeepsTheMovesInProgress() {
         Ring joining = commit(ring(256, 3, 8, 1), join(8, "z0"));
         Plan second = plan(joining, join(9, "z0"));
         int lost = 0;
         for (int p = 0; p < 256; p++) {
-            boolean begun = joining.target(p).contains(8);
-            lost += begun && !second.wanted().row(p).contains(8) ? 1 : 0;
+            boolean targeted = joining.target(p).contains(8);
+            lost += targeted && !second.owners().row(p).contains(8) ? 1 : 0;
         }
-        int begun = joining.ownership().targets().loads(9)[8];
-        int share = second.wanted().loads(10)[8];
-        assertThat(lost).isEqualTo(begun - share);
-        assertThat(second.moves()).isEqualTo(share + second.wanted().loads(10)[9]);
+        int targetLoad = joining.ownership().targets().loads(9)[8];
+        int share = second.owners().loads(10)[8];
+        assertThat(lost).isEqualTo(targetLoad - share);
+        assertThat(second.moves()).isEqualTo(share + second.owners().loads(10)[9]);
     }
 
     @Test
@@ -163,11 +163,11 @@ class PlannerTest {
                 ring.group(),
                 ring.level());
         Plan plan = planned(Planner.plan(after, PlanRequest.of()));
-        assertThat(plan.wanted().loads(4)[2]).isZero();
+        assertThat(plan.owners().loads(4)[2]).isZero();
     }
 
     @Test
-    void aNodeInACrowdedZoneGetsWhatTheZoneRuleLeavesAndTheCostSaysSo() {
+    void theZoneRuleLimitsANodeInACrowdedZoneAndTheCostReportsIt() {
         Ring ring = ring(64, 2, 2, 2);
         Plan plan = plan(ring, join(2, "z0"), join(3, "z0"));
         List<PlanCost.Load> loads = PlanCost.of(plan, p -> 10, 100).loads();
@@ -182,7 +182,7 @@ class PlannerTest {
         PlanCost cost = PlanCost.of(plan, p -> 1000L + p, 500);
         long bytes = 0;
         for (int p = 0; p < 64; p++) {
-            bytes += plan.wanted().row(p).contains(4) ? 1000 + p : 0;
+            bytes += plan.owners().row(p).contains(4) ? 1000 + p : 0;
         }
         assertThat(cost.moves()).isEqualTo(plan.moves()).isBetween(38L, 39L);
         assertThat(cost.bytes()).isEqualTo(bytes);
@@ -194,7 +194,7 @@ class PlannerTest {
                 .isEqualTo(plan.moves());
     }
 
-    /** Rings too large for brute force: the moves equal what a textbook minimum-cost flow needs. */
+    /** For rings too large for brute force, the moves must equal those of a textbook minimum-cost flow. */
     @Test
     void largerRingsNeedTheMovesOfAMinimumCostFlow() {
         Ring ring = ring(256, 3, 16, 4);
@@ -232,7 +232,7 @@ class PlannerTest {
         for (boolean pair : together) {
             pairs += pair ? 1 : 0;
         }
-        // 384 pairs of nodes stand in different zones.
+        // 384 pairs of nodes are in different zones.
         assertThat(pairs).isGreaterThan(380);
     }
 }

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** One random life of a ring, as operators lead it: one by one, many at once, in the middle of another change. */
+/** A random history of operator changes to a ring: single edits, several at once, and edits during another change. */
 final class RingHistory {
-    static final int MOST_NODES = 7;
+    static final int MAX_NODES = 7;
 
     private static final int[] WEIGHTS = {50, 100, 100, 100, 200, 500};
 
@@ -37,7 +37,7 @@ final class RingHistory {
         for (int i = 0; i < count; i++) {
             initialMembers.add(joiningNode());
         }
-        this.ring = RingFixture.changed(InitialRing.found(shape, initialMembers));
+        this.ring = RingFixture.changed(InitialRing.create(shape, initialMembers));
     }
 
     private JoiningNode joiningNode() {
@@ -51,21 +51,21 @@ final class RingHistory {
     /** Up to four edits that make sense for the ring as it is. */
     PlanRequest request() {
         List<Edit> edits = new ArrayList<>();
-        List<Integer> seats = new ArrayList<>();
-        ring.members().activeInRing().forEach(member -> seats.add(member.index()));
-        Collections.shuffle(seats, random);
-        int after = seats.size();
+        List<Integer> active = new ArrayList<>();
+        ring.members().activeInRing().forEach(member -> active.add(member.index()));
+        Collections.shuffle(active, random);
+        int after = active.size();
         int count = random.nextInt(5);
         for (int i = 0; i < count; i++) {
             int kind = random.nextInt(6);
-            if (kind <= 1 && after < MOST_NODES) {
+            if (kind <= 1 && after < MAX_NODES) {
                 edits.add(new Edit.Join(joiningNode()));
                 after++;
-            } else if (kind == 2 && after > 1 && !seats.isEmpty()) {
-                edits.add(new Edit.Leave(seats.remove(0)));
+            } else if (kind == 2 && after > 1 && !active.isEmpty()) {
+                edits.add(new Edit.Leave(active.remove(0)));
                 after--;
-            } else if (!seats.isEmpty()) {
-                edits.add(change(kind, seats.remove(0)));
+            } else if (!active.isEmpty()) {
+                edits.add(change(kind, active.remove(0)));
             }
         }
         return new PlanRequest(edits, true);
@@ -83,8 +83,8 @@ final class RingHistory {
         ring = RingFixture.changed(RingChanges.commit(ring, plan, Set.of()));
     }
 
-    /** Switches a random part of what is pending, perhaps all; then perhaps retires who is done; seldom cancels. */
-    void goOn() {
+    /** Switches some or all pending partitions, sometimes retires members that own nothing, and rarely cancels. */
+    void advance() {
         List<Integer> pending = RingFixture.pending(ring);
         Collections.shuffle(pending, random);
         int count = random.nextInt(3) == 0 ? pending.size() : random.nextInt(pending.size() + 1);
@@ -108,12 +108,12 @@ final class RingHistory {
         }
     }
 
-    /** The current rows hold distinct members that the ring knows, whatever is under way. */
+    /** The current rows must hold distinct members of the ring, even during a change. */
     void checkCurrentRows() {
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             for (int node : ring.current(p).toArray()) {
                 Member owner = ring.members().at(node);
-                PlanChecks.require(owner != null, "partition " + p + " owned by nobody " + node);
+                PlanChecks.require(owner != null, "partition " + p + " has the unknown owner " + node);
             }
             PlanChecks.require(
                     ring.current(p).toArray().length

@@ -24,7 +24,7 @@ class ShardLevellingTest {
         for (int node = 3; node < 12; node++) {
             Plan plan = plan(ring, join(node, "z0"));
             new PlanChecks(plan).rowsKeepTheRules();
-            assertThat(plan.moves()).isEqualTo(plan.wanted().loads(node + 1)[node]);
+            assertThat(plan.moves()).isEqualTo(plan.owners().loads(node + 1)[node]);
             ring = switchAll(commit(ring, join(node, "z0")));
         }
         assertThat(busiestShard(ring)).isLessThanOrEqualTo(5);
@@ -33,13 +33,13 @@ class ShardLevellingTest {
     /** The most partitions on any shard, if every node has 16 shards. */
     private static int busiestShard(Ring ring) {
         int[][] counts = new int[ring.members().nextIndex()][16];
-        int most = 0;
+        int max = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             for (int node : ring.current(p).toArray()) {
                 counts[node][p % 16]++;
-                most = Math.max(most, counts[node][p % 16]);
+                max = Math.max(max, counts[node][p % 16]);
             }
         }
-        return most;
+        return max;
     }
 }

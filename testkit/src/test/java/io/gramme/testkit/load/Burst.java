@@ -36,11 +36,12 @@ public final class Burst {
 
     /** Writes a data set. Logs the progress, and retries a failed write every second, because cold nodes shed load. */
     public static void fill(int count, int concurrency, IntFunction<CompletableFuture<?>> write) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         run(count, concurrency, number -> {
             if ((number + 1) % PROGRESS_INTERVAL == 0 || number + 1 == count) {
                 System.err.printf(
-                        "%d of %d writes sent after %.0f s%n", number + 1, count, (System.nanoTime() - begun) / 1e9);
+                        "%d of %d writes sent after %.0f s%n",
+                        number + 1, count, (System.nanoTime() - startNanos) / 1e9);
             }
             return retry(write, number, FILL_ATTEMPTS);
         });

@@ -20,7 +20,7 @@ public final class Phase {
     private final ConcurrentHistogram micros = new ConcurrentHistogram(MAX_MICROS, 3);
     private final Map<String, LongAdder> retried = new ConcurrentSkipListMap<>();
     private final Map<String, LongAdder> failed = new ConcurrentSkipListMap<>();
-    private final long begunNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     /** The scheduled start and the end of each operation, in pairs. */
     private long[] spans = new long[INITIAL_SPANS];
 
@@ -56,8 +56,8 @@ public final class Phase {
         return rest.getValueAtPercentile(99) / 1_000.0;
     }
 
-    public long begunNanos() {
-        return begunNanos;
+    public long startNanos() {
+        return startNanos;
     }
 
     /** Counts a failed attempt that was retried. */

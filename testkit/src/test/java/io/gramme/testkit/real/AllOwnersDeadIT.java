@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** With all three owners of a key down in a six-node cluster, fallbacks accept a write and hand it off later. */
 @Tag("slow")
 class AllOwnersDeadIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @RegisterExtension
     final FreshCluster fresh = new FreshCluster(6);
@@ -43,17 +43,17 @@ class AllOwnersDeadIT {
         owners.forEach(take);
 
         // A write may fail until the failure is detected. The idempotency key makes the retries safe.
-        Duration known = Await.until("no write succeeded", PATIENCE, () -> attempt(kv, others.get(0)));
-        Await.until("no write succeeded", PATIENCE, () -> attempt(kv, others.get(1)));
+        Duration known = Await.until("no write succeeded", TIMEOUT, () -> attempt(kv, others.get(0)));
+        Await.until("no write succeeded", TIMEOUT, () -> attempt(kv, others.get(1)));
         assertThat(kv.values(others.get(2), "k", "r=2")).containsExactly("through fallbacks");
 
         owners.forEach(giveBack);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         cluster.awaitReady();
-        Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+        Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         System.out.printf(
                 "all owners %s: the first write succeeded after %d ms, hints delivered %d ms after their return%n",
-                bucket, known.toMillis(), (System.nanoTime() - begun) / 1_000_000);
+                bucket, known.toMillis(), (System.nanoTime() - startNanos) / 1_000_000);
         for (RealNode owner : owners) {
             holdsByItself(cluster, owner, kv);
         }
@@ -62,14 +62,14 @@ class AllOwnersDeadIT {
     private static String attempt(Kv kv, RealNode at) {
         try {
             Map<String, String> headers = Map.of("Content-Type", "text/plain", "Idempotency-Key", "the one write");
-            RawAnswer answer = kv.cluster().exchange(at, kv.putRequest("k", "through fallbacks", "w=2", headers));
-            if (answer.status() != 204) {
-                return answer.status() + " " + Kv.text(answer);
+            RawAnswer response = kv.cluster().exchange(at, kv.putRequest("k", "through fallbacks", "w=2", headers));
+            if (response.status() != 204) {
+                return response.status() + " " + Kv.text(response);
             }
-            assertThat(answer.header("gramme-durable")).contains("owners=0");
+            assertThat(response.header("gramme-durable")).contains("owners=0");
             return "";
-        } catch (CompletionException noAnswer) {
-            return String.valueOf(noAnswer.getCause());
+        } catch (CompletionException noResponse) {
+            return String.valueOf(noResponse.getCause());
         }
     }
 

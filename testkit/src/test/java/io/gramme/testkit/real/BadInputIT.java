@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 class BadInputIT {
     private static final long SEED = Long.getLong("gramme.seed", 4711);
     private static final int ATTACKS = Integer.getInteger("gramme.attacks", 40);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final Map<String, String> kept = new TreeMap<>();
+    private final Map<String, String> stored = new TreeMap<>();
 
     @BeforeEach
     void store(RealCluster cluster) {
@@ -44,7 +44,7 @@ class BadInputIT {
         for (int i = 0; i < 20; i++) {
             assertThat(kv.put(cluster.node(1 + i % 3), "k" + i, "v", "", null).status())
                     .isEqualTo(204);
-            kept.put("k" + i, "v");
+            stored.put("k" + i, "v");
         }
     }
 
@@ -53,14 +53,14 @@ class BadInputIT {
         assertThat(cluster.running()).hasSize(3);
         Kv kv = new Kv(cluster, "kept");
         for (RealNode node : cluster.nodes()) {
-            kept.keySet().forEach(key -> assertThat(kv.values(node, key, "")).contains("v"));
+            stored.keySet().forEach(key -> assertThat(kv.values(node, key, "")).contains("v"));
             assertThat(node.lastLines(200)).noneMatch(line -> line.contains("stopping immediately"));
         }
     }
 
     private static double counter(RealCluster cluster, RealNode node, String name) {
         String text = Kv.text(cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), PATIENCE)
+                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), TIMEOUT)
                 .join());
         return text.lines()
                 .filter(line -> line.startsWith(name))
@@ -75,8 +75,8 @@ class BadInputIT {
         for (RealNode node : cluster.nodes()) {
             for (URI port : new URI[] {node.data(), node.admin()}) {
                 for (int i = 0; i < ATTACKS; i++) {
-                    String answer = send(address(port), bytes(random, i));
-                    assertThat(answer)
+                    String response = send(address(port), bytes(random, i));
+                    assertThat(response)
                             .as("seed %d, attack %d at %s", SEED, i, port)
                             .doesNotContain("Exception")
                             .doesNotContain("\tat ")
@@ -97,7 +97,7 @@ class BadInputIT {
                 assertThat(send(peer, bytes(random, i))).doesNotContain("Exception");
                 datagram(peer, bytes(random, i));
             }
-            Await.until("no fault was counted at " + node.name(), PATIENCE, () -> {
+            Await.until("no fault was counted at " + node.name(), TIMEOUT, () -> {
                 double faultsNow = counter(cluster, node, "gramme_peer_faults_total");
                 double packetsNow = counter(cluster, node, "gramme_gossip_packets_refused_total");
                 return faultsNow > faults && packetsNow > packets
@@ -125,7 +125,7 @@ class BadInputIT {
     /** Sends bytes, closes the output and returns all bytes received until the node closes the connection. */
     private static String send(InetSocketAddress to, byte[] bytes) throws IOException {
         try (Socket socket = new Socket(to.getAddress(), to.getPort())) {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             try {
                 socket.getOutputStream().write(bytes);
                 socket.shutdownOutput();
@@ -179,15 +179,15 @@ class BadInputIT {
         for (int i = 0; i < own.length(); i += 3) {
             char turned = own.charAt(i) == 'A' ? 'B' : 'A';
             String forged = own.substring(0, i) + turned + own.substring(i + 1);
-            assertProblem(cluster, mine(forged), 400, "invalid-context");
+            assertProblem(cluster, putWithContext(forged), 400, "invalid-context");
         }
-        assertProblem(cluster, mine(other), 400, "invalid-context");
-        assertProblem(cluster, mine("no context"), 400, "invalid-context");
-        assertProblem(cluster, mine("A".repeat(6000)), 400, "invalid-context");
+        assertProblem(cluster, putWithContext(other), 400, "invalid-context");
+        assertProblem(cluster, putWithContext("no context"), 400, "invalid-context");
+        assertProblem(cluster, putWithContext("A".repeat(6000)), 400, "invalid-context");
         assertThat(kv.values(cluster.node(3), "mine", "")).contains("v").doesNotContain("forged");
     }
 
-    private static RawRequest mine(String context) {
+    private static RawRequest putWithContext(String context) {
         return put("/v1/kv/contexts/mine", Map.of("Gramme-Context", context), "forged");
     }
 
@@ -196,27 +196,27 @@ class BadInputIT {
     }
 
     private static void assertProblem(RealCluster cluster, RawRequest request, int status, String type) {
-        RawAnswer answer = cluster.exchange(cluster.node(1), request);
-        String text = Kv.text(answer);
-        String what = request.method() + " "
+        RawAnswer response = cluster.exchange(cluster.node(1), request);
+        String text = Kv.text(response);
+        String description = request.method() + " "
                 + request.target().substring(0, Math.min(60, request.target().length()));
-        assertThat(answer.status()).as("%s: %s", what, text).isEqualTo(status);
-        assertThat(answer.header("content-type")).as(what).startsWith("application/problem+json");
-        assertThat(Kv.json(answer).path("type").asText()).as(what).endsWith(type);
+        assertThat(response.status()).as("%s: %s", description, text).isEqualTo(status);
+        assertThat(response.header("content-type")).as(description).startsWith("application/problem+json");
+        assertThat(Kv.json(response).path("type").asText()).as(description).endsWith(type);
         assertThat(text).doesNotContain("Exception").doesNotContain("\\tat ");
     }
 
     @Test
     void aPeerWithAWrongSecretOrOfAnotherClusterIsRefusedAndCounted(RealCluster cluster) {
-        RealNode stranger = cluster.more("stranger").set("cluster.secret", "not the right secret");
+        RealNode outsider = cluster.more("stranger").set("cluster.secret", "not the right secret");
         double before = refusals(cluster);
         try {
-            stranger.start();
-            Await.until("no refusal is counted", PATIENCE, () -> refusals(cluster) > before ? "" : "" + before);
+            outsider.start();
+            Await.until("no refusal is counted", TIMEOUT, () -> refusals(cluster) > before ? "" : "" + before);
             assertThat(cluster.adminJson(cluster.node(1), "/v1/admin/members").toString())
                     .doesNotContain("stranger");
         } finally {
-            stranger.kill();
+            outsider.kill();
         }
     }
 

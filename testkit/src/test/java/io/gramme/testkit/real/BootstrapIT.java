@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests changed addresses, emptied or copied data directories, conflicting settings and contact between clusters. */
 @Tag("slow")
 class BootstrapIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @RegisterExtension
     final FreshCluster fresh = new FreshCluster(3);
@@ -25,7 +25,7 @@ class BootstrapIT {
     private static void awaitLog(RealNode node, String regex) {
         Await.until(
                 node.name() + " did not log " + regex,
-                PATIENCE,
+                TIMEOUT,
                 () -> node.lastLines(400).stream().anyMatch(line -> line.matches(".*" + regex + ".*"))
                         ? ""
                         : "its last lines are " + node.lastLines(3));
@@ -74,7 +74,7 @@ class BootstrapIT {
         copy(original.dataDirectory(), copied.dataDirectory());
         original.start();
         cluster.awaitReady();
-        assertThat(copied.start().awaitExit(PATIENCE)).isNotZero();
+        assertThat(copied.start().awaitExit(TIMEOUT)).isNotZero();
         assertThat(copied.lastLines(20)).anyMatch(line -> line.contains("copy"));
         assertThat(cluster.running()).hasSize(3);
         cluster.awaitReady();
@@ -90,7 +90,7 @@ class BootstrapIT {
     private static void refuses(RealNode node, String key, String wrong, String founded) {
         node.set(key, wrong).start();
         try {
-            assertThat(node.awaitExit(PATIENCE)).isOne();
+            assertThat(node.awaitExit(TIMEOUT)).isOne();
             assertThat(node.lastLines(5))
                     .anyMatch(line ->
                             line.contains(key + " is " + wrong) && line.contains("bootstrapped with " + founded));

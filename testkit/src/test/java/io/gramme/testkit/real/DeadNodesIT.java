@@ -1,6 +1,6 @@
 package io.gramme.testkit.real;
 
-import static io.gramme.testkit.real.SiblingsIT.assertShown;
+import static io.gramme.testkit.real.SiblingsIT.assertValues;
 import static io.gramme.testkit.real.SiblingsIT.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One or two of three nodes are killed with {@code kill -9}. */
 class DeadNodesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     @RegisterExtension
     final FreshCluster fresh = new FreshCluster(3);
@@ -38,7 +38,7 @@ class DeadNodesIT {
         try (load) {
             load.awaitMoreWrites(300);
             victim.kill();
-            Await.until("the failure was not detected", PATIENCE, () -> seenAlive(cluster, victim));
+            Await.until("the failure was not detected", TIMEOUT, () -> seenAlive(cluster, victim));
             knownAtMillis = load.millis();
             load.awaitMoreWrites(500);
         }
@@ -53,7 +53,7 @@ class DeadNodesIT {
         victim.start();
         cluster.awaitReady();
         Duration took =
-                Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+                Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         System.out.printf(
                 "killed under load: %d writes, %d errors, all delivered %d ms after the node was back%n",
                 written.size(), load.failures().size(), took.toMillis());
@@ -131,8 +131,8 @@ class DeadNodesIT {
         written(kv.put(cluster.node(2), "k", "b", "", before));
         cluster.node(3).start();
         cluster.awaitReady();
-        Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
-        assertShown(kv, "k", "a", "b");
+        Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+        assertValues(kv, "k", "a", "b");
     }
 
     @Test
@@ -165,7 +165,7 @@ class DeadNodesIT {
     private static void awaitUpdate(List<List<String>> updates, List<String> last) {
         Await.until(
                 "the watch did not report " + last,
-                PATIENCE,
+                TIMEOUT,
                 () -> !updates.isEmpty() && updates.get(updates.size() - 1).equals(last)
                         ? ""
                         : "it reported " + updates);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
 class DeathsInMoveIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /**
      * Between confirmation and the switch, a partition rejects writes that miss its new owner. The switch waits for
      * failure detection, which takes seconds.
@@ -38,7 +38,7 @@ class DeathsInMoveIT {
                 .start();
         boolean green = false;
         try (cluster) {
-            new Story(cluster).tell();
+            new Story(cluster).run();
             green = true;
         } finally {
             if (!green) {
@@ -65,16 +65,16 @@ class DeathsInMoveIT {
             this.other = cluster.more("n5");
         }
 
-        void tell() {
+        void run() {
             target.start();
             other.start();
             Kv kv = new Kv(cluster, "deaths-in-move");
             Inserts load = new Inserts(kv, "w", 4, TRIES);
-            long begun = System.nanoTime();
+            long startNanos = System.nanoTime();
             try (load) {
                 load.awaitMoreWrites(500);
-                operator.awaitNewcomer(first, target);
-                operator.awaitNewcomer(first, other);
+                operator.awaitJoinable(first, target);
+                operator.awaitJoinable(first, other);
                 joinAndDie();
                 load.awaitMoreWrites(100);
                 cancel();
@@ -84,15 +84,15 @@ class DeathsInMoveIT {
                 source.start();
                 load.awaitMoreWrites(300);
             }
-            operator.awaitSettled(first, List.of(first, source, cluster.node(3), other), PATIENCE);
+            operator.awaitSettled(first, List.of(first, source, cluster.node(3), other), TIMEOUT);
             Map<String, String> written = load.acknowledged();
             System.out.printf(
                     "failures during a move: %d writes, %d failed attempts, finished after %.1f s%n",
-                    written.size(), load.failures().size(), (System.nanoTime() - begun) / 1e9);
+                    written.size(), load.failures().size(), (System.nanoTime() - startNanos) / 1e9);
             assertThat(load.errors())
                     .as(() -> "requests that failed permanently; attempts: " + lastAttempts(load))
                     .isEmpty();
-            Await.until("hints are left", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+            Await.until("hints are left", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
             assertEven();
             for (RealNode node : List.of(first, source, cluster.node(3), other)) {
                 assertThat(kv.missing(node, written, "r=3")).isEmpty();
@@ -114,14 +114,14 @@ class DeathsInMoveIT {
 
         private void joinAndDie() {
             operator.commit(first, operator.stage(first, "join", Map.of("node", "n4")));
-            int begun = Operator.moving(operator.ring(first));
-            Await.until("no partition has moved", PATIENCE, () -> {
+            int initial = Operator.moving(operator.ring(first));
+            Await.until("no partition has moved", TIMEOUT, () -> {
                 int left = Operator.moving(operator.ring(first));
-                return left < begun ? "" : "all " + left + " are still moving";
+                return left < initial ? "" : "all " + left + " are still moving";
             });
             target.kill();
             int left = Operator.moving(operator.ring(first));
-            assertThat(left).as("partitions that move when the target dies").isBetween(1, begun - 1);
+            assertThat(left).as("partitions that move when the target dies").isBetween(1, initial - 1);
             source.kill();
             awaitDead(target);
             awaitDead(source);
@@ -136,7 +136,7 @@ class DeathsInMoveIT {
         }
 
         private void awaitDead(RealNode node) {
-            Await.until(node.name() + " was not declared dead", PATIENCE, () -> {
+            Await.until(node.name() + " was not declared dead", TIMEOUT, () -> {
                 for (RealNode at : cluster.running()) {
                     for (JsonNode member :
                             cluster.adminJson(at, "/v1/admin/members").path("members")) {

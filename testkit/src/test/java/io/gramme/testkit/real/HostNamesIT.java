@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes that address each other by host name, as in containers, whose addresses change on restart. */
 @Tag("slow")
 class HostNamesIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The last name is a container ID that consists only of digits. */
     private static final Map<String, String> HOSTS = Map.of("n1", "n1.test", "n2", "n2.test", "n3", "123456789012");
@@ -74,7 +74,7 @@ class HostNamesIT {
             cluster.awaitReady();
             Await.until(
                     "n2 does not acknowledge writes",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> kv.put(cluster.node(1), "k2", "after", "w=3", null).status() == 204 ? "" : "w=3 fails");
             for (int i = 0; i < 50; i++) {
                 assertThat(kv.put(cluster.node(1 + 2 * (i % 2)), "k" + i, "after", "w=3", null)

@@ -39,7 +39,7 @@ final class Inserts implements RetryingClient.Policy, AutoCloseable {
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
     private final AtomicInteger keys = new AtomicInteger();
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger nextNode = new AtomicInteger();
     private volatile boolean closed;
 
     /** A failed attempt. The first attempt of a request is number 1. */
@@ -93,7 +93,8 @@ final class Inserts implements RetryingClient.Policy, AutoCloseable {
     public URI node(String key) {
         List<RealNode> running = kv.cluster().running();
         List<RealNode> nodes = running.isEmpty() ? kv.cluster().nodes() : running;
-        return nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size())).data();
+        return nodes.get(Math.floorMod(nextNode.getAndIncrement(), nodes.size()))
+                .data();
     }
 
     @Override

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends plain HTTP requests for one bucket to a given node, without retries. Keys must not need escaping. */
 record Kv(RealCluster cluster, String bucket) {
-    private static final int AT_ONCE = 32;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final int MAX_IN_FLIGHT = 32;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** A blind put with the bucket's settings. */
@@ -57,13 +57,13 @@ record Kv(RealCluster cluster, String bucket) {
     List<String> missing(RealNode at, Map<String, String> expected, String query) {
         List<String> missing = new ArrayList<>();
         List<Map.Entry<String, String>> all = new ArrayList<>(expected.entrySet());
-        for (int from = 0; from < all.size(); from += AT_ONCE) {
-            List<Map.Entry<String, String>> some = all.subList(from, Math.min(all.size(), from + AT_ONCE));
-            List<CompletableFuture<RawAnswer>> answers = some.stream()
-                    .map(one -> cluster.client().exchange(at.data(), getRequest(one.getKey(), query), PATIENCE))
+        for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
+            List<Map.Entry<String, String>> some = all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT));
+            List<CompletableFuture<RawAnswer>> responses = some.stream()
+                    .map(one -> cluster.client().exchange(at.data(), getRequest(one.getKey(), query), TIMEOUT))
                     .toList();
             for (int i = 0; i < some.size(); i++) {
-                List<String> values = values(answers.get(i).join());
+                List<String> values = values(responses.get(i).join());
                 if (!values.equals(List.of(some.get(i).getValue()))) {
                     missing.add(some.get(i).getKey() + " at " + at.name() + " is " + values);
                 }
@@ -81,40 +81,40 @@ record Kv(RealCluster cluster, String bucket) {
         return values(get(at, key, query));
     }
 
-    static List<String> values(RawAnswer answer) {
-        if (answer.status() == 404) {
+    static List<String> values(RawAnswer response) {
+        if (response.status() == 404) {
             return List.of();
         }
-        if (answer.status() == 200) {
-            return List.of(text(answer));
+        if (response.status() == 200) {
+            return List.of(text(response));
         }
-        if (answer.status() != 300) {
-            throw new AssertionError("status " + answer.status() + ": " + text(answer));
+        if (response.status() != 300) {
+            throw new AssertionError("status " + response.status() + ": " + text(response));
         }
         List<String> values = new ArrayList<>();
-        json(answer)
+        json(response)
                 .path("siblings")
                 .forEach(sibling -> values.add(sibling.path("text").asText()));
         return values;
     }
 
-    static String context(RawAnswer answer) {
-        String context = answer.header("gramme-context");
+    static String context(RawAnswer response) {
+        String context = response.header("gramme-context");
         if (context == null) {
-            throw new AssertionError("status " + answer.status() + " without a context: " + text(answer));
+            throw new AssertionError("status " + response.status() + " without a context: " + text(response));
         }
         return context;
     }
 
-    static String text(RawAnswer answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
+    static String text(RawAnswer response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
-    static JsonNode json(RawAnswer answer) {
+    static JsonNode json(RawAnswer response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (IOException broken) {
-            throw new AssertionError("invalid JSON: " + text(answer), broken);
+            throw new AssertionError("invalid JSON: " + text(response), broken);
         }
     }
 }

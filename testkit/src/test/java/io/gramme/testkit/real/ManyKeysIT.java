@@ -32,10 +32,10 @@ class ManyKeysIT {
 
     @Test
     void aBatchLargerThanOneRequestIsWrittenAndRead(RealCluster cluster) {
-        Duration patient = Duration.ofMinutes(1);
+        Duration timeout = Duration.ofMinutes(1);
         try (GrammeClient gramme = cluster.clientBuilder()
-                .requestTimeout(patient)
-                .attemptTimeout(patient)
+                .requestTimeout(timeout)
+                .attemptTimeout(timeout)
                 .build()) {
             Bucket<String, String> bucket = bucket(gramme, "large-batch");
             String value = "x".repeat(20_000);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the SDK's near cache on real nodes. */
 class NearCacheIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String BUCKET = "near cache/..";
     private static final String KEY = "flag/%ü";
     private static final String ABSENT = "absent";
@@ -40,7 +40,7 @@ class NearCacheIT {
 
     /** A hit of a new value shows that the feed has invalidated the old one and is current. */
     private static void awaitHit(NearCache<String, String> cache, String key, String expected) {
-        Await.until("no hit of " + expected, PATIENCE, () -> {
+        Await.until("no hit of " + expected, TIMEOUT, () -> {
             NearCacheStats before = cache.stats();
             try {
                 String found = before.serving() ? read(cache, key) : "";
@@ -77,7 +77,7 @@ class NearCacheIT {
             cluster.killAll();
             Await.until(
                     "the cache still serves",
-                    PATIENCE,
+                    TIMEOUT,
                     () -> cache.stats().serving() ? cache.stats().toString() : "");
             assertThatThrownBy(() -> cache.get(KEY)).isInstanceOf(GrammeException.class);
 

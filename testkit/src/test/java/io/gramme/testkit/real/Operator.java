@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionException;
 
 /** Stages, commits, cancels and awaits ring changes through a node's HTTP API. All methods block. */
 public final class Operator {
-    private static final Duration PATIENCE = Duration.ofSeconds(70);
+    private static final Duration TIMEOUT = Duration.ofSeconds(70);
     /** A polling interval long enough not to affect measurements. */
-    private static final long SELDOM_MILLIS = 300;
+    private static final long POLL_MILLIS = 300;
 
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -35,29 +35,29 @@ public final class Operator {
      * @return the plan's ETag
      */
     public String stage(RealNode at, String kind, Map<String, String> body) {
-        RawAnswer answer = ask(at, "POST", "/v1/admin/plan/" + kind, Map.of(), body);
-        if (answer.status() != 200) {
-            throw refused("plan " + kind + " " + body, answer);
+        RawAnswer response = send(at, "POST", "/v1/admin/plan/" + kind, Map.of(), body);
+        if (response.status() != 200) {
+            throw refused("plan " + kind + " " + body, response);
         }
-        return header(answer, "etag");
+        return header(response, "etag");
     }
 
     /** Commits the plan and waits until the node's data port uses the new ring. */
     public void commit(RealNode at, String etag) {
-        decided(at, "commit", ask(at, "POST", "/v1/admin/plan/commit", Map.of("If-Match", etag), Map.of()));
+        decided(at, "commit", send(at, "POST", "/v1/admin/plan/commit", Map.of("If-Match", etag), Map.of()));
     }
 
     /** Cancels the moves in progress and waits until the node uses the new ring. */
     public void cancel(RealNode at) {
-        decided(at, "cancel", ask(at, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
+        decided(at, "cancel", send(at, "DELETE", "/v1/admin/plan?cancel=true", Map.of(), Map.of()));
     }
 
-    private void decided(RealNode at, String what, RawAnswer answer) {
-        if (answer.status() != 200) {
-            throw refused(what, answer);
+    private void decided(RealNode at, String description, RawAnswer response) {
+        if (response.status() != 200) {
+            throw refused(description, response);
         }
-        String epoch = json(answer).path("epoch").asText();
-        Await.until(at.name() + " has not adopted ring " + epoch, PATIENCE, () -> {
+        String epoch = json(response).path("epoch").asText();
+        Await.until(at.name() + " has not adopted ring " + epoch, TIMEOUT, () -> {
             String now = ring(at).path("epoch").asText();
             return number(now) >= number(epoch) ? "" : "it uses " + now;
         });
@@ -67,35 +67,35 @@ public final class Operator {
         return Long.parseLong(epoch.substring(epoch.lastIndexOf('.') + 1));
     }
 
-    private RawAnswer ask(
+    private RawAnswer send(
             RealNode at, String method, String path, Map<String, String> headers, Map<String, String> body) {
         try {
             byte[] bytes = body.isEmpty() ? new byte[0] : JSON.writeValueAsBytes(body);
             return cluster.client()
-                    .exchange(at.admin(), new RawRequest(method, path, headers, bytes), PATIENCE)
+                    .exchange(at.admin(), new RawRequest(method, path, headers, bytes), TIMEOUT)
                     .join();
         } catch (IOException impossible) {
             throw new AssertionError("cannot serialize a map of strings as JSON", impossible);
         }
     }
 
-    private static AssertionError refused(String what, RawAnswer answer) {
-        return new AssertionError(what + ": status " + answer.status() + ": " + Kv.text(answer));
+    private static AssertionError refused(String description, RawAnswer response) {
+        return new AssertionError(description + ": status " + response.status() + ": " + Kv.text(response));
     }
 
-    private static String header(RawAnswer answer, String name) {
-        String value = answer.header(name);
+    private static String header(RawAnswer response, String name) {
+        String value = response.header(name);
         if (value == null) {
             throw new AssertionError("no " + name + " header in the response");
         }
         return value;
     }
 
-    private static JsonNode json(RawAnswer answer) {
+    private static JsonNode json(RawAnswer response) {
         try {
-            return JSON.readTree(answer.body());
+            return JSON.readTree(response.body());
         } catch (IOException broken) {
-            throw new AssertionError("invalid JSON: " + Kv.text(answer), broken);
+            throw new AssertionError("invalid JSON: " + Kv.text(response), broken);
         }
     }
 
@@ -122,17 +122,18 @@ public final class Operator {
     }
 
     /** Waits until a new node serves the ring and another node accepts a plan to join it. Discards that plan. */
-    public void awaitNewcomer(RealNode at, RealNode joiningNode) {
-        Await.until(joiningNode.name() + " is not ready to join", PATIENCE, () -> {
+    public void awaitJoinable(RealNode at, RealNode joiningNode) {
+        Await.until(joiningNode.name() + " is not ready to join", TIMEOUT, () -> {
             try {
                 if (cluster.exchange(joiningNode, RawRequest.of("GET", "/v1/ring", Map.of()))
                                 .status()
                         != 200) {
                     return "it has no ring";
                 }
-                RawAnswer staged = ask(at, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", joiningNode.name()));
+                RawAnswer staged =
+                        send(at, "POST", "/v1/admin/plan/join", Map.of(), Map.of("node", joiningNode.name()));
                 if (staged.status() == 200) {
-                    ask(at, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
+                    send(at, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
                     return "";
                 }
                 return Kv.text(staged);
@@ -143,17 +144,17 @@ public final class Operator {
     }
 
     /** Waits until no partition is moving and returns the elapsed time. */
-    public Duration awaitStill(RealNode at, Duration patience) {
-        return Await.until("partitions are still moving", patience, SELDOM_MILLIS, () -> {
+    public Duration awaitNoMoves(RealNode at, Duration timeout) {
+        return Await.until("partitions are still moving", timeout, POLL_MILLIS, () -> {
             int moving = moving(ring(at));
             return moving == 0 ? "" : moving + " partitions";
         });
     }
 
     /** Waits until no partition is moving and the former owners have handed off their remaining data. */
-    public void awaitSettled(RealNode at, List<RealNode> nodes, Duration patience) {
-        awaitStill(at, patience);
-        Await.until("former owners have not handed off their data", patience, SELDOM_MILLIS, () -> {
+    public void awaitSettled(RealNode at, List<RealNode> nodes, Duration timeout) {
+        awaitNoMoves(at, timeout);
+        Await.until("former owners have not handed off their data", timeout, POLL_MILLIS, () -> {
             for (RealNode node : nodes) {
                 for (JsonNode one :
                         cluster.adminJson(node, "/v1/admin/transfers").path("retired")) {

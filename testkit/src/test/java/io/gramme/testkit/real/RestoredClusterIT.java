@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
 class RestoredClusterIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int KEYS = 300;
 
     @RegisterExtension
@@ -35,13 +35,10 @@ class RestoredClusterIT {
         byte[] name = "{\"name\":\"dr\"}".getBytes(StandardCharsets.UTF_8);
         RawRequest take =
                 new RawRequest("POST", "/v1/admin/snapshot", Map.of("Content-Type", "application/json"), name);
-        assertThat(cluster.client()
-                        .exchange(node.admin(), take, PATIENCE)
-                        .join()
-                        .status())
+        assertThat(cluster.client().exchange(node.admin(), take, TIMEOUT).join().status())
                 .isEqualTo(202);
         Path part = node.dataDirectory().resolve("snapshots/dr/SNAPSHOT");
-        Await.until(node.name() + " did not take a snapshot", PATIENCE, () -> Files.exists(part) ? "" : "no " + part);
+        Await.until(node.name() + " did not take a snapshot", TIMEOUT, () -> Files.exists(part) ? "" : "no " + part);
     }
 
     /** Tolerates errors, because a partition rejects requests until its owners have compared their restored data. */
@@ -78,12 +75,12 @@ class RestoredClusterIT {
         cluster.startAll();
         cluster.awaitReady();
         for (RealNode node : cluster.nodes()) {
-            Await.until("keys are missing", PATIENCE, () -> missing(kv, node, acknowledged));
+            Await.until("keys are missing", TIMEOUT, () -> missing(kv, node, acknowledged));
         }
 
         Operator operator = new Operator(cluster);
         RealNode first = cluster.node(1);
-        Await.until("no new term", PATIENCE, () -> {
+        Await.until("no new term", TIMEOUT, () -> {
             String epoch = operator.ring(first).path("epoch").asText();
             return epoch.startsWith("2.") ? "" : "the ring is " + epoch;
         });

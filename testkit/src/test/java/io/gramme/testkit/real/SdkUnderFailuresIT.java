@@ -42,22 +42,22 @@ class SdkUnderFailuresIT {
     private static final int REQUESTS = STRICT ? 5_000 : 300;
     private static final int ROUNDS = STRICT ? 3 : 1;
     private static final Duration WARM_UP = Duration.ofSeconds(STRICT ? 75 : 0);
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String BUCKET = "sdk-under-failures";
     private static final int THREADS = 8;
-    private static final int REST_MILLIS = 10;
+    private static final int PAUSE_MILLIS = 10;
 
     @RegisterExtension
     final FreshCluster fresh = new FreshCluster(6);
 
-    private final Queue<Took> taken = new ConcurrentLinkedQueue<>();
+    private final Queue<Took> samples = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Queue<String> attempts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger done = new AtomicInteger();
     private volatile boolean ended;
 
     /** A completed request: its kind, end time and duration. */
-    private record Took(String what, long endNanos, long nanos) {}
+    private record Took(String kind, long endNanos, long nanos) {}
 
     @Test
     void aKilledAndAPausedNodeCauseNoErrorsAndLittleLatency(RealCluster cluster) {
@@ -115,7 +115,7 @@ class SdkUnderFailuresIT {
     private void warmUp() {
         long end = System.nanoTime() + WARM_UP.toNanos();
         measure(REQUESTS / 3);
-        Await.until("the warm-up did not finish", PATIENCE, () -> System.nanoTime() - end >= 0 ? "" : "warming up");
+        Await.until("the warm-up did not finish", TIMEOUT, () -> System.nanoTime() - end >= 0 ? "" : "warming up");
     }
 
     /** Returns the p99 with one node killed and one paused, divided by the baseline p99. */
@@ -131,27 +131,27 @@ class SdkUnderFailuresIT {
         if (round < ROUNDS) {
             cluster.heal();
             Await.until(
-                    "hints were not delivered", PATIENCE, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
+                    "hints were not delivered", TIMEOUT, () -> cluster.hints() == 0 ? "" : cluster.hints() + " hints");
         }
         return (double) disturbed / quiet;
     }
 
     /** Waits for the given number of requests and returns their p99 in milliseconds. */
     private long measure(int requests) {
-        taken.clear();
+        samples.clear();
         int goal = done.get() + requests;
-        Await.until("the load has stalled", PATIENCE, () -> done.get() >= goal ? "" : done.get() + " of " + goal);
-        long[] sorted = taken.stream().mapToLong(Took::nanos).sorted().toArray();
+        Await.until("the load has stalled", TIMEOUT, () -> done.get() >= goal ? "" : done.get() + " of " + goal);
+        long[] sorted = samples.stream().mapToLong(Took::nanos).sorted().toArray();
         return sorted[sorted.length * 99 / 100] / 1_000_000;
     }
 
     /** Counts the requests slower than the limit, by kind and by ten-second interval after the fault. */
     private Map<String, Integer> slow(long millis, long faultNanos) {
         Map<String, Integer> slow = new TreeMap<>();
-        for (Took took : taken) {
+        for (Took took : samples) {
             if (took.nanos() > millis * 1_000_000) {
                 long tens = (took.endNanos() - faultNanos) / 10_000_000_000L;
-                slow.merge(String.format(Locale.ROOT, "%s in second %3d", took.what(), 10 * tens), 1, Integer::sum);
+                slow.merge(String.format(Locale.ROOT, "%s in second %3d", took.kind(), 10 * tens), 1, Integer::sum);
             }
         }
         return slow;
@@ -177,26 +177,26 @@ class SdkUnderFailuresIT {
                     failures.add("get " + key + " did not return the written value");
                 }
             });
-            rest();
+            pause();
         }
     }
 
-    private void timed(String what, Runnable request) {
-        long begun = System.nanoTime();
+    private void timed(String kind, Runnable request) {
+        long startNanos = System.nanoTime();
         try {
             request.run();
         } catch (GrammeException failed) {
-            failures.add(what + ": " + failed);
+            failures.add(kind + ": " + failed);
         }
         long end = System.nanoTime();
-        taken.add(new Took(what.substring(0, 3), end, end - begun));
+        samples.add(new Took(kind.substring(0, 3), end, end - startNanos));
         done.incrementAndGet();
     }
 
     /** Without a pause, a closed loop would measure the machine instead of the client. */
-    private static void rest() {
+    private static void pause() {
         try {
-            Thread.sleep(REST_MILLIS);
+            Thread.sleep(PAUSE_MILLIS);
         } catch (InterruptedException stop) {
             Thread.currentThread().interrupt();
         }

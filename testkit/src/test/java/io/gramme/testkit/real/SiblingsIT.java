@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Concurrent writes are returned as siblings, regardless of the nodes that coordinated them. */
 @WithGramme
 class SiblingsIT {
-    static void assertShown(Kv kv, String key, String... values) {
+    static void assertValues(Kv kv, String key, String... values) {
         for (RealNode node : kv.cluster().running()) {
             for (int r = 1; r <= kv.cluster().running().size(); r++) {
                 assertThat(kv.values(node, key, "r=" + r))
@@ -27,9 +27,9 @@ class SiblingsIT {
         }
     }
 
-    static String written(RawAnswer answer) {
-        assertThat(answer.status()).as(Kv.text(answer)).isEqualTo(204);
-        return Kv.context(answer);
+    static String written(RawAnswer response) {
+        assertThat(response.status()).as(Kv.text(response)).isEqualTo(204);
+        return Kv.context(response);
     }
 
     @Test
@@ -38,10 +38,10 @@ class SiblingsIT {
         written(kv.put(cluster.node(1), "k", "a", "w=3", null));
         written(kv.put(cluster.node(2), "k", "b", "w=3", null));
         written(kv.put(cluster.node(3), "k", "c", "w=3", null));
-        assertShown(kv, "k", "a", "b", "c");
+        assertValues(kv, "k", "a", "b", "c");
         RawAnswer read = kv.get(cluster.node(2), "k", "");
         written(kv.put(cluster.node(1), "k", "abc", "w=3", Kv.context(read)));
-        assertShown(kv, "k", "abc");
+        assertValues(kv, "k", "abc");
     }
 
     @Test
@@ -50,9 +50,9 @@ class SiblingsIT {
         String first = written(kv.put(cluster.node(1), "k", "a1", "w=3", null));
         written(kv.put(cluster.node(2), "k", "b", "w=3", null));
         String second = written(kv.put(cluster.node(1), "k", "a2", "w=3", first));
-        assertShown(kv, "k", "a2", "b");
+        assertValues(kv, "k", "a2", "b");
         written(kv.put(cluster.node(3), "k", "a3", "w=3", second));
-        assertShown(kv, "k", "a3", "b");
+        assertValues(kv, "k", "a3", "b");
     }
 
     @Test
@@ -64,24 +64,24 @@ class SiblingsIT {
             int number = client;
             clients.add(CompletableFuture.supplyAsync(() -> readAndWrite(kv, number)));
         }
-        int most = 0;
+        int maxSiblings = 0;
         for (CompletableFuture<Integer> client : clients) {
-            most = Math.max(most, client.get(2, TimeUnit.MINUTES));
+            maxSiblings = Math.max(maxSiblings, client.get(2, TimeUnit.MINUTES));
         }
-        System.out.printf("1000 interleaved writes: at most %d siblings seen%n", most);
-        assertThat(most).isBetween(1, 4);
+        System.out.printf("1000 interleaved writes: at most %d siblings seen%n", maxSiblings);
+        assertThat(maxSiblings).isBetween(1, 4);
     }
 
     /** Runs 500 read-modify-write cycles and returns the highest sibling count. */
     private static int readAndWrite(Kv kv, int client) {
-        int most = 0;
+        int maxSiblings = 0;
         for (int i = 0; i < 500; i++) {
             RealNode node = kv.cluster().node(1 + (i + client) % 3);
             RawAnswer read = kv.get(node, "k", "");
-            most = Math.max(most, Kv.values(read).size());
+            maxSiblings = Math.max(maxSiblings, Kv.values(read).size());
             String context = read.header("gramme-context");
             written(kv.put(node, "k", client + "-" + i, "", context));
         }
-        return most;
+        return maxSiblings;
     }
 }

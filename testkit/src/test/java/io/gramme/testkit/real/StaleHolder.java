@@ -14,7 +14,7 @@ import java.time.Duration;
  * StrongTrials} pauses it. It exits with 0 when a write is fenced.
  */
 final class StaleHolder {
-    private static final int MOST_WRITES = 2000;
+    private static final int MAX_WRITES = 2000;
 
     private StaleHolder() {}
 
@@ -28,7 +28,7 @@ final class StaleHolder {
                     .acquire(StrongTrials.LOCK, Duration.ofSeconds(2), Duration.ofMinutes(1));
             StrongOptions fence = StrongOptions.defaults().withFence(lease.token());
             System.out.println(lease.token());
-            for (int i = 0; i < MOST_WRITES; i++) {
+            for (int i = 0; i < MAX_WRITES; i++) {
                 try {
                     bucket.put(StrongTrials.PROTECTED, "first holder", fence);
                 } catch (FencedException fenced) {

@@ -49,7 +49,7 @@ public final class StrongTrials implements AutoCloseable {
     private static final int CLIENTS = 4;
     private static final String COUNTER = "counter";
     private static final String SUCCESSOR = "second holder";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final List<GrammeClient> clients = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -88,9 +88,9 @@ public final class StrongTrials implements AutoCloseable {
         String token = holder.inputReader().readLine();
         assertThat(token).as("the token of the first holder").isNotNull();
         staleToken = Long.parseLong(token);
-        Await.until("the first holder has not written", PATIENCE, () -> read(PROTECTED) == null ? "no value" : "");
+        Await.until("the first holder has not written", TIMEOUT, () -> read(PROTECTED) == null ? "no value" : "");
         signalHolder("-STOP");
-        try (Lease lease = clients.get(0).locks(BUCKET).acquire(LOCK, Duration.ofSeconds(30), PATIENCE)) {
+        try (Lease lease = clients.get(0).locks(BUCKET).acquire(LOCK, Duration.ofSeconds(30), TIMEOUT)) {
             assertThat(lease.token()).isGreaterThan(staleToken);
             resolve(options -> bucket(0).put(PROTECTED, SUCCESSOR, options.withFence(lease.token())));
         }
@@ -151,7 +151,7 @@ public final class StrongTrials implements AutoCloseable {
     private <T> T resolve(Function<StrongOptions, T> call) {
         StrongOptions options =
                 StrongOptions.defaults().withRequestId(UUID.randomUUID().toString());
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return call.apply(options);
@@ -159,7 +159,7 @@ public final class StrongTrials implements AutoCloseable {
                 throw refusal;
             } catch (GrammeException failure) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new AssertionError("no definite result within " + PATIENCE.toSeconds() + " s", failure);
+                    throw new AssertionError("no definite result within " + TIMEOUT.toSeconds() + " s", failure);
                 }
                 repeats.incrementAndGet();
                 sleep(Duration.ofMillis(100));
@@ -195,7 +195,7 @@ public final class StrongTrials implements AutoCloseable {
         winners.forEach(
                 (name, won) -> assertThat(won).as("the winners of %s", name).containsExactly(read(name)));
         signalHolder("-CONT");
-        assertThat(holder.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) && holder.exitValue() == 0)
+        assertThat(holder.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) && holder.exitValue() == 0)
                 .as("the resumed holder was fenced")
                 .isTrue();
         assertThat(read(PROTECTED)).isEqualTo(SUCCESSOR);

@@ -16,7 +16,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 record ClientProperties(GrammeProperties properties, Settings settings) {
     private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
     /** A timeout without a unit is milliseconds to Spring Boot. Below this, it was certainly meant as seconds. */
-    private static final Duration SHORTEST_WITHOUT_UNIT = Duration.ofMillis(100);
+    private static final Duration MIN_WITHOUT_UNIT = Duration.ofMillis(100);
 
     void applyTo(GrammeClient.Builder builder) {
         apply("gramme.token-file", properties.tokenFile(), builder::tokenFile);
@@ -70,7 +70,7 @@ record ClientProperties(GrammeProperties properties, Settings settings) {
             return;
         }
         settings.numberWithoutUnit(name).ifPresent(number -> {
-            if (timeout.compareTo(SHORTEST_WITHOUT_UNIT) < 0) {
+            if (timeout.compareTo(MIN_WITHOUT_UNIT) < 0) {
                 throw new InvalidSettingsException(Settings.missingUnit(name, number));
             }
             LOG.warn("{}. Using milliseconds.", Settings.missingUnit(name, number));

@@ -35,7 +35,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
 public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {
     /** Nodes reject writes with a TTL of more than 20 years. */
-    private static final int LONGEST_DAYS = 20 * 366;
+    private static final int MAX_DAYS = 20 * 366;
 
     private ClassLoader classes = GrammeCacheAutoConfiguration.class.getClassLoader();
 
@@ -75,9 +75,9 @@ public class GrammeCacheAutoConfiguration implements BeanClassLoaderAware {
             throw new InvalidSettingsException(
                     name + " is " + settings.text(name) + ": use a positive duration, or 0 for no expiry");
         }
-        if (timeToLive.toDays() > LONGEST_DAYS) {
+        if (timeToLive.toDays() > MAX_DAYS) {
             throw new InvalidSettingsException(
-                    name + " is " + settings.text(name) + ": use at most " + LONGEST_DAYS + "d, or 0 for no expiry");
+                    name + " is " + settings.text(name) + ": use at most " + MAX_DAYS + "d, or 0 for no expiry");
         }
         settings.numberWithoutUnit(name).ifPresent(number -> {
             throw new InvalidSettingsException(Settings.missingUnit(name, number));

@@ -12,7 +12,7 @@ final class CacheCounts {
 
     /** Counts a hit or a miss, and returns its argument. */
     @Nullable
-    Object lookedUp(@Nullable Object found) {
+    Object onLookup(@Nullable Object found) {
         (found == null ? misses : hits).increment();
         return found;
     }

@@ -89,7 +89,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        return counts.lookedUp(read(CacheKeys.text(key)));
+        return counts.onLookup(read(CacheKeys.text(key)));
     }
 
     private @Nullable Object read(String key) {
@@ -139,7 +139,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
     @SuppressWarnings("unchecked")
     public <T> @Nullable T get(Object key, Callable<T> loader) {
         String text = CacheKeys.text(key);
-        Object found = counts.lookedUp(read(text));
+        Object found = counts.onLookup(read(text));
         if (found != null) {
             return (T) fromStoreValue(found);
         }
@@ -236,7 +236,7 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     private CompletableFuture<@Nullable ValueWrapper> lookupAsync(String key) {
         return readAsync(key).thenApply(found -> {
-            counts.lookedUp(found);
+            counts.onLookup(found);
             return found;
         });
     }

@@ -31,11 +31,11 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
 
     private final GrammeClient client;
     private final String prefix;
-    private final Codec<Object> usual;
+    private final Codec<Object> defaultCodec;
     private final Map<String, Codec<?>> codecs = new LinkedHashMap<>();
-    private final Map<String, Duration> lives = new LinkedHashMap<>();
+    private final Map<String, Duration> ttls = new LinkedHashMap<>();
     private final Set<String> names = new LinkedHashSet<>();
-    private Duration life = Duration.ofHours(1);
+    private Duration defaultTtl = Duration.ofHours(1);
 
     /**
      * Creates a manager. Applications that use the same prefix share their caches.
@@ -46,18 +46,18 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
     public GrammeCacheManager(GrammeClient client, String prefix, Codec<Object> values) {
         this.client = client;
         this.prefix = prefix;
-        this.usual = values;
+        this.defaultCodec = values;
     }
 
     /** Sets the default TTL of cached values, initially one hour. Zero means no expiry. */
     public GrammeCacheManager setTimeToLive(Duration time) {
-        life = checked(time);
+        defaultTtl = checked(time);
         return this;
     }
 
     /** Sets the TTL of one cache, which is then created at startup. Zero means no expiry. */
     public GrammeCacheManager setTimeToLive(String cache, Duration time) {
-        lives.put(cache, checked(time));
+        ttls.put(cache, checked(time));
         return addCache(cache);
     }
 
@@ -95,11 +95,11 @@ public final class GrammeCacheManager extends AbstractCacheManager implements Di
 
     @SuppressWarnings("unchecked")
     private GrammeCache cache(String name) {
-        Duration time = lives.getOrDefault(name, life);
+        Duration time = ttls.getOrDefault(name, defaultTtl);
         WriteOptions options = time.isZero()
                 ? WriteOptions.defaults()
                 : WriteOptions.defaults().withTtl(time);
-        Codec<Object> values = (Codec<Object>) codecs.getOrDefault(name, usual);
+        Codec<Object> values = (Codec<Object>) codecs.getOrDefault(name, defaultCodec);
         String bucket = prefix + name;
         CacheStore store = new CacheStore.InBucket(
                 codec -> client.bucket(bucket, Codec.utf8(), codec), values.contentType(), options);

@@ -153,7 +153,7 @@ final class PendingWrites {
             }
             write = lane == null ? lanes.computeIfAbsent(key, absent -> new Lane()).running : lane.enqueue();
             bytes -= sizeOf(write.value);
-            write.value = background && value != null && !hasRoomFor(value) ? null : value;
+            write.value = background && value != null && !hasCapacityFor(value) ? null : value;
             write.clearsBefore = clearsRequested;
             write.background |= background;
             if (write.value != null) {
@@ -167,9 +167,9 @@ final class PendingWrites {
         return write;
     }
 
-    private boolean hasRoomFor(Encoded value) {
-        boolean room = lanes.size() <= MAX_PUTS && bytes + sizeOf(value) <= MAX_BYTES;
-        if (!room && !overflowLogged) {
+    private boolean hasCapacityFor(Encoded value) {
+        boolean fits = lanes.size() <= MAX_PUTS && bytes + sizeOf(value) <= MAX_BYTES;
+        if (!fits && !overflowLogged) {
             overflowLogged = true;
             LOG.warn(
                     "the cache {} skips new values, because {} keys and {} bytes are waiting for the cluster",
@@ -177,7 +177,7 @@ final class PendingWrites {
                     lanes.size(),
                     bytes);
         }
-        return room;
+        return fits;
     }
 
     private void schedule(String key, Write write) {
@@ -212,7 +212,7 @@ final class PendingWrites {
     }
 
     private void start(String key, Write write) {
-        turnOf(write).thenCompose(turn -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
+        whenReady(write).thenCompose(turn -> writer.write(key, write.value)).whenComplete((existed, failure) -> {
             Write next = onWritten(key, write, failure == null);
             if (next != null) {
                 schedule(key, next);
@@ -222,7 +222,7 @@ final class PendingWrites {
         });
     }
 
-    private synchronized CompletableFuture<?> turnOf(Write write) {
+    private synchronized CompletableFuture<?> whenReady(Write write) {
         return write.value == null ? completedFuture(null) : clearSteps;
     }
 

@@ -35,7 +35,7 @@ public final class GrammeSession implements Session {
     /** A pending change to an attribute; a {@code null} value means removal. */
     private record Change(long stamp, @Nullable Object value) {}
 
-    private final SessionDependencies surroundings;
+    private final SessionDependencies dependencies;
     private final Map<String, Change> changes = new TreeMap<>();
     private final Map<String, Object> decoded = new HashMap<>();
     /** The session id, or the handle with which the session was opened. */
@@ -54,8 +54,8 @@ public final class GrammeSession implements Session {
     private long announcedSeconds;
 
     private GrammeSession(
-            SessionDependencies surroundings, String id, StoredSession stored, Context context, boolean isNew) {
-        this.surroundings = surroundings;
+            SessionDependencies dependencies, String id, StoredSession stored, Context context, boolean isNew) {
+        this.dependencies = dependencies;
         this.id = id;
         this.stored = stored;
         this.context = context;
@@ -68,9 +68,9 @@ public final class GrammeSession implements Session {
     }
 
     /** Creates a session that is not stored yet. */
-    static GrammeSession create(SessionDependencies surroundings, Duration timeout) {
-        SessionId id = SessionId.create(surroundings.random);
-        long now = surroundings.clock.millis();
+    static GrammeSession create(SessionDependencies dependencies, Duration timeout) {
+        SessionId id = SessionId.create(dependencies.random);
+        long now = dependencies.clock.millis();
         StoredSession empty = new StoredSession(
                 now,
                 now,
@@ -80,13 +80,13 @@ public final class GrammeSession implements Session {
                 Map.of(),
                 0,
                 null);
-        return new GrammeSession(surroundings, id.toString(), empty, Context.none(), true);
+        return new GrammeSession(dependencies, id.toString(), empty, Context.none(), true);
     }
 
     /** Wraps a valid stored session, from a read that was started at {@code readAt}. */
     static GrammeSession of(
-            SessionDependencies surroundings, String id, StoredSession stored, Context context, long readAt) {
-        GrammeSession session = new GrammeSession(surroundings, id, stored, context, false);
+            SessionDependencies dependencies, String id, StoredSession stored, Context context, long readAt) {
+        GrammeSession session = new GrammeSession(dependencies, id, stored, context, false);
         session.validAt = readAt;
         return session;
     }
@@ -125,7 +125,7 @@ public final class GrammeSession implements Session {
 
     /** Whether the session must be read again before it is written, because the last read is too old. */
     boolean isStale() {
-        return !isNew && surroundings.clock.millis() - validAt > FRESH_MILLIS;
+        return !isNew && dependencies.clock.millis() - validAt > FRESH_MILLIS;
     }
 
     /** Whether a logout since the last valid read would still be stored, and thus visible to a read. */
@@ -136,17 +136,17 @@ public final class GrammeSession implements Session {
     /** Returns the write that must precede a timeout longer than any before, or {@code null} if none is needed. */
     @Nullable
     StoredSession announcement() {
-        long wanted = StoredSession.limit(timeout);
-        return isNew || wanted <= announcedSeconds ? null : stored.announcing(wanted);
+        long limitSeconds = StoredSession.limit(timeout);
+        return isNew || limitSeconds <= announcedSeconds ? null : stored.announcing(limitSeconds);
     }
 
     /** Returns the stored state with this request's changes applied. */
     StoredSession changed() {
-        long forgotten = surroundings.clock.millis() - REMEMBERED.toMillis();
+        long forgotten = dependencies.clock.millis() - REMEMBERED.toMillis();
         Map<String, Entry> attributes = new TreeMap<>(stored.attributes());
         attributes.values().removeIf(entry -> entry.value() == null && entry.stamp() < forgotten);
         changes.forEach((name, change) -> {
-            byte[] value = change.value == null ? null : surroundings.codec.encode(change.value);
+            byte[] value = change.value == null ? null : dependencies.codec.encode(change.value);
             attributes.merge(name, new Entry(change.stamp, value), Entry::later);
         });
         // An access counts only if the session was known to be valid at about that time.
@@ -164,7 +164,7 @@ public final class GrammeSession implements Session {
 
     /** Records a successful write. Attribute objects that the request holds keep their identity. */
     void onWritten(StoredSession now, Context covering) {
-        see(now, covering);
+        adopt(now, covering);
         if (isNew) {
             validAt = now.accessed();
             announcedSeconds = now.longestSeconds();
@@ -189,14 +189,14 @@ public final class GrammeSession implements Session {
         decoded.keySet()
                 .removeIf(name -> !Entry.same(
                         stored.attributes().get(name), now.attributes().get(name)));
-        if (!now.isOver(surroundings.clock.millis())) {
+        if (!now.isOver(dependencies.clock.millis())) {
             validAt = readAt;
         }
         announcedSeconds = Math.max(announcedSeconds, now.longestSeconds());
-        see(now, covering);
+        adopt(now, covering);
     }
 
-    private void see(StoredSession now, Context covering) {
+    private void adopt(StoredSession now, Context covering) {
         stored = now;
         context = covering;
         secret = Entry.later(secret, now.secret());
@@ -206,7 +206,7 @@ public final class GrammeSession implements Session {
 
     /** Returns a timestamp later than any that this request has seen, regardless of clock skew. */
     private long next() {
-        stamp = Math.max(stamp + 1, surroundings.clock.millis());
+        stamp = Math.max(stamp + 1, dependencies.clock.millis());
         return stamp;
     }
 
@@ -217,7 +217,7 @@ public final class GrammeSession implements Session {
 
     @Override
     public String changeSessionId() {
-        SessionId renewed = SessionId.renewed(key(), surroundings.random);
+        SessionId renewed = SessionId.renewed(key(), dependencies.random);
         id = renewed.toString();
         secret = new Entry(next(), renewed.hash());
         return id;
@@ -249,7 +249,7 @@ public final class GrammeSession implements Session {
             return null;
         }
         try {
-            return surroundings.codec.decode(value, surroundings.codec.contentType());
+            return dependencies.codec.decode(value, dependencies.codec.contentType());
         } catch (RuntimeException unreadable) {
             LOG.warn(
                     "cannot decode the session attribute {}; treating it as absent: {}", name, unreadable.getMessage());
@@ -302,6 +302,6 @@ public final class GrammeSession implements Session {
 
     @Override
     public boolean isExpired() {
-        return StoredSession.isExpired(timeout, accessed, surroundings.clock.millis());
+        return StoredSession.isExpired(timeout, accessed, dependencies.clock.millis());
     }
 }

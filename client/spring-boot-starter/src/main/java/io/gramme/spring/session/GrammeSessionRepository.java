@@ -45,7 +45,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     /** Added to the TTL to allow for clock skew and for the duration of requests to the cluster. */
     private static final Duration GRACE = Duration.ofMinutes(10);
     /** The longest TTL to use, given the store's limit. A session with a longer timeout has no TTL. */
-    private static final long LONGEST_SECONDS = Duration.ofDays(19 * 365).toSeconds();
+    private static final long MAX_SECONDS = Duration.ofDays(19 * 365).toSeconds();
 
     private static final int TRIES = 8;
     private static final Logger LOG = LoggerFactory.getLogger(GrammeSessionRepository.class);
@@ -54,7 +54,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     private final PrincipalIndex index;
     private final SessionHandles handles = new SessionHandles();
     private final AtomicBoolean copiedHandleLogged = new AtomicBoolean();
-    private final GrammeSession.SessionDependencies surroundings;
+    private final GrammeSession.SessionDependencies dependencies;
     private volatile Duration timeout = Duration.ofMinutes(30);
 
     /**
@@ -72,10 +72,10 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                 new GrammeSession.SessionDependencies(attributes, clock, random));
     }
 
-    GrammeSessionRepository(SessionStore store, IndexStore entries, GrammeSession.SessionDependencies surroundings) {
+    GrammeSessionRepository(SessionStore store, IndexStore entries, GrammeSession.SessionDependencies dependencies) {
         this.store = store;
-        this.index = new PrincipalIndex(entries, surroundings);
-        this.surroundings = surroundings;
+        this.index = new PrincipalIndex(entries, dependencies);
+        this.dependencies = dependencies;
     }
 
     /** Sets the idle timeout of new sessions. The default is 30 minutes; zero or less means no timeout. */
@@ -85,7 +85,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
 
     @Override
     public GrammeSession createSession() {
-        return GrammeSession.create(surroundings, timeout);
+        return GrammeSession.create(dependencies, timeout);
     }
 
     /**
@@ -114,18 +114,18 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
 
     /** Reads a session, which may have ended or expired, and gives it the id. */
     private @Nullable GrammeSession read(String key, String id) {
-        long readAt = surroundings.clock().millis();
+        long readAt = dependencies.clock().millis();
         Siblings<StoredSession> found = store.read(key);
         StoredSession session = merged(found).orElse(null);
         if (session == null) {
             return null;
         }
         discardLateWrites(key, found, session);
-        return GrammeSession.of(surroundings, id, session, found.context(), readAt);
+        return GrammeSession.of(dependencies, id, session, found.context(), readAt);
     }
 
     private boolean isValid(GrammeSession session) {
-        return !session.stored().isOver(surroundings.clock().millis());
+        return !session.stored().isOver(dependencies.clock().millis());
     }
 
     /**
@@ -179,7 +179,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
         for (int tries = 0; tries < TRIES; tries++) {
             StoredSession announcement = session.announcement();
             StoredSession next = indexed(session.key(), announcement != null ? announcement : session.changed());
-            Optional<Context> written = store.write(session.key(), next, session.context(), life(next));
+            Optional<Context> written = store.write(session.key(), next, session.context(), ttl(next));
             if (written.isPresent() && announcement == null) {
                 session.onWritten(next, written.get());
                 if (modified) {
@@ -195,7 +195,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     }
 
     private StoredSession indexed(String key, StoredSession session) {
-        return index.cover(key, session, life(session));
+        return index.cover(key, session, ttl(session));
     }
 
     /** Reads the key after a write, and merges the write with any concurrent sibling that has a longer TTL. */
@@ -209,7 +209,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
                 return;
             }
             StoredSession next = merged.over() ? merged.ended() : indexed(key, merged);
-            if (store.write(key, next, found.context(), life(next)).isPresent()) {
+            if (store.write(key, next, found.context(), ttl(next)).isPresent()) {
                 covered = next.longestSeconds();
             }
         }
@@ -223,7 +223,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
 
     /** Reads the session again. Returns false if it has ended, or may have. */
     private boolean readAgain(GrammeSession session) {
-        long readAt = surroundings.clock().millis();
+        long readAt = dependencies.clock().millis();
         Siblings<StoredSession> found = store.read(session.key());
         StoredSession stored = merged(found).orElse(null);
         if (stored == null) {
@@ -234,7 +234,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             return false;
         }
         // The stored session may have expired only because this request's access is not stored yet.
-        long now = surroundings.clock().millis();
+        long now = dependencies.clock().millis();
         if (stored.isOver(now) && !session.wouldSeeLogout(now)) {
             return false;
         }
@@ -249,7 +249,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             return;
         }
         try {
-            store.write(key, merged.ended(), found.context(), life(merged));
+            store.write(key, merged.ended(), found.context(), ttl(merged));
         } catch (GrammeException failure) {
             LOG.debug("cannot discard the late writes to an ended session; the next read retries", failure);
         }
@@ -271,7 +271,7 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
             StoredSession session =
                     merged(found).orElseGet(() -> createSession().changed());
             StoredSession ended = session.ended();
-            if (store.write(key, ended, found.context(), life(ended)).isPresent()) {
+            if (store.write(key, ended, found.context(), ttl(ended)).isPresent()) {
                 outliveSiblings(key, ended);
                 IndexReceipt receipt = session.receipt();
                 if (receipt != null) {
@@ -284,8 +284,8 @@ public final class GrammeSessionRepository implements FindByIndexNameSessionRepo
     }
 
     /** Covers two timeouts: a request may read the session at the end of the first, and then extend it. */
-    private static @Nullable Duration life(StoredSession session) {
+    private static @Nullable Duration ttl(StoredSession session) {
         long seconds = session.longestSeconds();
-        return seconds > LONGEST_SECONDS / 2 ? null : GRACE.plusSeconds(2 * seconds);
+        return seconds > MAX_SECONDS / 2 ? null : GRACE.plusSeconds(2 * seconds);
     }
 }

@@ -31,13 +31,13 @@ final class PrincipalIndex {
     private static final int TRIES = 8;
 
     private final IndexStore store;
-    private final SessionDependencies surroundings;
+    private final SessionDependencies dependencies;
     /** Zero unless the latest request found a cluster without collections. */
     private volatile long pausedUntil;
 
-    PrincipalIndex(IndexStore store, SessionDependencies surroundings) {
+    PrincipalIndex(IndexStore store, SessionDependencies dependencies) {
         this.store = store;
-        this.surroundings = surroundings;
+        this.dependencies = dependencies;
     }
 
     /** Returns the key of a principal's collection. A hash has a fixed length and keeps names out of logs and metrics. */
@@ -70,7 +70,7 @@ final class PrincipalIndex {
     /** Whether the session has a principal but was stored without an entry, by an older release or in an older cluster. */
     boolean lacks(GrammeSession session) {
         return session.stored().receipt() == null
-                && surroundings.clock().millis() >= pausedUntil
+                && dependencies.clock().millis() >= pausedUntil
                 && principal(session) != null;
     }
 
@@ -83,11 +83,11 @@ final class PrincipalIndex {
      */
     StoredSession cover(String key, StoredSession session, @Nullable Duration life) {
         // Decodes the bytes that will be stored, because the request may have modified its objects since it set them.
-        String collection = collectionOf(GrammeSession.of(surroundings, key, session, Context.none(), 0));
+        String collection = collectionOf(GrammeSession.of(dependencies, key, session, Context.none(), 0));
         if (collection == null) {
             return session;
         }
-        long now = surroundings.clock().millis();
+        long now = dependencies.clock().millis();
         long needed = (life == null || life.compareTo(FOREVER) > 0 ? FOREVER : life).toMillis();
         IndexReceipt receipt = session.receipt();
         if (receipt != null && receipt.collection().equals(collection) && receipt.until() >= now + needed) {
@@ -108,11 +108,11 @@ final class PrincipalIndex {
     }
 
     /** Returns the entry's new expiry time, which is never earlier than that of a version that it replaces. */
-    private long extend(String collection, String key, long now, long wanted) {
+    private long extend(String collection, String key, long now, long minExpiry) {
         for (int tries = 0; tries < TRIES; tries++) {
             Siblings<String> found = store.read(collection, key);
             long until =
-                    found.all().stream().map(Sibling::value).map(Long::valueOf).reduce(wanted, Math::max);
+                    found.all().stream().map(Sibling::value).map(Long::valueOf).reduce(minExpiry, Math::max);
             if (store.write(collection, key, Long.toString(until), found.context(), Duration.ofMillis(until - now))) {
                 return until;
             }

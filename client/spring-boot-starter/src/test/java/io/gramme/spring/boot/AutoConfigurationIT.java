@@ -178,8 +178,8 @@ class AutoConfigurationIT {
     }
 
     @Test
-    void appliesEveryPropertyAndThenTheCustomizers(@TempDir Path folder) throws Exception {
-        Path token = Files.writeString(folder.resolve("app.token"), "secret\n");
+    void appliesEveryPropertyAndThenTheCustomizers(@TempDir Path dir) throws Exception {
+        Path token = Files.writeString(dir.resolve("app.token"), "secret\n");
         AtomicInteger calls = new AtomicInteger();
         application
                 .withPropertyValues(

@@ -314,8 +314,8 @@ class IneffectiveSettingsIT {
     static class SessionFilter {}
 
     @Test
-    void refusesTlsFilesNextToPlainEndpoints(@TempDir Path folder) throws Exception {
-        String ca = certificate(folder).toString();
+    void refusesTlsFilesNextToPlainEndpoints(@TempDir Path dir) throws Exception {
+        String ca = certificate(dir).toString();
         WebApplicationContextRunner trusting = application.withPropertyValues("gramme.ca=" + ca);
         assertThat(refusal(trusting)).contains("gramme.ca has no effect", "use https:// endpoints");
         assertStarts(trusting.withPropertyValues("gramme.endpoints=" + ADDRESS));
@@ -325,19 +325,19 @@ class IneffectiveSettingsIT {
     }
 
     @Test
-    void refusesACertificateWithoutItsKey(@TempDir Path folder) throws Exception {
+    void refusesACertificateWithoutItsKey(@TempDir Path dir) throws Exception {
         assertThat(refusal(application.withPropertyValues(
-                        "gramme.endpoints=https://" + ADDRESS, "gramme.cert=" + certificate(folder))))
+                        "gramme.endpoints=https://" + ADDRESS, "gramme.cert=" + certificate(dir))))
                 .startsWith("gramme.cert without gramme.key cannot be used");
     }
 
     /** Writes some certificate of the JVM's trust store to a PEM file. */
-    private static Path certificate(Path folder) throws GeneralSecurityException, IOException {
+    private static Path certificate(Path dir) throws GeneralSecurityException, IOException {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init((KeyStore) null);
         byte[] encoded = ((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
         return Files.writeString(
-                folder.resolve("ca.crt"),
+                dir.resolve("ca.crt"),
                 "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(encoded)
                         + "\n-----END CERTIFICATE-----\n");
     }

@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 class PropertiesSecretsTest {
     @Test
     void thePropertiesPrintNeitherTheTokenNorAPassword() {
-        Map<String, String> given = Map.of("gramme.token", "canary", "gramme.endpoints", "https://me:canary@n1:7070");
-        GrammeProperties properties = new Binder(new MapConfigurationPropertySource(given))
+        Map<String, String> values = Map.of("gramme.token", "canary", "gramme.endpoints", "https://me:canary@n1:7070");
+        GrammeProperties properties = new Binder(new MapConfigurationPropertySource(values))
                 .bind("gramme", GrammeProperties.class)
                 .get();
         assertThat(properties.token()).isEqualTo("canary");

@@ -44,7 +44,7 @@ class TestApplication {
     }
 
     static final class Selector extends AutoConfigurationImportSelector {
-        private static final String WANTED = ".*\\.(Gramme\\w*|Cache|CacheMetrics|Session|Metrics|SimpleMetricsExport"
+        private static final String INCLUDED = ".*\\.(Gramme\\w*|Cache|CacheMetrics|Session|Metrics|SimpleMetricsExport"
                 + "|CompositeMeterRegistry|PropertyPlaceholder)AutoConfiguration";
 
         @Override
@@ -59,7 +59,7 @@ class TestApplication {
         protected List<String> getCandidateConfigurations(
                 AnnotationMetadata metadata, AnnotationAttributes attributes) {
             return super.getCandidateConfigurations(metadata, attributes).stream()
-                    .filter(name -> name.matches(WANTED))
+                    .filter(name -> name.matches(INCLUDED))
                     .toList();
         }
     }

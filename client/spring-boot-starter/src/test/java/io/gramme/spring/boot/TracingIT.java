@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Who makes the client's spans in an application. Where a cluster should be nobody answers. */
+/** Tests which tracer creates the client's spans in an application. The endpoint never responds. */
 class TracingIT {
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(
@@ -24,14 +24,14 @@ class TracingIT {
             .withBean(OpenTelemetry.class, OpenTelemetry::noop);
 
     @Test
-    void theApplicationsOpenTelemetryUnlessItHasATracer() throws IOException {
+    void usesOpenTelemetryUnlessTheApplicationHasATracer() throws IOException {
         List<String> traced = new ArrayList<>();
         ClientTracer mine = (operation, bucket) -> {
             traced.add(operation + " " + bucket);
             throw new IllegalStateException("as the test wants it");
         };
-        try (ServerSocket nobody = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String endpoint = "gramme.endpoints=http://127.0.0.1:" + nobody.getLocalPort();
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String endpoint = "gramme.endpoints=http://127.0.0.1:" + silent.getLocalPort();
             application
                     .withPropertyValues(endpoint)
                     .run(context -> assertThat(context).hasSingleBean(OpenTelemetryTracer.class));

@@ -25,7 +25,7 @@ class ClearStepsIT {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "3, true"})
-    void reportsEachStepAndStopsOnRequest(int wanted, boolean complete) throws IOException {
+    void reportsEachStepAndStopsOnRequest(int maxSteps, boolean complete) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/v1/clear/prices", this::step);
         server.start();
@@ -38,12 +38,12 @@ class ClearStepsIT {
                     codec -> client.bucket("prices", Codec.utf8(), codec), "", WriteOptions.defaults());
             List<Long> reported = new CopyOnWriteArrayList<>();
 
-            boolean cleared = store.clear(deleted -> reported.add(deleted) && reported.size() < wanted)
+            boolean cleared = store.clear(deleted -> reported.add(deleted) && reported.size() < maxSteps)
                     .join();
 
             assertThat(cleared).isEqualTo(complete);
-            assertThat(reported).isEqualTo(Collections.nCopies(wanted, 7L));
-            assertThat(steps).hasValue(wanted);
+            assertThat(reported).isEqualTo(Collections.nCopies(maxSteps, 7L));
+            assertThat(steps).hasValue(maxSteps);
         } finally {
             server.stop(0);
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/** A bucket in memory. While it is paused, the test decides when each request is applied and answered. */
+/** An in-memory bucket. While it is paused, the test decides when each request is applied and completed. */
 final class ManualStore implements CacheStore {
     static final int MAX_VALUE_BYTES = 1 << 20;
 
@@ -43,7 +43,7 @@ final class ManualStore implements CacheStore {
         return events.size();
     }
 
-    /** Applies or answers one random request. */
+    /** Applies or completes one random request. */
     void step(Random random) {
         if (!events.isEmpty()) {
             events.remove(random.nextInt(events.size())).run();

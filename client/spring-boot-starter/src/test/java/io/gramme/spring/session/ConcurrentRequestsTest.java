@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Requests of one session that overlap, against the session that a servlet container has in its own memory. */
+/** Compares overlapping requests of one session with the in-memory session of a servlet container. */
 class ConcurrentRequestsTest {
     private long now = 1_700_000_000_000L;
     private final Clock clock = new Clock() {
@@ -48,7 +48,7 @@ class ConcurrentRequestsTest {
                 new GrammeSession.SessionDependencies(codec, clock, new Random(seed)));
     }
 
-    /** Numbers below 256 as a byte. */
+    /** Encodes numbers below 256 as one byte. */
     private static final Codec<Object> BYTE = new Codec<>() {
         @Override
         public byte[] encode(Object value) {
@@ -73,7 +73,7 @@ class ConcurrentRequestsTest {
         return session;
     }
 
-    private String begun(Map<String, String> attributes) {
+    private String createSession(Map<String, String> attributes) {
         GrammeSession session = sessions.createSession();
         attributes.forEach(session::setAttribute);
         sessions.save(session);
@@ -85,8 +85,8 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void bothKeepWhatTheyChanged() {
-        String id = begun(Map.of("user", "alice", "coupon", "old"));
+    void keepsTheChangesOfBothRequests() {
+        String id = createSession(Map.of("user", "alice", "coupon", "old"));
         GrammeSession one = request(id);
         GrammeSession other = request(id);
         one.setAttribute("cart", "apples");
@@ -101,8 +101,8 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void aLogoutEndsItForRequestsUnderWay() {
-        String id = begun(Map.of("user", "alice"));
+    void aLogoutEndsTheSessionForRequestsInFlight() {
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession late = request(id);
         sessions.deleteById(id);
         late.setAttribute("cart", "apples");
@@ -113,8 +113,8 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void aLogoutEndsItForAStreamThatIsOpenForHours() {
-        String id = begun(Map.of("user", "alice"));
+    void aLogoutEndsTheSessionForAStreamThatIsOpenForHours() {
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession stream = request(id);
         sessions.deleteById(id);
         pass(Duration.ofHours(3));
@@ -125,7 +125,7 @@ class ConcurrentRequestsTest {
 
     @Test
     void aLogoutOutlastsARequestThatLengthensTheTimeout() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession late = request(id);
         sessions.deleteById(id);
         late.setMaxInactiveInterval(Duration.ofDays(30));
@@ -136,7 +136,7 @@ class ConcurrentRequestsTest {
 
     @Test
     void aLogoutOutlastsAnAccessTimeInTheFuture() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession late = request(id);
         sessions.deleteById(id);
         pass(Duration.ofSeconds(30));
@@ -148,7 +148,7 @@ class ConcurrentRequestsTest {
 
     @Test
     void aReadReplacesALateWriteOfAnOlderRelease() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession late = request(id);
         sessions.deleteById(id);
         late.setMaxInactiveInterval(Duration.ofDays(30));
@@ -160,13 +160,13 @@ class ConcurrentRequestsTest {
 
     @Test
     void aLongerTimeoutKeepsTheSessionAndConcurrentChanges() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession remember = request(id);
-        GrammeSession beside = request(id);
+        GrammeSession concurrent = request(id);
         remember.setMaxInactiveInterval(Duration.ofDays(30));
         sessions.save(remember);
-        beside.setAttribute("cart", "apples");
-        sessions.save(beside);
+        concurrent.setAttribute("cart", "apples");
+        sessions.save(concurrent);
         pass(Duration.ofDays(29));
         assertThat(request(id).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
         pass(Duration.ofDays(1));
@@ -175,7 +175,7 @@ class ConcurrentRequestsTest {
 
     @Test
     void savesASlowRequestThatBeganJustBeforeTheTimeout() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         pass(Duration.ofMinutes(29));
         GrammeSession slow = request(id);
         pass(Duration.ofMinutes(5));
@@ -188,7 +188,7 @@ class ConcurrentRequestsTest {
 
     @Test
     void aSessionObjectThatIsSavedRepeatedlyStaysValid() {
-        String id = begun(Map.of("user", "alice"));
+        String id = createSession(Map.of("user", "alice"));
         GrammeSession held = request(id);
         Object user = held.getAttribute("user");
         for (int save = 0; save < 20; save++) {
@@ -204,9 +204,9 @@ class ConcurrentRequestsTest {
     void zeroNegativeAndHugeTimeoutsNeverExpire() {
         for (long seconds : new long[] {0, -1, Long.MAX_VALUE}) {
             sessions.setDefaultMaxInactiveInterval(Duration.ofSeconds(seconds));
-            String byDefault = begun(Map.of());
+            String byDefault = createSession(Map.of());
             sessions.setDefaultMaxInactiveInterval(Duration.ofMinutes(30));
-            GrammeSession changed = request(begun(Map.of()));
+            GrammeSession changed = request(createSession(Map.of()));
             changed.setMaxInactiveInterval(Duration.ofSeconds(seconds));
             sessions.save(changed);
             pass(Duration.ofDays(1_000));
@@ -218,7 +218,7 @@ class ConcurrentRequestsTest {
     @Test
     void roundsATimeoutBelowOneSecondUp() {
         sessions.setDefaultMaxInactiveInterval(Duration.ofMillis(500));
-        String id = begun(Map.of());
+        String id = createSession(Map.of());
         assertThat(sessions.findById(id)).isNotNull();
         pass(Duration.ofSeconds(1));
         assertThat(sessions.findById(id)).isNull();
@@ -232,23 +232,23 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void anOldIdIsGoodForRequestsUnderWayAlone() {
-        String before = begun(Map.of());
+    void anOldIdIsValidOnlyForRequestsInFlight() {
+        String before = createSession(Map.of());
         GrammeSession login = request(before);
-        GrammeSession beside = request(before);
+        GrammeSession concurrent = request(before);
         login.setAttribute("user", "alice");
         String after = login.changeSessionId();
         sessions.save(login);
-        beside.setAttribute("cart", "apples");
-        sessions.save(beside);
+        concurrent.setAttribute("cart", "apples");
+        sessions.save(concurrent);
 
         assertThat(sessions.findById(before)).isNull();
         assertThat(request(after).getAttributeNames()).containsExactlyInAnyOrder("user", "cart");
     }
 
     @Test
-    void whoReadsTheBucketCannotMakeAnId() {
-        String id = begun(Map.of("user", "alice"));
+    void anIdCannotBeDerivedFromTheBucket() {
+        String id = createSession(Map.of("user", "alice"));
         String key = id.substring(0, 22);
         byte[] stored = new SessionFormat().encode(store.read(key).all().get(0).value());
         assertThat(new String(stored, java.nio.charset.StandardCharsets.ISO_8859_1))
@@ -258,13 +258,13 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void endsWhenNobodyAsksForThirtyMinutes() {
-        String id = begun(Map.of("user", "alice"));
+    void expiresAfterThirtyIdleMinutes() {
+        String id = createSession(Map.of("user", "alice"));
         for (int request = 0; request < 100; request++) {
             pass(Duration.ofSeconds(30));
             sessions.save(request(id));
         }
-        // Of requests that change nothing, one in two or three is written down.
+        // Only one in two or three read-only requests causes a write.
         assertThat(store.writes).isBetween(30, 50);
         pass(Duration.ofMinutes(28));
         assertThat(sessions.findById(id)).isNotNull();
@@ -273,8 +273,8 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void goesOnWithoutAnAttributeWhoseClassIsGone() {
-        String id = begun(Map.of("user", "alice"));
+    void omitsAnAttributeWhoseClassIsMissing() {
+        String id = createSession(Map.of("user", "alice"));
         sessions = repository(BYTE, 3);
         sessions.save(withCart(request(id)));
         sessions = repository(3);
@@ -289,9 +289,9 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void forgetsRemovedAttributesInTheEnd() {
+    void eventuallyPurgesRemovedAttributes() {
         sessions.setDefaultMaxInactiveInterval(Duration.ofDays(7));
-        String id = begun(Map.of("user", "alice", "coupon", "old"));
+        String id = createSession(Map.of("user", "alice", "coupon", "old"));
         for (int day = 0; day < 2; day++) {
             GrammeSession session = request(id);
             session.removeAttribute("coupon" + day);
@@ -303,10 +303,10 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void manyRequestsAtOnceLeaveNoMoreThanTheStoreTakes() {
+    void concurrentRequestsStayWithinTheSiblingLimit() {
         store = new VersionedStore(() -> now, 5);
         sessions = repository(2);
-        String id = begun(Map.of());
+        String id = createSession(Map.of());
         List<GrammeSession> requests = new ArrayList<>();
         for (int request = 0; request < 20; request++) {
             requests.add(request(id));
@@ -319,22 +319,22 @@ class ConcurrentRequestsTest {
     }
 
     @Test
-    void endsUpAsOneSessionInMemoryWould() {
+    void matchesAnInMemorySession() {
         for (int seed = 1; seed <= 1_000; seed++) {
             store = new VersionedStore(() -> now, 1 + seed % 7);
             sessions = repository(BYTE, seed);
             sessions.setDefaultMaxInactiveInterval(Duration.ofHours(12));
-            new Story(new Random(seed), "seed " + seed).tell();
+            new Story(new Random(seed), "seed " + seed).run();
         }
     }
 
-    /** Some requests, their steps shuffled, each also done to one plain map. */
+    /** Runs several requests with shuffled steps, and applies each step to a plain map as well. */
     private final class Story {
         private final Random random;
         private final String seed;
         private final Map<String, Integer> memory = new TreeMap<>();
-        private final List<GrammeSession> underWay = new ArrayList<>();
-        private String id = begun(Map.of());
+        private final List<GrammeSession> inFlight = new ArrayList<>();
+        private String id = createSession(Map.of());
         private boolean over;
 
         Story(Random random, String seed) {
@@ -342,12 +342,12 @@ class ConcurrentRequestsTest {
             this.seed = seed;
         }
 
-        void tell() {
+        void run() {
             for (int step = 0; step < 40; step++) {
                 pass(Duration.ofMillis(1 + random.nextInt(random.nextInt(10) == 0 ? 900_000 : 50)));
                 step();
             }
-            underWay.forEach(sessions::save);
+            inFlight.forEach(sessions::save);
             GrammeSession left = sessions.findById(id);
             if (over) {
                 assertThat(left).as(seed).isNull();
@@ -360,21 +360,21 @@ class ConcurrentRequestsTest {
         }
 
         private void step() {
-            int what = random.nextInt(100);
-            if (what < 25 || underWay.isEmpty()) {
+            int choice = random.nextInt(100);
+            if (choice < 25 || inFlight.isEmpty()) {
                 GrammeSession session = sessions.findById(id);
                 assertThat(session == null).as(seed).isEqualTo(over);
                 if (session != null) {
                     session.setLastAccessedTime(clock.instant());
-                    underWay.add(session);
+                    inFlight.add(session);
                 }
-            } else if (what < 50) {
-                sessions.save(underWay.remove(random.nextInt(underWay.size())));
-            } else if (what < 98) {
-                change(underWay.get(random.nextInt(underWay.size())));
-            } else if (what == 98) {
-                // As a login does: saved at once, so that the new id works.
-                GrammeSession session = underWay.remove(random.nextInt(underWay.size()));
+            } else if (choice < 50) {
+                sessions.save(inFlight.remove(random.nextInt(inFlight.size())));
+            } else if (choice < 98) {
+                change(inFlight.get(random.nextInt(inFlight.size())));
+            } else if (choice == 98) {
+                // Saves immediately, as a login does, so that the new id works.
+                GrammeSession session = inFlight.remove(random.nextInt(inFlight.size()));
                 id = session.changeSessionId();
                 sessions.save(session);
             } else {

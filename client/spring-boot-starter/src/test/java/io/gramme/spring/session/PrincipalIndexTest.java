@@ -58,7 +58,7 @@ class PrincipalIndexTest {
         return session;
     }
 
-    private Set<String> found(String name) {
+    private Set<String> lookUp(String name) {
         return sessions.findByPrincipalName(name).keySet();
     }
 
@@ -75,9 +75,9 @@ class PrincipalIndexTest {
         String longName = "Ålice/../%00".repeat(200);
         List<String> ids = List.of(logIn("alice"), logIn("alice"), logIn("Alice"), logIn(longName));
 
-        assertThat(found("alice")).map(PrincipalIndexTest::key).containsOnly(key(ids.get(0)), key(ids.get(1)));
-        assertThat(found(longName)).map(PrincipalIndexTest::key).containsOnly(key(ids.get(3)));
-        assertThat(found("bob")).isEmpty();
+        assertThat(lookUp("alice")).map(PrincipalIndexTest::key).containsOnly(key(ids.get(0)), key(ids.get(1)));
+        assertThat(lookUp(longName)).map(PrincipalIndexTest::key).containsOnly(key(ids.get(3)));
+        assertThat(lookUp("bob")).isEmpty();
     }
 
     @Test
@@ -100,20 +100,20 @@ class PrincipalIndexTest {
         GrammeSession session = request(logIn("alice"));
         session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "bob");
         sessions.save(session);
-        assertThat(found("alice")).isEmpty();
-        assertThat(found("bob")).hasSize(1);
+        assertThat(lookUp("alice")).isEmpty();
+        assertThat(lookUp("bob")).hasSize(1);
 
         session.removeAttribute(PRINCIPAL_NAME_INDEX_NAME);
         sessions.save(session);
-        assertThat(found("bob")).isEmpty();
+        assertThat(lookUp("bob")).isEmpty();
     }
 
     @Test
     void aHandleOpensTheSessionOnlyAsTheObjectThatALookupReturned() {
         String id = logIn("alice");
-        String handle = found("alice").iterator().next();
+        String handle = lookUp("alice").iterator().next();
         assertThat(handle).doesNotContain(id.substring(22));
-        assertThat(found("alice")).singleElement().isSameAs(handle);
+        assertThat(lookUp("alice")).singleElement().isSameAs(handle);
         assertThat(sessions.findById(String.valueOf(handle.toCharArray()))).isNull();
         assertThat(process(2).findById(handle)).isNull();
 
@@ -126,7 +126,7 @@ class PrincipalIndexTest {
     @Test
     void aHandleIsTheSameInEveryProcessAndEndsTheSessionThere() {
         String id = logIn("alice");
-        String handle = found("alice").iterator().next();
+        String handle = lookUp("alice").iterator().next();
         GrammeSessionRepository other = process(2);
         assertThat(other.findByPrincipalName("alice")).containsOnlyKeys(handle);
 
@@ -143,7 +143,7 @@ class PrincipalIndexTest {
             id = session.changeSessionId();
             sessions.save(session);
         }
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
         assertThat(index.size()).isEqualTo(1);
 
         sessions.deleteById(id);
@@ -168,7 +168,7 @@ class PrincipalIndexTest {
         logIn("alice");
         pass(Duration.ofMinutes(30));
         assertThat(index.size()).isEqualTo(1);
-        assertThat(found("alice")).isEmpty();
+        assertThat(lookUp("alice")).isEmpty();
     }
 
     @Test
@@ -179,7 +179,7 @@ class PrincipalIndexTest {
         assertThat(sessions.findById(id)).isNull();
 
         index.failure = null;
-        assertThat(found("alice")).isEmpty();
+        assertThat(lookUp("alice")).isEmpty();
         assertThat(index.size()).isZero();
     }
 
@@ -189,7 +189,7 @@ class PrincipalIndexTest {
         for (int request = 0; request < 50; request++) {
             pass(Duration.ofMinutes(6));
             sessions.save(request(id));
-            assertThat(found("alice")).hasSize(1);
+            assertThat(lookUp("alice")).hasSize(1);
         }
         assertThat(index.writes).isLessThanOrEqualTo(10);
         assertThat(index.size()).isEqualTo(1);
@@ -199,7 +199,7 @@ class PrincipalIndexTest {
     void aSessionWithoutATimeoutStaysIndexed() {
         logIn("alice", Duration.ZERO);
         pass(Duration.ofDays(10 * 365));
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
     }
 
     @Test
@@ -214,7 +214,7 @@ class PrincipalIndexTest {
         sessions.save(login);
 
         pass(Duration.ofDays(29));
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
     }
 
     @Test
@@ -235,7 +235,7 @@ class PrincipalIndexTest {
     void aLoginThatCannotBeIndexedIsNotStored() {
         index.failure = UNAVAILABLE;
         assertThatThrownBy(() -> logIn("alice")).isSameAs(UNAVAILABLE);
-        assertThatThrownBy(() -> found("alice")).isSameAs(UNAVAILABLE);
+        assertThatThrownBy(() -> lookUp("alice")).isSameAs(UNAVAILABLE);
         index.failure = null;
         index.conflicts = 8;
         assertThatThrownBy(() -> logIn("alice")).hasMessageContaining("too many requests");
@@ -243,14 +243,14 @@ class PrincipalIndexTest {
 
         index.conflicts = 7;
         logIn("alice");
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
     }
 
     @Test
     void anOlderClusterStoresSessionsAndIndexesThemAfterItsUpgrade() {
         index.failure = OLDER;
         String id = logIn("alice");
-        assertThatThrownBy(() -> found("alice")).hasMessageContainingAll("feature level 4", "gramme cluster upgrade");
+        assertThatThrownBy(() -> lookUp("alice")).hasMessageContainingAll("feature level 4", "gramme cluster upgrade");
         int requests = index.requests;
         sessions.save(request(id));
         assertThat(index.requests).as("an unchanged session causes no request").isEqualTo(requests);
@@ -258,7 +258,7 @@ class PrincipalIndexTest {
         index.failure = null;
         pass(Duration.ofSeconds(5));
         sessions.save(request(id));
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
     }
 
     @Test
@@ -268,7 +268,7 @@ class PrincipalIndexTest {
         store.write(old.key(), old.changed(), Context.none(), Duration.ofMinutes(70));
 
         sessions.save(request(old.getId()));
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
         int writes = store.writes;
         sessions.save(request(old.getId()));
         assertThat(store.writes).isEqualTo(writes);
@@ -282,20 +282,21 @@ class PrincipalIndexTest {
             String id = logIn(names.get(0));
             List<GrammeSession> inFlight = new ArrayList<>();
             for (int step = 0; step < 30; step++) {
-                GrammeSession begun = sessions.findById(id);
-                if (begun != null && (inFlight.isEmpty() || random.nextBoolean())) {
-                    inFlight.add(changed(begun, names, random));
+                GrammeSession inProgress = sessions.findById(id);
+                if (inProgress != null && (inFlight.isEmpty() || random.nextBoolean())) {
+                    inFlight.add(changed(inProgress, names, random));
                 } else if (!inFlight.isEmpty()) {
                     sessions.save(inFlight.remove(random.nextInt(inFlight.size())));
                 }
-                long timeout =
-                        begun == null ? 1 : begun.getMaxInactiveInterval().toMillis();
+                long timeout = inProgress == null
+                        ? 1
+                        : inProgress.getMaxInactiveInterval().toMillis();
                 now += random.nextInt(4) == 0 ? random.nextLong(timeout) : 1;
 
                 GrammeSession valid = sessions.findById(id);
                 for (String name : names) {
                     boolean expected = valid != null && name.equals(valid.getAttribute(PRINCIPAL_NAME_INDEX_NAME));
-                    assertThat(found(name)).as("seed %d, step %d", seed, step).hasSize(expected ? 1 : 0);
+                    assertThat(lookUp(name)).as("seed %d, step %d", seed, step).hasSize(expected ? 1 : 0);
                 }
             }
         }
@@ -359,6 +360,6 @@ class PrincipalIndexTest {
             session.setLastAccessedTime(Instant.ofEpochMilli(now));
             other.save(session);
         }
-        assertThat(found("alice")).hasSize(1);
+        assertThat(lookUp("alice")).hasSize(1);
     }
 }

@@ -24,7 +24,7 @@ class SessionFormatTest {
                     + "00000001" + "00000004" + "75736572" + "0000000000000005" + "00000001" + "09");
 
     @Test
-    void staysAsItIs() {
+    void theFormatIsStable() {
         SessionFormat format = new SessionFormat();
         assertThat(format.encode(SESSION)).isEqualTo(GOLDEN);
         assertThat(format.encode(format.decode(GOLDEN, ""))).isEqualTo(GOLDEN);
@@ -50,7 +50,7 @@ class SessionFormatTest {
     }
 
     @Test
-    void saysWhatIsNoSession() {
+    void rejectsBytesThatAreNotASession() {
         for (int length = 0; length < GOLDEN.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(GOLDEN, length);
             assertThatThrownBy(() -> new SessionFormat().decode(cut, "")).hasMessageContaining("not a valid session");

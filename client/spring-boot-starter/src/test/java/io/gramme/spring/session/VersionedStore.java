@@ -14,27 +14,27 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a store in the line of Dynamo does, said as plainly as can be: a write replaces the versions that its context names. */
+/** A minimal model of a Dynamo-style store: a write replaces the versions that its context covers. */
 final class VersionedStore implements SessionStore {
     private static final SessionFormat FORMAT = new SessionFormat();
 
     private final Map<String, Key> keys = new HashMap<>();
     private final LongSupplier now;
-    private final int most;
+    private final int maxSiblings;
     int writes;
 
-    /** @param name a bit of its own; a context is the sum of those that it covers */
+    /** @param name a unique bit; a context is the sum of the bits of the versions that it covers */
     private record Version(long name, byte[] value, long end) {}
 
     private static final class Key {
         List<Version> versions = new ArrayList<>();
-        int made;
+        int versionCount;
     }
 
-    /** @param most siblings of a key */
-    VersionedStore(LongSupplier now, int most) {
+    /** @param maxSiblings the maximum number of siblings per key */
+    VersionedStore(LongSupplier now, int maxSiblings) {
         this.now = now;
-        this.most = most;
+        this.maxSiblings = maxSiblings;
     }
 
     @Override
@@ -48,7 +48,7 @@ final class VersionedStore implements SessionStore {
         if (writes % 2 == 0) {
             Collections.reverse(all);
         }
-        return new Siblings<>(all, new Context(Long.toString((1L << key.made) - 1)), "");
+        return new Siblings<>(all, new Context(Long.toString((1L << key.versionCount) - 1)), "");
     }
 
     @Override
@@ -57,10 +57,10 @@ final class VersionedStore implements SessionStore {
         long covered = context.isNone() ? 0 : Long.parseLong(context.token());
         List<Version> left = new ArrayList<>(key.versions);
         left.removeIf(version -> version.end <= now.getAsLong() || (covered & version.name) != 0);
-        if (left.size() >= most) {
+        if (left.size() >= maxSiblings) {
             return Optional.empty();
         }
-        long version = 1L << key.made++;
+        long version = 1L << key.versionCount++;
         if (version <= 0) {
             throw new IllegalStateException("more versions than there are bits");
         }

@@ -77,12 +77,12 @@ public final class AntiEntropyFigures {
                 took.recordBytes() / took.seconds() / (1 << 20));
     }
 
-    private static void print(String what, ExchangeCost cost, int partition, Cost took) {
+    private static void print(String description, ExchangeCost cost, int partition, Cost took) {
         System.out.printf(
                 "| %s | %,d | %,d | %,d | %,d | %,d | %.2f s | %.2f s |%n",
-                what,
+                description,
                 inPartition(cost, partition),
-                took.how().repaired(),
+                took.result().repaired(),
                 took.messages(),
                 took.otherBytes(),
                 took.recordBytes(),

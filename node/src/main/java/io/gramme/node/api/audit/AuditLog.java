@@ -26,13 +26,13 @@ public final class AuditLog {
     public static final String DIRECTORY = "audit";
 
     /** The maximum total size of the files, which the last line may exceed. */
-    public static final long MOST_BYTES = 16 << 20;
+    public static final long MAX_BYTES = 16 << 20;
     /** The maximum number of files, which matters if many processes each write only a few lines. */
-    static final int MOST_FILES = 256;
+    static final int MAX_FILES = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.audit");
     private static final long FILE_BYTES = 1 << 20;
-    private static final String ENDING = ".jsonl";
+    private static final String SUFFIX = ".jsonl";
 
     private final Files files;
     private final SerialExecutor disk;
@@ -87,21 +87,21 @@ public final class AuditLog {
     private Files.AppendFile begin() throws IOException {
         files.createDirectories(DIRECTORY);
         List<String> names = names();
-        makeRoom(names);
+        deleteOldFiles(names);
         long number = names.isEmpty() ? 1 : number(names.get(names.size() - 1)) + 1;
-        Files.AppendFile file = files.create(DIRECTORY + "/" + String.format(Locale.ROOT, "%010d", number) + ENDING);
+        Files.AppendFile file = files.create(DIRECTORY + "/" + String.format(Locale.ROOT, "%010d", number) + SUFFIX);
         files.forceDirectory(DIRECTORY);
         return file;
     }
 
-    private void makeRoom(List<String> names) throws IOException {
+    private void deleteOldFiles(List<String> names) throws IOException {
         long bytes = fileBytes;
         int count = 1;
         for (int i = names.size() - 1; i >= 0; i--) {
             String path = DIRECTORY + "/" + names.get(i);
             bytes += files.size(path);
             count++;
-            if (bytes > fileBytes * (MOST_BYTES / FILE_BYTES) || count > MOST_FILES) {
+            if (bytes > fileBytes * (MAX_BYTES / FILE_BYTES) || count > MAX_FILES) {
                 files.delete(path);
             }
         }
@@ -110,12 +110,12 @@ public final class AuditLog {
     /** Returns the file names, oldest first. */
     private List<String> names() throws IOException {
         return files.list(DIRECTORY).stream()
-                .filter(name -> name.matches("\\d{10}\\" + ENDING))
+                .filter(name -> name.matches("\\d{10}\\" + SUFFIX))
                 .toList();
     }
 
     private static long number(String name) {
-        return Long.parseLong(name.substring(0, name.length() - ENDING.length()));
+        return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()));
     }
 
     private void closeFile() {
@@ -133,18 +133,18 @@ public final class AuditLog {
     /**
      * Reads the newest lines, stopping at the first one that the predicate rejects.
      *
-     * @param isWanted tested against the newest line first
-     * @param most the maximum number of lines
+     * @param filter tested against the newest line first
+     * @param limit the maximum number of lines
      * @param onLines receives the lines on the executor, oldest first; unreadable lines are omitted
      */
-    public void read(Predicate<String> isWanted, int most, Consumer<List<String>> onLines) {
+    public void read(Predicate<String> filter, int limit, Consumer<List<String>> onLines) {
         disk.execute(() -> {
             Deque<String> found = new ArrayDeque<>();
             try {
                 List<String> names = names();
-                boolean goesOn = true;
-                for (int i = names.size() - 1; i >= 0 && goesOn; i--) {
-                    goesOn = take(lines(names.get(i)), isWanted, most, found);
+                boolean needsMore = true;
+                for (int i = names.size() - 1; i >= 0 && needsMore; i--) {
+                    needsMore = take(lines(names.get(i)), filter, limit, found);
                 }
             } catch (IOException fault) {
                 LOG.error("{} cannot be read: {}", DIRECTORY, fault.getMessage());
@@ -154,9 +154,9 @@ public final class AuditLog {
     }
 
     /** Collects lines from the end. Returns whether to continue with older files. */
-    private static boolean take(List<String> lines, Predicate<String> isWanted, int most, Deque<String> found) {
+    private static boolean take(List<String> lines, Predicate<String> filter, int limit, Deque<String> found) {
         for (int i = lines.size() - 1; i >= 0; i--) {
-            if (found.size() == most || !isWanted.test(lines.get(i))) {
+            if (found.size() == limit || !filter.test(lines.get(i))) {
                 return false;
             }
             found.addFirst(lines.get(i));

@@ -27,15 +27,15 @@ import java.util.stream.Stream;
  */
 public final class CertificateWatch {
     /** The interval between checks. */
-    public static final long LOOK_MILLIS = 5_000;
+    public static final long POLL_MILLIS = 5_000;
 
     private final Tls settings;
     private final HttpTls http;
     private final Ports ports;
 
     private Map<String, String> seen = Map.of();
-    private String trouble = "";
-    private boolean told;
+    private String lastFault = "";
+    private boolean faultReported;
     private List<String> warned = List.of();
     private List<Validity> chain = List.of();
     private List<Validity> monitored = List.of();
@@ -67,7 +67,7 @@ public final class CertificateWatch {
      */
     public void begin() throws IOException {
         seen = texts();
-        String fault = show();
+        String fault = install();
         if (!fault.isEmpty()) {
             throw new IOException(fault);
         }
@@ -83,12 +83,12 @@ public final class CertificateWatch {
     }
 
     /** Applies any change to the files since the last check. */
-    public void look() {
+    public void poll() {
         Map<String, String> texts = texts();
         boolean settled = texts.equals(seen);
         seen = texts;
-        if (!settled || !trouble.isEmpty()) {
-            takeUp(settled);
+        if (!settled || !lastFault.isEmpty()) {
+            reload(settled);
         }
         Instant now = now();
         List<String> warnings =
@@ -96,7 +96,7 @@ public final class CertificateWatch {
         warnings.stream().filter(warning -> !warned.contains(warning)).forEach(this::alarm);
         warned = warnings;
         boolean ending = !warnings.isEmpty();
-        boolean unusable = told;
+        boolean unusable = faultReported;
         ports.control.execute(() -> {
             ports.members.onCondition(Condition.CERTIFICATE_FILES, unusable);
             ports.members.onCondition(Condition.CERTIFICATE_ENDS, ending);
@@ -107,25 +107,27 @@ public final class CertificateWatch {
         ports.control.execute(() -> ports.events.alarm(text));
     }
 
-    private void tell(String text) {
-        ports.control.execute(() -> ports.events.tell(text));
+    private void publish(String text) {
+        ports.control.execute(() -> ports.events.report(text));
     }
 
-    private void takeUp(boolean settled) {
-        trouble = show();
-        if (trouble.isEmpty()) {
-            tell((told ? "resolved: the certificate files are usable again; " : "the certificate was renewed: ")
-                    + "new connections use a certificate that expires at " + earliestEnd(chain));
-            told = false;
-        } else if (settled && !told) {
+    private void reload(boolean settled) {
+        lastFault = install();
+        if (lastFault.isEmpty()) {
+            publish((faultReported
+                            ? "resolved: the certificate files are usable again; "
+                            : "the certificate was renewed: ")
+                    + "new connections use a certificate that expires at " + earliestExpiry(chain));
+            faultReported = false;
+        } else if (settled && !faultReported) {
             alarm("the certificate files have changed and are unusable, so the old certificate stays in use: "
-                    + trouble);
-            told = true;
+                    + lastFault);
+            faultReported = true;
         }
     }
 
     /** Installs the certificate from the files. Returns the reason for a failure, or an empty string. */
-    private String show() {
+    private String install() {
         List<String> faults = new ArrayList<>();
         Optional<TlsFiles> read = TlsFiles.read(settings, this::seen, faults);
         if (read.isEmpty()) {
@@ -136,13 +138,13 @@ public final class CertificateWatch {
             return invalid.get();
         }
         try {
-            http.show(read.get());
+            http.install(read.get());
         } catch (PemFault refused) {
-            return "tls.cert " + refused.words();
+            return "tls.cert " + refused.description();
         }
         chain = read.get().chainValidity();
         monitored = read.get().monitored();
-        end = earliestEnd(monitored);
+        end = earliestExpiry(monitored);
         return "";
     }
 
@@ -155,7 +157,7 @@ public final class CertificateWatch {
                 .flatMap(each -> each.warning(now));
     }
 
-    private static Instant earliestEnd(List<Validity> certificates) {
+    private static Instant earliestExpiry(List<Validity> certificates) {
         return certificates.stream().map(Validity::end).min(Instant::compareTo).orElseThrow();
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * event loop.
  */
 final class ConnectionLimiter {
-    private static final int MOST_EXCESS = 256;
+    private static final int MAX_EXCESS = 256;
     private static final long EXCESS_MILLIS = 1_000;
 
     private final Vertx vertx;
@@ -55,7 +55,7 @@ final class ConnectionLimiter {
 
         /** The maximum number of excess connections, and also of those that are closing. */
         private int excess() {
-            return Math.min(MOST_EXCESS, 1 + connections / 2);
+            return Math.min(MAX_EXCESS, 1 + connections / 2);
         }
     }
 
@@ -129,7 +129,7 @@ final class ConnectionLimiter {
                 503,
                 "overloaded",
                 "this node has " + limit.connections + " open connections on this event loop, which is the limit");
-        HttpExchange.bare(request, problem, requestIds.get());
+        HttpExchange.reject(request, problem, requestIds.get());
         return true;
     }
 }

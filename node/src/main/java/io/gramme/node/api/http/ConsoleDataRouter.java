@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRequest> admin)
         implements Consumer<HttpServerRequest> {
-    private static final String CAGE = "default-src 'none'; sandbox";
+    private static final String SANDBOX_POLICY = "default-src 'none'; sandbox";
 
     private static boolean isForData(String path) {
         return path.startsWith(KvPath.VALUES)
@@ -41,7 +41,7 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
             return;
         }
         HttpServerResponse response = request.response();
-        response.putHeader("Content-Security-Policy", CAGE).putHeader("X-Content-Type-Options", "nosniff");
+        response.putHeader("Content-Security-Policy", SANDBOX_POLICY).putHeader("X-Content-Type-Options", "nosniff");
         data.accept(request);
     }
 }

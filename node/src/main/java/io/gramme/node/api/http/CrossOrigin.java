@@ -63,15 +63,15 @@ final class CrossOrigin {
     }
 
     /** Returns the requested header names if all are valid. Any name is allowed; the routes validate requests. */
-    private static @Nullable String names(@Nullable String asked) {
-        if (asked == null) {
+    private static @Nullable String names(@Nullable String requested) {
+        if (requested == null) {
             return null;
         }
-        for (String name : asked.split(",", -1)) {
+        for (String name : requested.split(",", -1)) {
             if (!HttpText.isToken(name.strip())) {
                 return null;
             }
         }
-        return asked;
+        return requested;
     }
 }

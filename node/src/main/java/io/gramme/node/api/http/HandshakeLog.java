@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
 @Sharable
 final class HandshakeLog extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
-    private static final int LINES_A_MINUTE = 10;
+    private static final int LINES_PER_MINUTE = 10;
 
     private final LogThrottle lines;
 
     HandshakeLog(Clock clock) {
-        this.lines = new LogThrottle(clock, LINES_A_MINUTE);
+        this.lines = new LogThrottle(clock, LINES_PER_MINUTE);
     }
 
     @Override
@@ -41,8 +41,8 @@ final class HandshakeLog extends ChannelInboundHandlerAdapter {
     }
 
     private void onFailed(String client, Throwable cause) {
-        if (lines.takes()) {
-            long more = lines.leftOut();
+        if (lines.tryAcquire()) {
+            long more = lines.drainSuppressed();
             LOG.warn(
                     "TLS handshake with client {} failed: {}{}",
                     client,

@@ -89,7 +89,7 @@ public final class HttpAssembly {
         List<UnmetCondition> notReady();
 
         /** Explains why the node has no ring yet. Thread-safe. */
-        String whyNoRing();
+        String noRingReason();
 
         /** Returns the pending hints by target node. Control loop only. */
         List<HintTarget> hints();
@@ -213,7 +213,7 @@ public final class HttpAssembly {
                 metrics,
                 new Access(parts.tokens(), offers.clock()),
                 trail());
-        api.reportsLag(region -> source.lag().status().ownLag(region));
+        api.reportsLag(region -> source.lag().status().localLag(region));
         api.servesChanges(new ChangeRoutes(services, parts.feeds()));
         return api;
     }
@@ -230,7 +230,7 @@ public final class HttpAssembly {
 
     private void starting(HttpServerRequest request, HttpMetrics metrics, Randomness randomness) {
         HttpExchange exchange = new HttpExchange(request, new RequestIds(randomness).next(), metrics, offers.clock());
-        exchange.problem(Problem.noRing(source.whyNoRing()));
+        exchange.problem(Problem.noRing(source.noRingReason()));
     }
 
     private @Nullable Coordinator coordinator() {

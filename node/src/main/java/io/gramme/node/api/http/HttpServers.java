@@ -31,7 +31,7 @@ public final class HttpServers {
     private final HttpParts parts;
     private final int operators;
     private final HttpTls tls;
-    private ConnectionTimeouts patience = ConnectionTimeouts.USUAL;
+    private ConnectionTimeouts timeouts = ConnectionTimeouts.DEFAULTS;
     private final List<HttpServer> servers = new ArrayList<>();
 
     /** The handlers and settings of both ports. */
@@ -73,7 +73,7 @@ public final class HttpServers {
 
     /** Overrides the connection timeouts of ports that are opened afterwards. */
     HttpServers with(ConnectionTimeouts other) {
-        patience = other;
+        timeouts = other;
         return this;
     }
 
@@ -90,7 +90,7 @@ public final class HttpServers {
     /** Opens the admin port and returns the bound port. Port 0 picks a free one. */
     public CompletionStage<Integer> listenAdmin(String host, int port) {
         Supplier<RequestPreprocessor> entrance =
-                () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING);
+                () -> new RequestPreprocessor(parts, "admin", RequestPreprocessor.NO_STORE);
         return listen(loops.get(0), host, port, bounded(entrance, Limit.admin(operators), parts::admin))
                 .toCompletionStage();
     }
@@ -100,25 +100,25 @@ public final class HttpServers {
         Supplier<RequestPreprocessor> entrance =
                 () -> new RequestPreprocessor(parts, "data" + shard, RequestPreprocessor.VALIDATE);
         return bounded(
-                entrance, Limit.data(parts.connectionsPerLoop(), patience.idleMillis()), () -> parts.data(shard));
+                entrance, Limit.data(parts.connectionsPerLoop(), timeouts.idleMillis()), () -> parts.data(shard));
     }
 
     /** Configures a port's server on one event loop, with a connection limit. */
     private Consumer<HttpServer> bounded(
-            Supplier<RequestPreprocessor> entrances, Limit limit, Supplier<Consumer<HttpServerRequest>> answers) {
+            Supplier<RequestPreprocessor> entrances, Limit limit, Supplier<Consumer<HttpServerRequest>> handlers) {
         return server -> {
             RequestPreprocessor entrance = entrances.get();
             ConnectionLimiter connections =
                     new ConnectionLimiter(vertx, limit, parts.connections(), entrance::requestId);
-            Consumer<HttpServerRequest> answer = answers.get();
+            Consumer<HttpServerRequest> handler = handlers.get();
             Consumer<HttpServerRequest> known = request -> {
                 if (!tls.refuses(request, entrance::requestId)) {
-                    answer.accept(request);
+                    handler.accept(request);
                 }
             };
             HandshakeLog log = new HandshakeLog(parts.clock());
             server.connectionHandler(connection ->
-                    connections.onConnection(connection, ProtocolGuard.on(connection, entrance, patience, tls, log)));
+                    connections.onConnection(connection, ProtocolGuard.on(connection, entrance, timeouts, tls, log)));
             server.requestHandler(request -> {
                 entrance.stamp(request);
                 if (!connections.refuses(request)) {
@@ -131,10 +131,10 @@ public final class HttpServers {
 
     /** Ensures that the client receives a response even if a handler throws. */
     private static void guarded(
-            HttpServerRequest request, RequestPreprocessor entrance, Consumer<HttpServerRequest> answer) {
+            HttpServerRequest request, RequestPreprocessor entrance, Consumer<HttpServerRequest> handler) {
         try {
-            if (!entrance.answers(request)) {
-                answer.accept(request);
+            if (!entrance.handleOptions(request)) {
+                handler.accept(request);
             }
         } catch (RuntimeException fault) {
             HttpExchange.broken(request, fault);
@@ -174,10 +174,10 @@ public final class HttpServers {
     }
 
     /** Stops accepting connections and waits for requests in flight. */
-    public CompletionStage<Void> shutdown(Duration patience) {
+    public CompletionStage<Void> shutdown(Duration timeout) {
         List<Future<Void>> closing = new ArrayList<>();
         synchronized (servers) {
-            servers.forEach(server -> closing.add(server.shutdown(patience.toMillis(), TimeUnit.MILLISECONDS)));
+            servers.forEach(server -> closing.add(server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS)));
         }
         return Future.join(closing).<Void>mapEmpty().toCompletionStage();
     }

@@ -31,56 +31,56 @@ public final class HttpTls {
             .withCode("client-certificate-required");
 
     private final TlsMode mode;
-    private final AtomicBoolean toldOfNone = new AtomicBoolean();
-    private volatile @Nullable InstalledCertificate shown;
+    private final AtomicBoolean loggedNoCertificate = new AtomicBoolean();
+    private volatile @Nullable InstalledCertificate installed;
 
-    /** @param toKnown whether client certificates are required */
-    private record InstalledCertificate(SslContext context, boolean toKnown) {}
+    /** @param requiresClientCert whether client certificates are required */
+    private record InstalledCertificate(SslContext context, boolean requiresClientCert) {}
 
-    /** The ports use plain HTTP until {@link #show} installs a certificate. */
+    /** The ports use plain HTTP until {@link #install} installs a certificate. */
     public HttpTls(TlsMode mode) {
         this.mode = mode;
     }
 
     /** Installs the certificate for all new connections. */
-    public void show(TlsFiles files) throws PemFault {
+    public void install(TlsFiles files) throws PemFault {
         SslContext context = ServerContext.of(files.credentials(), files.clientCa(), TlsProvider.get());
-        shown = new InstalledCertificate(context, !files.clientCa().isEmpty());
+        installed = new InstalledCertificate(context, !files.clientCa().isEmpty());
     }
 
     /** Whether clients must use TLS. */
     boolean isRequired() {
-        return shown != null && mode == TlsMode.ON;
+        return installed != null && mode == TlsMode.ON;
     }
 
     /** Rejects a request that lacks a required client certificate. Returns {@code false} if it may proceed. */
     boolean refuses(HttpServerRequest request, Supplier<String> requestIds) {
-        InstalledCertificate current = shown;
+        InstalledCertificate current = installed;
         if (current == null
-                || !current.toKnown
-                || isForEverybody(request.path())
+                || !current.requiresClientCert
+                || isPublic(request.path())
                 || HttpCall.certificate(request) != null) {
             return false;
         }
         request.response().putHeader("WWW-Authenticate", "ClientCertificate realm=\"gramme\"");
         // Closes the connection: presenting a certificate needs a new handshake.
-        HttpExchange.bare(request, NO_CERTIFICATE, requestIds.get());
+        HttpExchange.reject(request, NO_CERTIFICATE, requestIds.get());
         return true;
     }
 
     /** Whether the path is public: health checks, the version and the API description. */
-    private static boolean isForEverybody(@Nullable String path) {
+    private static boolean isPublic(@Nullable String path) {
         return path != null && (path.startsWith("/health/") || path.equals("/version") || path.equals("/openapi.yaml"));
     }
 
     /** Returns a TLS handler for a new connection, or {@code null} if no certificate is installed. */
     @Nullable
     SslHandler handler(ByteBufAllocator allocator, Object client) {
-        InstalledCertificate current = shown;
+        InstalledCertificate current = installed;
         if (current != null) {
             return current.context.newHandler(allocator);
         }
-        if (!toldOfNone.getAndSet(true)) {
+        if (!loggedNoCertificate.getAndSet(true)) {
             LOG.warn(
                     "client {} attempted TLS, but {}; such connections are closed, so clients must use http://",
                     client,

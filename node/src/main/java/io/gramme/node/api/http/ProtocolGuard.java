@@ -75,58 +75,58 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** When the connection was opened, or when its last response was complete. */
     private long activeMillis;
 
-    private final RequestPreprocessor entrance;
-    private final ConnectionTimeouts patience;
+    private final RequestPreprocessor preprocessor;
+    private final ConnectionTimeouts timeouts;
 
-    private boolean begun;
+    private boolean responseStarted;
     private boolean withBody;
     /** Whether the last request has {@code Gramme-Repeat}. */
     private boolean repeated;
     /** Whether the client is waiting for 100 Continue before it sends the body. */
-    private boolean holdsBack;
+    private boolean awaitsContinue;
 
     private boolean broken;
     private boolean refuses;
     /** Whether the last response was an error that ends the connection. */
-    private boolean lastWord;
+    private boolean sentFinalError;
 
     private boolean leaving;
     /** Whether the client uses plain HTTP although TLS is required. */
     private boolean plain;
 
-    private ProtocolGuard(RequestPreprocessor entrance, ConnectionTimeouts patience) {
-        this.entrance = entrance;
-        this.patience = patience;
-        this.activeMillis = entrance.monotonicMillis();
+    private ProtocolGuard(RequestPreprocessor preprocessor, ConnectionTimeouts timeouts) {
+        this.preprocessor = preprocessor;
+        this.timeouts = timeouts;
+        this.activeMillis = preprocessor.monotonicMillis();
     }
 
     /**
      * Connection timeouts.
      *
      * @param idleMillis how long a connection may stay open without traffic
-     * @param farewellMillis how long a client has to read an error response that ends its connection
+     * @param lingerMillis how long a client has to read an error response that ends its connection
      * @param handshakeMillis how long a client has to establish TLS
      */
-    record ConnectionTimeouts(long idleMillis, long farewellMillis, long handshakeMillis) {
-        static final ConnectionTimeouts USUAL = new ConnectionTimeouts(120_000, 1_000, 10_000);
+    record ConnectionTimeouts(long idleMillis, long lingerMillis, long handshakeMillis) {
+        static final ConnectionTimeouts DEFAULTS = new ConnectionTimeouts(120_000, 1_000, 10_000);
     }
 
     /** Guards a new connection. Returns the source of its idle time, which is 0 while it is in use. */
     static LongSupplier on(
             HttpConnection connection,
-            RequestPreprocessor entrance,
-            ConnectionTimeouts patience,
+            RequestPreprocessor preprocessor,
+            ConnectionTimeouts timeouts,
             HttpTls tls,
             HandshakeLog log) {
         if (connection instanceof HttpServerConnection http) {
             ChannelHandlerContext context = http.channelHandlerContext();
-            ProtocolGuard guard = new ProtocolGuard(entrance, patience);
+            ProtocolGuard guard = new ProtocolGuard(preprocessor, timeouts);
             context.pipeline().addBefore(context.name(), "guard", guard);
             context.pipeline()
-                    .addFirst("door", new TlsDetector(tls, log, () -> guard.plain = true, patience.handshakeMillis));
+                    .addFirst("door", new TlsDetector(tls, log, () -> guard.plain = true, timeouts.handshakeMillis));
             // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
             context.pipeline()
-                    .addFirst("idle", new IdleStateHandler(true, 0, 0, patience.idleMillis / 2, TimeUnit.MILLISECONDS));
+                    .addFirst("idle", new IdleStateHandler(true, 0, 0, timeouts.idleMillis / 2, TimeUnit.MILLISECONDS));
             return () -> guard.idleMillis(context);
         }
         return () -> 0;
@@ -134,7 +134,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     /** The request that opens a client stream never completes, so a stream is never idle. */
     private long idleMillis(ChannelHandlerContext context) {
-        return awaiting > 0 || !context.channel().isWritable() ? 0 : entrance.monotonicMillis() - activeMillis;
+        return awaiting > 0 || !context.channel().isWritable() ? 0 : preprocessor.monotonicMillis() - activeMillis;
     }
 
     /** Removes the guard and the idle timeout from a connection that has been upgraded from HTTP. */
@@ -154,7 +154,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
-        if (!lastWord || !(context.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
+        if (!sentFinalError || !(context.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
             context.close(promise);
             return;
         }
@@ -164,7 +164,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             leaving = true;
             broken = true;
             endOutput(context, channel);
-            context.executor().schedule(() -> context.close(), patience.farewellMillis, TimeUnit.MILLISECONDS);
+            context.executor().schedule(() -> context.close(), timeouts.lingerMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -174,7 +174,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         if (tls == null) {
             channel.shutdownOutput();
         } else {
-            tls.closeOutbound().addListener(said -> channel.shutdownOutput());
+            tls.closeOutbound().addListener(sent -> channel.shutdownOutput());
         }
     }
 
@@ -186,21 +186,21 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             awaiting++;
             withBody = WITH_BODY.contains(request.method());
             repeated = withBody && Repeats.isMarked(request.headers().get(Headers.REPEAT));
-            judge(request);
-            holdsBack = holdsBack(request.headers());
+            validate(request);
+            awaitsContinue = awaitsContinue(request.headers());
             context.fireChannelRead(message);
         } else if (message instanceof HttpContent content
                 && content.decoderResult().isFailure()) {
             content.release();
             onBrokenBody(context);
         } else {
-            holdsBack &= !(message instanceof LastHttpContent);
+            awaitsContinue &= !(message instanceof LastHttpContent);
             context.fireChannelRead(message);
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)
-    private void judge(HttpRequest request) {
+    private void validate(HttpRequest request) {
         if (plain) {
             request.setProtocolVersion(HttpVersion.HTTP_1_1);
             request.setDecoderResult(DecoderResult.failure(new RequestHead.Refused(HTTPS_REQUIRED)));
@@ -212,7 +212,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             request.setDecoderResult(DecoderResult.failure(new IllegalArgumentException("unknown version")));
             return;
         }
-        Problem problem = request.decoderResult().isFailure() ? null : RequestHead.judge(request);
+        Problem problem = request.decoderResult().isFailure() ? null : RequestHead.validate(request);
         if (problem == null && awaiting > 1 && request.uri().startsWith(Frame.PATH)) {
             problem = EARLY;
         }
@@ -221,7 +221,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
     }
 
-    private static boolean holdsBack(HttpHeaders headers) {
+    private static boolean awaitsContinue(HttpHeaders headers) {
         return headers.contains(HttpHeaderNames.EXPECT)
                 && (headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
                         || !"0".equals(headers.get(HttpHeaderNames.CONTENT_LENGTH, "0")));
@@ -231,7 +231,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         broken = true;
         if (awaiting == 0) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        } else if (!withBody || (begun && awaiting == 1)) {
+        } else if (!withBody || (responseStarted && awaiting == 1)) {
             context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
             refuses = true;
@@ -244,24 +244,24 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof HttpResponse response && response.status().code() < 200) {
-            holdsBack = false;
+            awaitsContinue = false;
         } else if (message instanceof HttpResponse response) {
-            begun = true;
-            if (holdsBack) {
+            responseStarted = true;
+            if (awaitsContinue) {
                 broken = true;
                 response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             }
-            lastWord = response.status().code() >= 400
+            sentFinalError = response.status().code() >= 400
                     && response.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true);
         }
-        boolean ends = message instanceof LastHttpContent && begun;
+        boolean ends = message instanceof LastHttpContent && responseStarted;
         context.write(message, promise);
         if (!ends) {
             return;
         }
-        begun = false;
+        responseStarted = false;
         awaiting--;
-        activeMillis = entrance.monotonicMillis();
+        activeMillis = preprocessor.monotonicMillis();
         if (refuses && awaiting == 1) {
             refuse(context);
         } else if (broken && awaiting == 0) {
@@ -271,15 +271,15 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     private void refuse(ChannelHandlerContext context) {
         Problem problem = Problem.of(400, "malformed-request", "the request body's transfer encoding is malformed");
-        String id = entrance.requestId();
+        String id = preprocessor.requestId();
         byte[] body = Json.bytes((repeated ? problem.ofRepeat() : problem).document("request", "", id));
-        DefaultFullHttpResponse answer = new DefaultFullHttpResponse(
+        DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.BAD_REQUEST, Unpooled.wrappedBuffer(body));
-        answer.headers().set(HttpHeaderNames.DATE, entrance.date());
-        answer.headers().set(HttpHeaderNames.CONTENT_TYPE, Headers.PROBLEM_JSON);
-        answer.headers().set(Headers.REQUEST_ID, id);
-        answer.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
-        answer.headers().set(HttpHeaderNames.CONNECTION, "close");
-        context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        response.headers().set(HttpHeaderNames.DATE, preprocessor.date());
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, Headers.PROBLEM_JSON);
+        response.headers().set(Headers.REQUEST_ID, id);
+        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+        response.headers().set(HttpHeaderNames.CONNECTION, "close");
+        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 }

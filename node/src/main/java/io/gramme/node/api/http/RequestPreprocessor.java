@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 final class RequestPreprocessor {
     static final String VALIDATE = "no-cache";
-    static final String KEEP_NOTHING = "no-store";
+    static final String NO_STORE = "no-store";
 
     private final HttpDate dates = new HttpDate();
     private final Clock clock;
@@ -56,7 +56,7 @@ final class RequestPreprocessor {
     }
 
     /** Responds to a preflight or {@code OPTIONS *} request. Returns {@code false} for any other request. */
-    boolean answers(HttpServerRequest request) {
+    boolean handleOptions(HttpServerRequest request) {
         boolean whole = request.method().name().equals("OPTIONS") && "*".equals(request.uri());
         if (!whole && !origins.isPreflight(request)) {
             return false;

@@ -29,8 +29,8 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     static final int PIECE_BYTES = 1 << 16;
 
     private static final WriteBufferWaterMark MARKS =
-            new WriteBufferWaterMark(StreamSession.ROOM_BYTES, StreamSession.FULL_BYTES);
-    private static final long FAREWELL_MILLIS = 1_000;
+            new WriteBufferWaterMark(StreamSession.RESUME_BYTES, StreamSession.FULL_BYTES);
+    private static final long LINGER_MILLIS = 1_000;
 
     private final ChannelHandlerContext server;
     private final Channel channel;
@@ -56,10 +56,10 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         pipeline.remove("httpEncoder");
         ProtocolGuard.leave(pipeline);
         pipeline.addBefore(server.name(), "stream", this);
-        byte[] answer = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
+        byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
                         + "\r\n" + Headers.REQUEST_ID + ": " + requestId + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
-        send(answer, answer.length);
+        send(response, response.length);
         session = opener.apply(this);
         // Removing the decoder forwards any bytes that it read past the request.
         pipeline.remove("httpDecoder");
@@ -67,13 +67,13 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     /** Notifies the session that the server is shutting down. */
     void leave() {
-        told(StreamSession::leave);
+        dispatch(StreamSession::leave);
     }
 
-    private void told(java.util.function.Consumer<StreamSession> event) {
-        StreamSession told = session;
-        if (told != null) {
-            loop.dispatch(told, event::accept);
+    private void dispatch(java.util.function.Consumer<StreamSession> event) {
+        StreamSession current = session;
+        if (current != null) {
+            loop.dispatch(current, event::accept);
         }
     }
 
@@ -81,7 +81,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
             if (message instanceof ByteBuf bytes) {
-                told(client -> read(bytes, client));
+                dispatch(client -> read(bytes, client));
             }
         } finally {
             ReferenceCountUtil.release(message);
@@ -99,13 +99,13 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (channel.isWritable()) {
-            told(StreamSession::onRoom);
+            dispatch(StreamSession::onWritable);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        told(StreamSession::onClosed);
+        dispatch(StreamSession::onClosed);
         context.fireChannelInactive();
     }
 
@@ -138,7 +138,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
             if (channel instanceof DuplexChannel duplex && channel.isActive()) {
                 // A full close while the client is sending would cause a reset and lose the last response.
                 ProtocolGuard.endOutput(server, duplex);
-                channel.eventLoop().schedule(this::close, FAREWELL_MILLIS, TimeUnit.MILLISECONDS);
+                channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
             }
         });
     }

@@ -32,9 +32,9 @@ final class StreamUpgrader {
         exchange.named(Frame.PATH, "stream");
         if (!exchange.method().name().equals("GET")) {
             exchange.methodNotAllowed("GET");
-        } else if (!exchange.takesPieces()) {
+        } else if (!exchange.canStream()) {
             exchange.problem(Problem.of(400, "malformed-request", "this connection is already a client stream"));
-        } else if (!asks(exchange.request())) {
+        } else if (!isUpgradeRequest(exchange.request())) {
             exchange.put(HttpHeaders.UPGRADE, Frame.PROTOCOL);
             exchange.put(HttpHeaders.CONNECTION, "Upgrade");
             exchange.problem(Problem.of(
@@ -49,7 +49,7 @@ final class StreamUpgrader {
         }
     }
 
-    private static boolean asks(HttpServerRequest request) {
+    private static boolean isUpgradeRequest(HttpServerRequest request) {
         String offered = request.getHeader(HttpHeaders.UPGRADE);
         if (offered == null || request.version() != HttpVersion.HTTP_1_1) {
             return false;

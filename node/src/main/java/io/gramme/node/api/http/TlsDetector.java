@@ -21,24 +21,24 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
     private final HttpTls tls;
     private final HandshakeLog log;
     private final Runnable onPlain;
-    private final long patienceMillis;
+    private final long timeoutMillis;
     private @Nullable ScheduledFuture<?> silence;
 
     /**
      * @param onPlain called if a client uses plain HTTP although TLS is required
-     * @param patienceMillis the timeout for the handshake and, if TLS is required, for the first byte
+     * @param timeoutMillis the timeout for the handshake and, if TLS is required, for the first byte
      */
-    TlsDetector(HttpTls tls, HandshakeLog log, Runnable onPlain, long patienceMillis) {
+    TlsDetector(HttpTls tls, HandshakeLog log, Runnable onPlain, long timeoutMillis) {
         this.tls = tls;
         this.log = log;
         this.onPlain = onPlain;
-        this.patienceMillis = patienceMillis;
+        this.timeoutMillis = timeoutMillis;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         if (tls.isRequired()) {
-            silence = context.executor().schedule(() -> context.close(), patienceMillis, TimeUnit.MILLISECONDS);
+            silence = context.executor().schedule(() -> context.close(), timeoutMillis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -60,7 +60,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
                     context.close();
                     return;
                 }
-                handler.setHandshakeTimeoutMillis(patienceMillis);
+                handler.setHandshakeTimeoutMillis(timeoutMillis);
                 context.pipeline().addAfter(context.name(), "tls", handler).addAfter("tls", "tls-log", log);
             } else if (tls.isRequired()) {
                 onPlain.run();

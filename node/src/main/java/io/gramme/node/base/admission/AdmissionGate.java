@@ -16,8 +16,8 @@ import java.util.List;
  * <p>Confined to the shard's event loop.
  */
 public final class AdmissionGate {
-    private static final int SHORTEST_RETRY_MILLIS = 50;
-    private static final int LONGEST_RETRY_MILLIS = 2_000;
+    private static final int MIN_RETRY_MILLIS = 50;
+    private static final int MAX_RETRY_MILLIS = 2_000;
 
     private final int clientLimit;
     private final int replicaLimit;
@@ -105,18 +105,18 @@ public final class AdmissionGate {
 
     /** The retry delay for a rejected request. It grows with the number of consecutive rejections. */
     public int retryAfterMillis() {
-        return Math.min(LONGEST_RETRY_MILLIS, SHORTEST_RETRY_MILLIS + shedInARow);
+        return Math.min(MAX_RETRY_MILLIS, MIN_RETRY_MILLIS + shedInARow);
     }
 
     /** Starts rejecting new client requests. The transport rejects replica requests separately. */
     public void drain() {
-        rest(true);
+        setPaused(true);
     }
 
     /** Starts or stops rejecting new client requests; see {@link #drain}. */
-    public void rest(boolean resting) {
-        draining = resting;
-        if (resting) {
+    public void setPaused(boolean paused) {
+        draining = paused;
+        if (paused) {
             drainListeners.forEach(Runnable::run);
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundBudget {
     /** Maximum queued requests per task and event loop. */
-    static final int MOST_WAITING = 256;
+    static final int MAX_WAITING = 256;
 
     private static final long NANOS_PER_MILLI = 1_000_000L;
     /** A step is what the current rate allows in about 4 ms. */
@@ -26,7 +26,7 @@ public final class BackgroundBudget {
     private final BudgetCore core;
     private Timers.@Nullable Timer timer;
     private final long configuredBytesPerSecond;
-    private long shownRate = -1;
+    private long publishedRate = -1;
     /** Written on the control loop and read on every shard's loop. */
     private volatile int stepBytes = Background.SMALL_STEP_BYTES;
 
@@ -93,8 +93,8 @@ public final class BackgroundBudget {
 
     private void publishRate() {
         long rate = core.bytesPerSecond();
-        if (rate != shownRate) {
-            shownRate = rate;
+        if (rate != publishedRate) {
+            publishedRate = rate;
             stepBytes = (int) Math.max(
                     Background.SMALL_STEP_BYTES, Math.min(Background.LARGE_STEP_BYTES, rate / STEPS_PER_SECOND));
             ports.metrics.budget(rate);
@@ -140,20 +140,20 @@ public final class BackgroundBudget {
         @Override
         @SuppressWarnings("EnumOrdinal") // the ordinal is only used as an in-memory index
         public boolean request(Task task, long bytes, Runnable onGranted) {
-            int line = task.ordinal();
-            if (waiting[line] >= MOST_WAITING) {
+            int index = task.ordinal();
+            if (waiting[index] >= MAX_WAITING) {
                 return false;
             }
-            waiting[line]++;
-            Waiting asked = new Waiting(
+            waiting[index]++;
+            Waiting request = new Waiting(
                     task,
                     bytes,
                     ports.clock.monotonicNanos(),
                     () -> loop.execute(() -> {
-                        waiting[line]--;
+                        waiting[index]--;
                         onGranted.run();
                     }));
-            ports.control.execute(() -> enqueue(asked));
+            ports.control.execute(() -> enqueue(request));
             return true;
         }
 

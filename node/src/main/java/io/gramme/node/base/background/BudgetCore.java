@@ -43,7 +43,7 @@ final class BudgetCore {
     private long refilledNanos;
     private double virtualTime;
     private long windowBytes;
-    private long windowBegan;
+    private long windowStartNanos;
 
     /** A queued request for budget. */
     record Waiting(Task task, long bytes, long sinceNanos, Runnable onGranted) {}
@@ -58,7 +58,7 @@ final class BudgetCore {
     BudgetCore(long fullBytesPerSecond, long nowNanos) {
         this.pressure = new ForegroundPressure(fullBytesPerSecond, nowNanos);
         this.refilledNanos = nowNanos;
-        this.windowBegan = nowNanos;
+        this.windowStartNanos = nowNanos;
         this.tokens = (double) fullBytesPerSecond / BURST_PART;
         for (Task task : Task.values()) {
             lines.put(task, new Line());
@@ -131,8 +131,8 @@ final class BudgetCore {
         Line least = null;
         for (Map.Entry<Task, Line> each : lines.entrySet()) {
             Line line = each.getValue();
-            boolean mayGo = !line.queue.isEmpty() && (!shedding || each.getKey() == Task.COMPACTION);
-            if (mayGo && (least == null || line.served < least.served)) {
+            boolean eligible = !line.queue.isEmpty() && (!shedding || each.getKey() == Task.COMPACTION);
+            if (eligible && (least == null || line.served < least.served)) {
                 least = line;
             }
         }
@@ -145,8 +145,8 @@ final class BudgetCore {
         line.served += cost;
         line.grantedBytes += bytes;
         tokens -= cost;
-        if (nowNanos - windowBegan >= ForegroundPressure.WINDOW_NANOS) {
-            windowBegan = nowNanos;
+        if (nowNanos - windowStartNanos >= ForegroundPressure.WINDOW_NANOS) {
+            windowStartNanos = nowNanos;
             windowBytes = 0;
         }
         windowBytes += (long) cost;

@@ -9,95 +9,95 @@ import java.util.function.Consumer;
 
 /** Forwards one loop's coordinator metrics and reports request latencies to the budget four times a second. */
 final class ClientLatencyObserver implements CoordinatorMetrics {
-    private static final long HAND_OVER_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
+    private static final long PUBLISH_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
 
-    private final CoordinatorMetrics behind;
+    private final CoordinatorMetrics delegate;
     private final Clock clock;
     private final Consumer<LatencyWindow> onWindow;
     private LatencyWindow window = new LatencyWindow();
-    private long began;
+    private long windowStartNanos;
 
-    ClientLatencyObserver(CoordinatorMetrics behind, Clock clock, Consumer<LatencyWindow> onWindow) {
-        this.behind = behind;
+    ClientLatencyObserver(CoordinatorMetrics delegate, Clock clock, Consumer<LatencyWindow> onWindow) {
+        this.delegate = delegate;
         this.clock = clock;
         this.onWindow = onWindow;
-        this.began = clock.monotonicNanos();
+        this.windowStartNanos = clock.monotonicNanos();
     }
 
     @Override
     public void finished(Operation operation, Result result, long nanos) {
-        behind.finished(operation, result, nanos);
+        delegate.finished(operation, result, nanos);
         window.add(nanos);
         long now = clock.monotonicNanos();
-        if (now - began >= HAND_OVER_NANOS) {
+        if (now - windowStartNanos >= PUBLISH_NANOS) {
             onWindow.accept(window);
             window = new LatencyWindow();
-            began = now;
+            windowStartNanos = now;
         }
     }
 
     @Override
     public void finishedAcrossRegions(Operation operation, Result result, long nanos) {
-        behind.finishedAcrossRegions(operation, result, nanos);
+        delegate.finishedAcrossRegions(operation, result, nanos);
     }
 
     @Override
     public void quorumMissed(Operation operation, Miss miss) {
-        behind.quorumMissed(operation, miss);
+        delegate.quorumMissed(operation, miss);
     }
 
     @Override
     public void siblings(int count) {
-        behind.siblings(count);
+        delegate.siblings(count);
     }
 
     @Override
     public void readRepaired(int replicas) {
-        behind.readRepaired(replicas);
+        delegate.readRepaired(replicas);
     }
 
     @Override
     public void forwarded() {
-        behind.forwarded();
+        delegate.forwarded();
     }
 
     @Override
     public void coordinatedByFallback() {
-        behind.coordinatedByFallback();
+        delegate.coordinatedByFallback();
     }
 
     @Override
     public void staleRing() {
-        behind.staleRing();
+        delegate.staleRing();
     }
 
     @Override
     public void retried(boolean live) {
-        behind.retried(live);
+        delegate.retried(live);
     }
 
     @Override
     public void markerEnded() {
-        behind.markerEnded();
+        delegate.markerEnded();
     }
 
     @Override
     public void concurrentVersionDropped() {
-        behind.concurrentVersionDropped();
+        delegate.concurrentVersionDropped();
     }
 
     @Override
     public DocumentMetrics documents() {
-        return behind.documents();
+        return delegate.documents();
     }
 
     @Override
     public FeedMetrics feeds() {
-        return behind.feeds();
+        return delegate.feeds();
     }
 
     @Override
     public StrongMetrics strong() {
-        return behind.strong();
+        return delegate.strong();
     }
 }

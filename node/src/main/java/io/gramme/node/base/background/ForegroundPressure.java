@@ -24,12 +24,12 @@ final class ForegroundPressure {
 
     private static final long BASE_BYTES_PER_SECOND = 4L << 20;
     /** The minimum rate, as a fraction of the base rate. */
-    private static final double LEAST = 1.0 / 16;
+    private static final double MIN_FRACTION = 1.0 / 16;
     /** The fraction of the base rate at which background work resumes after a pause, if there is client traffic. */
     private static final double START = 1.0 / 8;
 
     /** The minimum number of requests in a window for a meaningful p99. */
-    private static final int LEAST_REQUESTS = 20;
+    private static final int MIN_REQUESTS = 20;
 
     private static final double FALL = 0.5;
     /** The step by which the rate rises up to the base rate, as a fraction of it. */
@@ -37,21 +37,21 @@ final class ForegroundPressure {
     /** The factor by which the rate rises above the base rate. */
     private static final double GROWTH = 1.125;
 
-    private static final double USUAL_TOLERANCE = 2;
-    private static final double USUAL_WEIGHT = 0.25;
+    private static final double TYPICAL_TOLERANCE = 2;
+    private static final double TYPICAL_WEIGHT = 0.25;
     private static final double BASELINE_RISE = 1.03;
     private static final double TOLERANCE = 1.5;
     private static final long TOLERANCE_NANOS = 10_000_000L;
     /** The number of mostly unused windows after which the rate drops to {@link #START}. */
     private static final int PAUSE_WINDOWS = 5;
     /** The maximum number of windows replayed after a long idle period; by then the rate is at the limit. */
-    private static final int MOST_WINDOWS = 20;
+    private static final int MAX_WINDOWS = 20;
 
     private LatencyWindow window = new LatencyWindow();
     private long windowEnds;
     private long limit;
     private double rate;
-    private double usualNanos;
+    private double typicalNanos;
     private boolean clients;
     private long baselineNanos;
     private long lastP99Nanos;
@@ -71,7 +71,7 @@ final class ForegroundPressure {
     void limit(long bytesPerSecond, long nowNanos) {
         advance(nowNanos);
         limit = bytesPerSecond;
-        rate = Math.max(baseBytesPerSecond() * LEAST, Math.min(rate, (double) limit));
+        rate = Math.max(baseBytesPerSecond() * MIN_FRACTION, Math.min(rate, (double) limit));
     }
 
     /** Adds the latencies of recently finished requests. */
@@ -103,7 +103,7 @@ final class ForegroundPressure {
     void advance(long nowNanos) {
         int closed = 0;
         while (nowNanos - windowEnds >= 0) {
-            if (closed++ == MOST_WINDOWS) {
+            if (closed++ == MAX_WINDOWS) {
                 windowEnds = nowNanos + WINDOW_NANOS;
                 return;
             }
@@ -113,7 +113,7 @@ final class ForegroundPressure {
     }
 
     private void close() {
-        long p99 = window.total() < LEAST_REQUESTS ? 0 : window.p99Nanos();
+        long p99 = window.total() < MIN_REQUESTS ? 0 : window.p99Nanos();
         boolean gentle = !busy || rate <= baseBytesPerSecond();
         unusedWindows = used ? 0 : Math.min(PAUSE_WINDOWS, unusedWindows + 1);
         rate = Math.min((double) limit, nextRate(p99));
@@ -133,7 +133,7 @@ final class ForegroundPressure {
     private double nextRate(long p99) {
         double base = baseBytesPerSecond();
         if (shed || (baselineNanos > 0 && p99 > limitNanos())) {
-            return Math.max(base * LEAST, Math.min(base, rate * FALL));
+            return Math.max(base * MIN_FRACTION, Math.min(base, rate * FALL));
         }
         if (!clients) {
             return rate / FALL;
@@ -141,9 +141,9 @@ final class ForegroundPressure {
         if (unusedWindows == PAUSE_WINDOWS) {
             return Math.min(rate, base * START);
         }
-        if (rate > base && p99 > usualNanos * USUAL_TOLERANCE) {
+        if (rate > base && p99 > typicalNanos * TYPICAL_TOLERANCE) {
             // The usual p99 is unknown if the first clients arrive during the work; it is measured at the base rate.
-            return usualNanos == 0 ? base : Math.max(base, rate * FALL);
+            return typicalNanos == 0 ? base : Math.max(base, rate * FALL);
         }
         if (!used) {
             return rate;
@@ -153,8 +153,8 @@ final class ForegroundPressure {
 
     private void learn(long p99, boolean gentle) {
         if (gentle) {
-            double sample = Math.min((double) p99, usualNanos * USUAL_TOLERANCE);
-            usualNanos = usualNanos == 0 ? p99 : usualNanos + (sample - usualNanos) * USUAL_WEIGHT;
+            double sample = Math.min((double) p99, typicalNanos * TYPICAL_TOLERANCE);
+            typicalNanos = typicalNanos == 0 ? p99 : typicalNanos + (sample - typicalNanos) * TYPICAL_WEIGHT;
         }
         if (baselineNanos == 0 || p99 < baselineNanos) {
             baselineNanos = p99;

@@ -8,7 +8,7 @@ final class LatencyWindow {
     private static final int PER_OCTAVE = 4;
     private static final int BUCKETS = 40 * PER_OCTAVE;
     /** Latencies below about a microsecond fall into the first bucket. */
-    private static final int LEAST_NANOS_LOG = 10;
+    private static final int MIN_NANOS_LOG = 10;
 
     private final int[] counts = new int[BUCKETS];
     private long total;
@@ -42,16 +42,16 @@ final class LatencyWindow {
     }
 
     private static int bucket(long nanos) {
-        if (nanos < 1L << LEAST_NANOS_LOG) {
+        if (nanos < 1L << MIN_NANOS_LOG) {
             return 0;
         }
         int octave = 63 - Long.numberOfLeadingZeros(nanos);
         int quarter = (int) (nanos >>> (octave - 2)) & (PER_OCTAVE - 1);
-        return Math.min(BUCKETS - 1, (octave - LEAST_NANOS_LOG) * PER_OCTAVE + quarter);
+        return Math.min(BUCKETS - 1, (octave - MIN_NANOS_LOG) * PER_OCTAVE + quarter);
     }
 
     private static long edge(int bucket) {
-        int octave = bucket / PER_OCTAVE + LEAST_NANOS_LOG;
+        int octave = bucket / PER_OCTAVE + MIN_NANOS_LOG;
         return (1L << octave) + (long) (bucket % PER_OCTAVE + 1) * (1L << (octave - 2));
     }
 }

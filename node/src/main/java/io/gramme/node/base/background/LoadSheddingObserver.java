@@ -5,44 +5,44 @@ import io.gramme.node.base.runtime.Clock;
 
 /** Forwards one loop's admission metrics and notifies the budget of shed requests, at most four times a second. */
 final class LoadSheddingObserver implements AdmissionMetrics {
-    private static final long AT_MOST_EVERY_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
+    private static final long MIN_INTERVAL_NANOS = ForegroundPressure.WINDOW_NANOS / 4;
 
-    private final AdmissionMetrics behind;
+    private final AdmissionMetrics delegate;
     private final Clock clock;
     private final Runnable onShed;
     private boolean reported;
-    private long toldNanos;
+    private long reportedNanos;
 
-    LoadSheddingObserver(AdmissionMetrics behind, Clock clock, Runnable onShed) {
-        this.behind = behind;
+    LoadSheddingObserver(AdmissionMetrics delegate, Clock clock, Runnable onShed) {
+        this.delegate = delegate;
         this.clock = clock;
         this.onShed = onShed;
     }
 
     @Override
     public void shed(Shed reason) {
-        behind.shed(reason);
+        delegate.shed(reason);
         long now = clock.monotonicNanos();
         boolean overloaded = reason != Shed.DRAINING && reason != Shed.CROSS_REGION;
-        if (overloaded && (!reported || now - toldNanos >= AT_MOST_EVERY_NANOS)) {
+        if (overloaded && (!reported || now - reportedNanos >= MIN_INTERVAL_NANOS)) {
             reported = true;
-            toldNanos = now;
+            reportedNanos = now;
             onShed.run();
         }
     }
 
     @Override
     public void admitted(Kind kind) {
-        behind.admitted(kind);
+        delegate.admitted(kind);
     }
 
     @Override
     public void ended(Kind kind) {
-        behind.ended(kind);
+        delegate.ended(kind);
     }
 
     @Override
     public void limit(int requests) {
-        behind.limit(requests);
+        delegate.limit(requests);
     }
 }

@@ -22,7 +22,7 @@ public final class Task {
     private String detail = "";
     private long endedMillis;
     private long endedNanos;
-    private Runnable whenOver = () -> {};
+    private Runnable whenFinished = () -> {};
 
     /** The state of a task. The API uses these names in lower case. */
     public enum State {
@@ -40,7 +40,7 @@ public final class Task {
         }
 
         /** Whether this state is final. */
-        public boolean isOver() {
+        public boolean isFinished() {
             return this == DONE || this == FAILED || this == CANCELLED;
         }
 
@@ -70,7 +70,7 @@ public final class Task {
      */
     public record Start(String kind, String subject, Runnable onCancel) {
         /** The cancel action for work that cannot be interrupted: the task is marked but runs to its end. */
-        public static final Runnable GOES_ON = () -> {};
+        public static final Runnable NOT_INTERRUPTIBLE = () -> {};
     }
 
     /**
@@ -87,40 +87,40 @@ public final class Task {
     }
 
     /** Records the condition that the task is waiting for. The text should not contain changing numbers. */
-    public void waitsFor(String what) {
-        if (!state.isOver()) {
-            detail = what;
+    public void waitsFor(String message) {
+        if (!state.isFinished()) {
+            detail = message;
         }
     }
 
     /** Marks the task as successful, with a one-sentence summary. */
-    public void done(String what) {
-        end(State.DONE, what);
+    public void done(String message) {
+        end(State.DONE, message);
     }
 
     /** Marks the task as failed, with a one-sentence reason. */
-    public void failed(String why) {
-        end(State.FAILED, why);
+    public void failed(String reason) {
+        end(State.FAILED, reason);
     }
 
     /** Marks the task as cancelled, with one sentence on how far it got. */
-    public void cancelled(String where) {
-        end(State.CANCELLED, where);
+    public void cancelled(String message) {
+        end(State.CANCELLED, message);
     }
 
-    private void end(State how, String what) {
-        if (!state.isOver()) {
-            state = how;
-            detail = what;
+    private void end(State finalState, String message) {
+        if (!state.isFinished()) {
+            state = finalState;
+            detail = message;
             endedMillis = clock.wallMillis();
             endedNanos = clock.monotonicNanos();
-            whenOver.run();
+            whenFinished.run();
         }
     }
 
     /** Sets the single listener that is called when the task ends. It is not called if the task has already ended. */
-    public void whenOver(Runnable listener) {
-        whenOver = listener;
+    public void whenFinished(Runnable listener) {
+        whenFinished = listener;
     }
 
     /** Requests cancellation. Returns {@code false} if the task has already succeeded or failed. */
@@ -178,13 +178,13 @@ public final class Task {
 
     /** The average units per second since the start, or 0 if unknown. */
     public double rate() {
-        long nanos = (state.isOver() ? endedNanos : clock.monotonicNanos()) - startedNanos;
+        long nanos = (state.isFinished() ? endedNanos : clock.monotonicNanos()) - startedNanos;
         return nanos <= 0 ? 0 : done * 1e9 / nanos;
     }
 
     /** The estimated seconds remaining at the average rate; negative if unknown. */
     public long etaSeconds() {
         double rate = rate();
-        return state.isOver() || total == 0 || rate == 0 ? -1 : (long) Math.ceil(Math.max(0, total - done) / rate);
+        return state.isFinished() || total == 0 || rate == 0 ? -1 : (long) Math.ceil(Math.max(0, total - done) / rate);
     }
 }

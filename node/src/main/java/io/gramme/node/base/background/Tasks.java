@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Tasks {
     /** The maximum number of tasks kept. */
-    public static final int KEPT = 256;
+    public static final int MAX_TASKS = 256;
 
     private final Clock clock;
     private final String nonce;
     private final Map<String, Task> tasks = new LinkedHashMap<>();
-    private long begun;
+    private long startedCount;
 
     /** @param nonce included in every task id, so that ids from an earlier process match no task */
     public Tasks(Clock clock, String nonce) {
@@ -27,20 +27,20 @@ public final class Tasks {
         this.nonce = nonce;
     }
 
-    /** Starts a task, or returns {@code null} if {@link #KEPT} tasks are running. */
+    /** Starts a task, or returns {@code null} if {@link #MAX_TASKS} tasks are running. */
     public @Nullable Task begin(Task.Start start) {
-        if (tasks.size() >= KEPT && !dropOldestOver()) {
+        if (tasks.size() >= MAX_TASKS && !dropOldestFinished()) {
             return null;
         }
-        begun++;
-        Task task = new Task(start.kind() + "-" + nonce + "-" + begun, start, clock);
+        startedCount++;
+        Task task = new Task(start.kind() + "-" + nonce + "-" + startedCount, start, clock);
         tasks.put(task.id(), task);
         return task;
     }
 
-    private boolean dropOldestOver() {
+    private boolean dropOldestFinished() {
         for (Iterator<Task> each = tasks.values().iterator(); each.hasNext(); ) {
-            if (each.next().state().isOver()) {
+            if (each.next().state().isFinished()) {
                 each.remove();
                 return true;
             }

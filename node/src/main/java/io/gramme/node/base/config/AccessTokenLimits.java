@@ -11,14 +11,14 @@ public final class AccessTokenLimits {
             new AccessTokenLimits("a rate from 1KiB/s to 1TiB/s", 1L << 10, 1L << 40, Units::bytesPerSecond);
 
     private final String expected;
-    private final long least;
-    private final long most;
+    private final long min;
+    private final long max;
     private final ToLongFunction<String> reader;
 
-    private AccessTokenLimits(String expected, long least, long most, ToLongFunction<String> reader) {
+    private AccessTokenLimits(String expected, long min, long max, ToLongFunction<String> reader) {
         this.expected = expected;
-        this.least = least;
-        this.most = most;
+        this.min = min;
+        this.max = max;
         this.reader = reader;
     }
 
@@ -30,7 +30,7 @@ public final class AccessTokenLimits {
     /** @throws IllegalArgumentException if the text is malformed or out of range */
     public long read(String text) {
         long limit = reader.applyAsLong(text);
-        if (limit < least || limit > most) {
+        if (limit < min || limit > max) {
             throw new IllegalArgumentException(limit + " is out of range");
         }
         return limit;

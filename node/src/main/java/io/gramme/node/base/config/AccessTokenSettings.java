@@ -14,7 +14,7 @@ import org.yaml.snakeyaml.nodes.Node;
 
 /** Parses the list of access tokens. Each has a name, a hash, permissions, and optionally buckets and limits. */
 final class AccessTokenSettings {
-    private static final int MOST = 1_000;
+    private static final int MAX_TOKENS = 1_000;
     private static final List<String> FIELDS = List.of("name", "hash", "allow", "buckets", "requests", "bytes");
 
     private final YamlFile file;
@@ -27,9 +27,9 @@ final class AccessTokenSettings {
 
     List<Token> read(Node list) {
         List<Node> elements = file.elements(Schema.TOKENS, list);
-        if (elements.size() > MOST) {
+        if (elements.size() > MAX_TOKENS) {
             faults.add(new Fault(
-                    Schema.TOKENS, "", file.at(list), "has " + elements.size() + " entries, at most " + MOST));
+                    Schema.TOKENS, "", file.at(list), "has " + elements.size() + " entries, at most " + MAX_TOKENS));
             return List.of();
         }
         List<Token> tokens = new ArrayList<>();

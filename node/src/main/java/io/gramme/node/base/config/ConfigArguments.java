@@ -29,8 +29,8 @@ public record ConfigArguments(Optional<String> file, Map<String, String> flags, 
             if (!argument.startsWith("--") || argument.length() < 3) {
                 // After a secret's flag, a stray word may be the secret or a part of it.
                 boolean hide = arguments.subList(0, at).stream().anyMatch(MisplacedSecrets::isMentionedIn);
-                String shown = hide ? "argument " + (at + 1) : MisplacedSecrets.key(argument);
-                faults.add(new Fault(shown, "", "command line", "is not a flag; flags look like --replication.n 3"));
+                String label = hide ? "argument " + (at + 1) : MisplacedSecrets.key(argument);
+                faults.add(new Fault(label, "", "command line", "is not a flag; flags look like --replication.n 3"));
             } else if (equals > 0) {
                 flags.put(argument.substring(2, equals), argument.substring(equals + 1));
             } else if (argument.equals("--insecure")) {

@@ -45,11 +45,11 @@ public final class ConfigLoader {
         List<String> warnings = new ArrayList<>(new CrossChecks(values, !tokens.isEmpty()).run());
         warnings.addAll(tls(values, sources.now()));
         if (!faults.isEmpty()) {
-            sources.file().ifPresent(file -> yaml.tellOfHiddenCharacters(file.text()));
+            sources.file().ifPresent(file -> yaml.reportHiddenCharacters(file.text()));
             return new Rejected(List.copyOf(faults));
         }
         GrammeConfig config = new ConfigBuilder(values).config(secret, previous, tokens);
-        return new Loaded(config, shown(values, tokens), List.copyOf(warnings));
+        return new Loaded(config, effectiveSettings(values, tokens), List.copyOf(warnings));
     }
 
     private Optional<Secret> secret(
@@ -117,15 +117,15 @@ public final class ConfigLoader {
         }
     }
 
-    private List<ConfigResult.EffectiveSetting> shown(Values values, List<Token> tokens) {
-        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>(values.shown());
+    private List<ConfigResult.EffectiveSetting> effectiveSettings(Values values, List<Token> tokens) {
+        List<ConfigResult.EffectiveSetting> effective = new ArrayList<>(values.effectiveSettings());
         Node node = layers.tokens();
         if (node != null) {
             String names = String.join(",", tokens.stream().map(Token::name).toList());
-            shown.add(
+            effective.add(
                     Schema.keys().indexOf(Schema.TOKENS),
                     new ConfigResult.EffectiveSetting(Schema.TOKENS, "names " + names, yaml.at(node)));
         }
-        return List.copyOf(shown);
+        return List.copyOf(effective);
     }
 }

@@ -62,7 +62,7 @@ public final class ConfigReference {
     }
 
     private static String row(Setting<?> setting) {
-        String standard = setting.standard().isEmpty() ? "empty" : "`" + setting.standard() + "`";
+        String standard = setting.defaultText().isEmpty() ? "empty" : "`" + setting.defaultText() + "`";
         return String.format(
                 Locale.ROOT,
                 "| `%s`<br>`%s` | %s | %s | %s |\n",
@@ -70,6 +70,6 @@ public final class ConfigReference {
                 setting.environment(),
                 standard,
                 setting.type().expected(),
-                setting.meaning());
+                setting.description());
     }
 }

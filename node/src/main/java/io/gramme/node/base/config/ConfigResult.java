@@ -7,10 +7,11 @@ public sealed interface ConfigResult {
     /**
      * Every check passed.
      *
-     * @param shown all settings in order, for printing
+     * @param settings all settings in order, for printing
      * @param warnings about settings that are allowed but risky; logged at startup
      */
-    record Loaded(GrammeConfig config, List<EffectiveSetting> shown, List<String> warnings) implements ConfigResult {}
+    record Loaded(GrammeConfig config, List<EffectiveSetting> settings, List<String> warnings)
+            implements ConfigResult {}
 
     /** There is at least one error, so the node does not start. */
     record Rejected(List<Fault> faults) implements ConfigResult {}

@@ -11,10 +11,10 @@ import java.util.TreeMap;
 /** Validation rules that involve several settings. A rule is skipped if one of its settings is itself invalid. */
 final class CrossChecks {
     /** A node whose name is taken joins with a suffix of five characters, and gossip carries at most 63. */
-    private static final int LONGEST_REPLACEABLE_NAME = 58;
+    private static final int MAX_REPLACEABLE_NAME = 58;
 
     /** Gossip carries the region and the zone in one text of at most 63 characters, with a separator. */
-    private static final int LONGEST_REGION_AND_ZONE = 62;
+    private static final int MAX_REGION_AND_ZONE = 62;
 
     private final Values values;
     private final boolean tokens;
@@ -168,15 +168,15 @@ final class CrossChecks {
                 .filter(host -> new Address(host, 0).isWildcard())
                 .ifPresent(host -> warnings.add("listen.advertise is " + host
                         + ", which other machines cannot connect to; set it to this machine's name or address"));
-        if (values.get(Schema.NODE_NAME).length() > LONGEST_REPLACEABLE_NAME) {
-            warnings.add("node.name has more than " + LONGEST_REPLACEABLE_NAME + " characters, so the node cannot"
+        if (values.get(Schema.NODE_NAME).length() > MAX_REPLACEABLE_NAME) {
+            warnings.add("node.name has more than " + MAX_REPLACEABLE_NAME + " characters, so the node cannot"
                     + " rejoin under that name with an empty disk; choose a shorter name");
         }
     }
 
     private void location() {
         String region = values.get(Schema.REGION);
-        int longest = LONGEST_REGION_AND_ZONE - region.length();
+        int longest = MAX_REGION_AND_ZONE - region.length();
         if (values.readable(Schema.REGION, Schema.ZONE)
                 && !region.isEmpty()
                 && values.get(Schema.ZONE).length() > longest) {
@@ -220,7 +220,7 @@ final class CrossChecks {
     }
 
     /** The protection that an exposed listener lacks, and the consequence. */
-    private record Need(String what, String meaning) {}
+    private record Need(String protection, String consequence) {}
 
     private Optional<Need> clientsNeed() {
         boolean off = values.get(Schema.TLS_MODE) == TlsMode.OFF;
@@ -254,12 +254,12 @@ final class CrossChecks {
             return;
         }
         if (values.get(Schema.INSECURE)) {
-            warnings.add(listener.key() + " can be reached from other machines " + need.get().meaning
+            warnings.add(listener.key() + " can be reached from other machines " + need.get().consequence
                     + " (listen.insecure)");
         } else {
             values.refuse(
                     listener,
-                    "can be reached from other machines, which requires " + need.get().what
+                    "can be reached from other machines, which requires " + need.get().protection
                             + ". On a trusted network, --insecure waives this requirement");
         }
     }

@@ -279,10 +279,12 @@ public record GrammeConfig(
 
         /** The URL to which spans are sent. An endpoint without a path gets the exporter's default path. */
         public URI url() {
-            URI usual = URI.create(exporter.usual);
-            URI given = endpoint.orElse(usual);
-            String path = given.getRawPath();
-            return path == null || path.isEmpty() || path.equals("/") ? given.resolve(usual.getRawPath()) : given;
+            URI defaultUrl = URI.create(exporter.defaultUrl);
+            URI configured = endpoint.orElse(defaultUrl);
+            String path = configured.getRawPath();
+            return path == null || path.isEmpty() || path.equals("/")
+                    ? configured.resolve(defaultUrl.getRawPath())
+                    : configured;
         }
     }
 
@@ -295,11 +297,11 @@ public record GrammeConfig(
         ZIPKIN("zipkin", "http://localhost:9411/api/v2/spans");
 
         private final String text;
-        private final String usual;
+        private final String defaultUrl;
 
-        TraceExporter(String text, String usual) {
+        TraceExporter(String text, String defaultUrl) {
             this.text = text;
-            this.usual = usual;
+            this.defaultUrl = defaultUrl;
         }
 
         /** The name in the configuration. Must not change. */

@@ -57,7 +57,7 @@ final class Layers {
             return;
         }
         file.mapping("", root).forEach((section, node) -> {
-            String word = node instanceof ScalarNode && !YamlFile.isNull(node) ? Schema.IN_A_WORD.get(section) : null;
+            String word = node instanceof ScalarNode && !YamlFile.isNull(node) ? Schema.SHORTHANDS.get(section) : null;
             if (word != null) {
                 entry(file, word, node);
             } else if (known.stream().noneMatch(key -> key.startsWith(section + "."))) {
@@ -92,7 +92,7 @@ final class Layers {
         for (String key : accepted) {
             keys.put(folded(Setting.environment(key)), key);
         }
-        Schema.IN_A_WORD.forEach((section, key) -> keys.put(folded(Setting.environment(section)), key));
+        Schema.SHORTHANDS.forEach((section, key) -> keys.put(folded(Setting.environment(section)), key));
         Map<String, String> setBy = new HashMap<>();
         new TreeMap<>(variables).forEach((variable, text) -> {
             String key = variable.startsWith(PREFIX) ? keys.get(folded(variable)) : null;
@@ -119,7 +119,7 @@ final class Layers {
 
     void flags(Map<String, String> flags) {
         new TreeMap<>(flags).forEach((flag, text) -> {
-            String key = Schema.IN_A_WORD.getOrDefault(flag, flag);
+            String key = Schema.SHORTHANDS.getOrDefault(flag, flag);
             if (key.equals(Schema.TOKENS)) {
                 faults.add(
                         new Fault(key, "", "flag --" + key, "can be set only in the file or through auth.tokensFile"));
@@ -138,9 +138,9 @@ final class Layers {
                 .findFirst()
                 .map(each -> "did you mean " + each + "?")
                 .orElseGet(() -> Suggestions.didYouMean(key, candidates));
-        String shown = MisplacedSecrets.key(key);
+        String redacted = MisplacedSecrets.key(key);
         return new Fault(
-                shown, "", origin.replace(key, shown), hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
+                redacted, "", origin.replace(key, redacted), hint.isEmpty() ? "unknown key" : "unknown key; " + hint);
     }
 
     private static List<String> sections() {

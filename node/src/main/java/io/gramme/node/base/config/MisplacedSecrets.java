@@ -45,7 +45,7 @@ final class MisplacedSecrets {
         if (hides(setting, text)) {
             return Redaction.MASK;
         }
-        String shown = setting.key().equals(Schema.TRACES_ENDPOINT.key()) ? Redaction.ofUrl(text) : text;
-        return "\"" + INSIDE_VALUE.matcher(shown).replaceFirst("$1" + Redaction.MASK) + "\"";
+        String redacted = setting.key().equals(Schema.TRACES_ENDPOINT.key()) ? Redaction.ofUrl(text) : text;
+        return "\"" + INSIDE_VALUE.matcher(redacted).replaceFirst("$1" + Redaction.MASK) + "\"";
     }
 }

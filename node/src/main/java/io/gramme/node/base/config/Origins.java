@@ -29,8 +29,8 @@ final class Origins {
             if (more) {
                 throw ValueType.wrong("an origin must end after the host and port");
             }
-            int usual = scheme.equals("http") ? 80 : 443;
-            String port = uri.getPort() < 0 || uri.getPort() == usual ? "" : ":" + uri.getPort();
+            int defaultPort = scheme.equals("http") ? 80 : 443;
+            String port = uri.getPort() < 0 || uri.getPort() == defaultPort ? "" : ":" + uri.getPort();
             return scheme + "://" + uri.getHost().toLowerCase(Locale.ROOT) + port;
         });
     }

@@ -35,7 +35,7 @@ final class Schema {
                     + " in its own list takes part in bootstrap.");
     static final Setting<OptionalInt> BOOTSTRAP_EXPECT = add(
             "cluster.bootstrapExpect",
-            ValueTypes.or("all", ValueTypes.whole(1, 64)),
+            ValueTypes.or("all", ValueTypes.integer(1, 64)),
             "all",
             "Number of initial members that must be in contact before the cluster bootstraps; `all` is"
                     + " the number of seeds.");
@@ -58,7 +58,7 @@ final class Schema {
 
     static final Setting<Boolean> BOOTSTRAP_AUTO = add(
             "bootstrap.auto",
-            ValueTypes.truth(),
+            ValueTypes.bool(),
             "true",
             "Whether initial members that find no trace of an existing cluster bootstrap a new one. If `false`,"
                     + " they wait for `gramme cluster bootstrap`.");
@@ -122,7 +122,7 @@ final class Schema {
             "Host that this node advertises to peers and clients. Required if `peer` binds all addresses.");
     static final Setting<Boolean> INSECURE = add(
             "listen.insecure",
-            ValueTypes.truth(),
+            ValueTypes.bool(),
             "false",
             "Allows binding non-loopback addresses without access tokens and TLS. The flag is `--insecure`.");
     static final Setting<List<String>> ALLOWED_ORIGINS = add(
@@ -157,34 +157,37 @@ final class Schema {
 
     static final Setting<Integer> N = add(
             "replication.n",
-            ValueTypes.whole(1, 7),
+            ValueTypes.integer(1, 7),
             "3",
             "Number of replicas of each key in each region at bootstrap. Afterwards, a plan changes it.");
     static final Setting<OptionalInt> R = add(
             "replication.r",
-            ValueTypes.or("majority", ValueTypes.whole(1, 7)),
+            ValueTypes.or("majority", ValueTypes.integer(1, 7)),
             "majority",
             "Default number of responses that a read waits for, at most `n`; `majority` follows the size of the replica set.");
     static final Setting<OptionalInt> W = add(
             "replication.w",
-            ValueTypes.or("majority", ValueTypes.whole(1, 7)),
+            ValueTypes.or("majority", ValueTypes.integer(1, 7)),
             "majority",
             "Default number of durable acknowledgements that a write waits for, at most `n`.");
     static final Setting<Integer> PR = add(
-            "replication.pr", ValueTypes.whole(0, 7), "0", "Number of a read's responses that must come from owners.");
+            "replication.pr",
+            ValueTypes.integer(0, 7),
+            "0",
+            "Number of a read's responses that must come from owners.");
     static final Setting<Integer> PW = add(
             "replication.pw",
-            ValueTypes.whole(0, 7),
+            ValueTypes.integer(0, 7),
             "0",
             "Number of a write's acknowledgements that must come from owners.");
     static final Setting<Boolean> SLOPPY = add(
             "replication.sloppy",
-            ValueTypes.truth(),
+            ValueTypes.bool(),
             "true",
             "Enables sloppy quorums: fallbacks take the place of unreachable owners and store hints for them.");
     static final Setting<Integer> HEDGE_READS_FROM = add(
             "replication.hedgeReadsFrom",
-            ValueTypes.whole(0, 1_000_000),
+            ValueTypes.integer(0, 1_000_000),
             "1000",
             "Reads per second from which a shard first queries only `r` owners. It queries the others if a response"
                     + " is late, fails or differs.");
@@ -291,14 +294,14 @@ final class Schema {
                     + " than `probeInterval`.");
     static final Setting<Integer> SUSPICION_MULTIPLIER = add(
             "gossip.suspicionMultiplier",
-            ValueTypes.whole(1, 20),
+            ValueTypes.integer(1, 20),
             "4",
             "Minimum duration of a suspicion, in probe intervals, for up to ten members. It grows with"
                     + " log10 of the cluster size.");
 
     static final Setting<Boolean> UPGRADE_AUTO = add(
             "upgrade.auto",
-            ValueTypes.truth(),
+            ValueTypes.bool(),
             "true",
             "Raises the cluster's feature level once all members have run the new release for ten minutes;"
                     + " a downgrade is then no longer possible. If it is `false` on every node, the cluster waits for"
@@ -308,17 +311,17 @@ final class Schema {
             add("limits.maxValue", ValueTypes.size("1KiB", "8MiB"), "1MiB", "Largest value that a client may write.");
     static final Setting<Integer> CONNECTIONS = add(
             "limits.connections",
-            ValueTypes.whole(16, 1_000_000),
+            ValueTypes.integer(16, 1_000_000),
             "10000",
             "Maximum number of open client connections. Reduced if the process has a low open-file limit.");
     static final Setting<Integer> INFLIGHT = add(
             "limits.inflight",
-            ValueTypes.whole(16, 65_536),
+            ValueTypes.integer(16, 65_536),
             "512",
             "Maximum number of requests in flight on each shard. Further requests get 503 `overloaded`.");
     static final Setting<Integer> FEEDS = add(
             "limits.feeds",
-            ValueTypes.whole(1, 4_096),
+            ValueTypes.integer(1, 4_096),
             "128",
             "Maximum number of change feeds that this node serves, including those of near caches. Further feeds get 503 `overloaded`.");
 
@@ -384,7 +387,7 @@ final class Schema {
             "storage.groupWindow", "an fsync starts as soon as the previous one has finished");
 
     /** Sections that accept a single value as shorthand, each mapped to the setting that receives the value. */
-    static final Map<String, String> IN_A_WORD = Map.of("tls", TLS_MODE.key());
+    static final Map<String, String> SHORTHANDS = Map.of("tls", TLS_MODE.key());
 
     /** Every setting but {@link #TOKENS}. */
     static final List<Setting<?>> ALL = List.copyOf(ALL_MUTABLE);

@@ -7,11 +7,11 @@ import java.util.Locale;
  *
  * @param key {@code section.name}
  * @param type the parser for its value
- * @param standard the default value, as text
+ * @param defaultText the default value, as text
  * @param secret whether its value is always masked
- * @param meaning its description in the reference
+ * @param description its description in the reference
  */
-record Setting<T>(String key, ValueType<T> type, String standard, boolean secret, String meaning) {
+record Setting<T>(String key, ValueType<T> type, String defaultText, boolean secret, String description) {
     String section() {
         return key.substring(0, key.indexOf('.'));
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientCa the CAs trusted for client certificates; empty if clients need none
  */
 public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) {
-    private static final int LEAST_RSA_BITS = 2_048;
+    private static final int MIN_RSA_BITS = 2_048;
 
     /** Reads the files. On failure, returns empty and adds errors that each begin with the setting's key. */
     public static Optional<TlsFiles> read(Tls tls, TextFiles files, List<String> faults) {
@@ -42,7 +42,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         List<X509Certificate> chain = reading.parse(Schema.TLS_CERT, tls.cert(), Pem::certificates);
         PrivateKey key = tls.key().isPresent()
                 ? reading.parse(Schema.TLS_KEY, tls.key(), Pem::key)
-                : chain == null ? null : reading.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::keyBeside);
+                : chain == null ? null : reading.parse(Schema.TLS_CERT, tls.cert(), TlsFiles::embeddedKey);
         List<X509Certificate> clientCa = tls.clientCa().isEmpty()
                 ? List.of()
                 : reading.parse(Schema.TLS_CLIENT_CA, tls.clientCa(), Pem::certificates);
@@ -52,12 +52,12 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         try {
             return Optional.of(new TlsFiles(Credentials.of(chain, key), clientCa));
         } catch (PemFault apart) {
-            refuse.accept(Schema.TLS_CERT, apart.words());
+            refuse.accept(Schema.TLS_CERT, apart.description());
             return Optional.empty();
         }
     }
 
-    private static PrivateKey keyBeside(String certificates) throws PemFault {
+    private static PrivateKey embeddedKey(String certificates) throws PemFault {
         if (!certificates.contains("PRIVATE KEY-----")) {
             throw new PemFault("contains no private key; specify the key file in " + Schema.TLS_KEY.key());
         }
@@ -75,7 +75,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
             try {
                 return parser.parse(files.read(name));
             } catch (PemFault unusable) {
-                refuse.accept(setting, unusable.words());
+                refuse.accept(setting, unusable.description());
             } catch (FileSystemException | FileNotFoundException unreadable) {
                 refuse.accept(
                         setting,
@@ -92,7 +92,7 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
     public List<Validity> chainValidity() {
         return credentials.chain().stream()
                 .map(each -> Validity.of(
-                        each.equals(credentials.own())
+                        each.equals(credentials.leaf())
                                 ? "tls.cert"
                                 : "the issuer " + Credentials.name(each) + " in tls.cert",
                         each))
@@ -125,9 +125,9 @@ public record TlsFiles(Credentials credentials, List<X509Certificate> clientCa) 
         List<String> warnings = new ArrayList<>();
         Stream.concat(chainValidity().stream(), clientCaValidity())
                 .forEach(validity -> now.flatMap(validity::warning).ifPresent(warnings::add));
-        if (credentials.key() instanceof RSAKey rsa && rsa.getModulus().bitLength() < LEAST_RSA_BITS) {
+        if (credentials.key() instanceof RSAKey rsa && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
             warnings.add("tls.cert has an RSA key of " + rsa.getModulus().bitLength()
-                    + " bits, which many clients reject; use at least " + LEAST_RSA_BITS);
+                    + " bits, which many clients reject; use at least " + MIN_RSA_BITS);
         }
         if (host.isPresent() && !credentials.isFor(host.get())) {
             List<String> names = credentials.names();

@@ -25,40 +25,40 @@ final class ValueTypes {
 
     private ValueTypes() {}
 
-    static ValueType<Duration> duration(String least, String most) {
-        long from = Units.millis(least);
-        long to = Units.millis(most);
-        String expected = "a duration from " + least + " to " + most + " (ms, s, m, h, d)";
+    static ValueType<Duration> duration(String min, String max) {
+        long from = Units.millis(min);
+        long to = Units.millis(max);
+        String expected = "a duration from " + min + " to " + max + " (ms, s, m, h, d)";
         return new ValueType<>(expected, text -> Duration.ofMillis(inRange(Units.millis(text), from, to)));
     }
 
-    static ValueType<Long> size(String least, String most) {
-        long from = Units.bytes(least);
-        long to = Units.bytes(most);
-        String expected = "a size from " + least + " to " + most + " (B, KiB, MiB, GiB, TiB)";
+    static ValueType<Long> size(String min, String max) {
+        long from = Units.bytes(min);
+        long to = Units.bytes(max);
+        String expected = "a size from " + min + " to " + max + " (B, KiB, MiB, GiB, TiB)";
         return new ValueType<>(expected, text -> inRange(Units.bytes(text), from, to));
     }
 
-    static ValueType<Long> rate(String least, String most) {
-        long from = Units.bytesPerSecond(least);
-        long to = Units.bytesPerSecond(most);
-        String expected = "a rate from " + least + " to " + most + " (B/s, KiB/s, MiB/s, GiB/s)";
+    static ValueType<Long> rate(String min, String max) {
+        long from = Units.bytesPerSecond(min);
+        long to = Units.bytesPerSecond(max);
+        String expected = "a rate from " + min + " to " + max + " (B/s, KiB/s, MiB/s, GiB/s)";
         return new ValueType<>(expected, text -> inRange(Units.bytesPerSecond(text), from, to));
     }
 
     /** A percentage, with or without the percent sign. */
-    static ValueType<Integer> percent(int least, int most) {
-        ValueType<Integer> number = whole(least, most);
-        String expected = "a percentage from " + least + "% to " + most + "%";
+    static ValueType<Integer> percent(int min, int max) {
+        ValueType<Integer> number = integer(min, max);
+        String expected = "a percentage from " + min + "% to " + max + "%";
         return new ValueType<>(expected, text -> number.read().apply(text.replaceFirst("\\s*%$", "")));
     }
 
-    static ValueType<Integer> whole(int least, int most) {
-        return new ValueType<>("a whole number from " + least + " to " + most, text -> {
+    static ValueType<Integer> integer(int min, int max) {
+        return new ValueType<>("a whole number from " + min + " to " + max, text -> {
             if (!text.matches("-?[0-9]{1,10}")) {
                 throw ValueType.wrong("");
             }
-            return (int) inRange(Long.parseLong(text), least, most);
+            return (int) inRange(Long.parseLong(text), min, max);
         });
     }
 
@@ -71,34 +71,34 @@ final class ValueTypes {
                         : OptionalInt.of(number.read().apply(text)));
     }
 
-    static ValueType<Integer> powerOfTwo(int least, int most) {
-        return new ValueType<>("a power of two from " + least + " to " + most, text -> {
-            int number = whole(least, most).read().apply(text);
+    static ValueType<Integer> powerOfTwo(int min, int max) {
+        return new ValueType<>("a power of two from " + min + " to " + max, text -> {
+            int number = integer(min, max).read().apply(text);
             if (Integer.bitCount(number) != 1) {
                 throw ValueType.wrong("the nearest are " + Integer.highestOneBit(number) + " and "
-                        + Math.min(most, Integer.highestOneBit(number) * 2));
+                        + Math.min(max, Integer.highestOneBit(number) * 2));
             }
             return number;
         });
     }
 
-    static ValueType<Double> decimal(String least, String most) {
-        return new ValueType<>("a number from " + least + " to " + most, text -> {
+    static ValueType<Double> decimal(String min, String max) {
+        return new ValueType<>("a number from " + min + " to " + max, text -> {
             if (!text.matches("[0-9]{1,9}(\\.[0-9]{1,9})?")) {
                 throw ValueType.wrong("");
             }
             BigDecimal number = new BigDecimal(text);
-            if (number.compareTo(new BigDecimal(least)) < 0 || number.compareTo(new BigDecimal(most)) > 0) {
+            if (number.compareTo(new BigDecimal(min)) < 0 || number.compareTo(new BigDecimal(max)) > 0) {
                 throw ValueType.wrong("");
             }
             return number.doubleValue();
         });
     }
 
-    static ValueType<Boolean> truth() {
+    static ValueType<Boolean> bool() {
         return new ValueType<>("true or false", text -> {
             try {
-                return Units.truth(text);
+                return Units.parseBoolean(text);
             } catch (IllegalArgumentException neither) {
                 throw ValueType.wrong("");
             }
@@ -125,7 +125,7 @@ final class ValueTypes {
         ValueType<TlsMode> words = choice(TlsMode.class, TlsMode::text);
         return new ValueType<>(words.expected(), text -> {
             try {
-                return Units.truth(text) ? TlsMode.ON : TlsMode.OFF;
+                return Units.parseBoolean(text) ? TlsMode.ON : TlsMode.OFF;
             } catch (IllegalArgumentException word) {
                 return words.read().apply(text);
             }
@@ -205,12 +205,12 @@ final class ValueTypes {
         }
     }
 
-    static ValueType<Optional<Secret>> secret(int leastLength) {
-        return new ValueType<>("a secret of at least " + leastLength + " characters, or empty", text -> {
+    static ValueType<Optional<Secret>> secret(int minLength) {
+        return new ValueType<>("a secret of at least " + minLength + " characters, or empty", text -> {
             if (text.equals(HIDDEN)) {
                 throw ValueType.wrong("this is only the mask that is displayed in place of a secret");
             }
-            if (!text.isEmpty() && text.length() < leastLength) {
+            if (!text.isEmpty() && text.length() < minLength) {
                 throw ValueType.wrong("it has " + text.length());
             }
             return text.isEmpty() ? Optional.empty() : Optional.of(new Secret(text));
@@ -223,8 +223,8 @@ final class ValueTypes {
                 "a path, or empty", text -> text.isEmpty() ? Optional.empty() : Optional.of(path.apply(text)));
     }
 
-    static <T> ValueType<List<T>> list(ValueType<T> element, int most) {
-        String expected = "a list of at most " + most + " distinct entries, each " + element.expected();
+    static <T> ValueType<List<T>> list(ValueType<T> element, int max) {
+        String expected = "a list of at most " + max + " distinct entries, each " + element.expected();
         return new ValueType<>(expected, text -> {
             List<T> values = new ArrayList<>();
             for (String part : text.isBlank() ? new String[0] : text.split(",", -1)) {
@@ -234,7 +234,7 @@ final class ValueTypes {
                 }
                 values.add(value);
             }
-            if (values.size() > most) {
+            if (values.size() > max) {
                 throw ValueType.wrong("there are " + values.size());
             }
             return List.copyOf(values);
@@ -249,8 +249,8 @@ final class ValueTypes {
         }
     }
 
-    private static long inRange(long value, long least, long most) {
-        if (value < least || value > most) {
+    private static long inRange(long value, long min, long max) {
+        if (value < min || value > max) {
             throw ValueType.wrong("");
         }
         return value;

@@ -23,24 +23,24 @@ final class Values {
     }
 
     private Object read(Setting<?> setting) {
-        RawValue given = raw.get(setting.key());
-        if (given != null) {
+        RawValue rawValue = raw.get(setting.key());
+        if (rawValue != null) {
             try {
-                return setting.type().read().apply(given.text().strip());
+                return setting.type().read().apply(rawValue.text().strip());
             } catch (IllegalArgumentException | ArithmeticException wrong) {
-                String shown = MisplacedSecrets.value(setting, given.text());
+                String redacted = MisplacedSecrets.value(setting, rawValue.text());
                 String more =
                         wrong instanceof ArithmeticException || wrong.getMessage() == null ? "" : wrong.getMessage();
                 String problem = "must be " + setting.type().expected() + (more.isEmpty() ? "" : "; " + more);
-                fault(setting, shown, given.origin(), problem);
+                fault(setting, redacted, rawValue.origin(), problem);
             }
         }
-        return setting.type().read().apply(setting.standard());
+        return setting.type().read().apply(setting.defaultText());
     }
 
-    private void fault(Setting<?> setting, String shown, String origin, String problem) {
+    private void fault(Setting<?> setting, String redacted, String origin, String problem) {
         faulty.add(setting.key());
-        faults.add(new Fault(setting.key(), shown, origin, problem));
+        faults.add(new Fault(setting.key(), redacted, origin, problem));
     }
 
     /** The value of a setting. The cast is safe because the setting's own type produced the value. */
@@ -68,28 +68,32 @@ final class Values {
     }
 
     boolean isSet(String key) {
-        RawValue given = raw.get(key);
-        return given != null && !given.text().isBlank();
+        RawValue rawValue = raw.get(key);
+        return rawValue != null && !rawValue.text().isBlank();
     }
 
     /** Reports an error for a value that parsed but failed a later check. */
     void refuse(Setting<?> setting, String problem) {
-        RawValue given = raw.get(setting.key());
-        String text = given == null ? setting.standard() : given.text();
-        fault(setting, MisplacedSecrets.value(setting, text), given == null ? "default" : given.origin(), problem);
+        RawValue rawValue = raw.get(setting.key());
+        String text = rawValue == null ? setting.defaultText() : rawValue.text();
+        fault(
+                setting,
+                MisplacedSecrets.value(setting, text),
+                rawValue == null ? "default" : rawValue.origin(),
+                problem);
     }
 
     /** Every setting with text and origin, in the schema's order. */
-    List<ConfigResult.EffectiveSetting> shown() {
-        List<ConfigResult.EffectiveSetting> shown = new ArrayList<>();
+    List<ConfigResult.EffectiveSetting> effectiveSettings() {
+        List<ConfigResult.EffectiveSetting> effective = new ArrayList<>();
         for (Setting<?> setting : Schema.ALL) {
-            RawValue given = raw.getOrDefault(setting.key(), new RawValue(setting.standard(), "default"));
+            RawValue rawValue = raw.getOrDefault(setting.key(), new RawValue(setting.defaultText(), "default"));
             // A file that is not in use is never read, so its setting may hold a key without causing an error.
-            boolean hide = (setting.secret() && !given.text().isBlank())
-                    || given.text().contains("PRIVATE KEY-----");
-            shown.add(new ConfigResult.EffectiveSetting(
-                    setting.key(), hide ? "***" : given.text().strip(), given.origin()));
+            boolean hide = (setting.secret() && !rawValue.text().isBlank())
+                    || rawValue.text().contains("PRIVATE KEY-----");
+            effective.add(new ConfigResult.EffectiveSetting(
+                    setting.key(), hide ? "***" : rawValue.text().strip(), rawValue.origin()));
         }
-        return shown;
+        return effective;
     }
 }

@@ -24,7 +24,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * conversions, and each value keeps its line number. Tags never construct objects.
  */
 final class YamlFile {
-    private static final int MOST_CHARACTERS = 1 << 20;
+    private static final int MAX_CHARACTERS = 1 << 20;
 
     /** Unicode spaces and invisible characters that YAML treats as text. They often arrive by copy and paste. */
     private static final Pattern HIDDEN = Pattern.compile("[\\p{Zs}\\u200B\\u2060\\uFEFF&&[^ ]]");
@@ -42,7 +42,7 @@ final class YamlFile {
     @Nullable
     Node root(String text) {
         LoaderOptions options = new LoaderOptions();
-        options.setCodePointLimit(MOST_CHARACTERS);
+        options.setCodePointLimit(MAX_CHARACTERS);
         options.setNestingDepthLimit(10);
         options.setMaxAliasesForCollections(10);
         try {
@@ -56,7 +56,7 @@ final class YamlFile {
     }
 
     /** For a document that has errors, adds one that locates the first invisible character, a likely cause. */
-    void tellOfHiddenCharacters(String text) {
+    void reportHiddenCharacters(String text) {
         List<String> lines = text.lines().toList();
         for (int i = 0; i < lines.size(); i++) {
             Matcher hidden = HIDDEN.matcher(lines.get(i));

@@ -21,7 +21,7 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Configures logging for the process: everything goes to one stream, one line of text or JSON per event. */
 public final class Logging {
-    private static final String OWN = "io.gramme";
+    private static final String GRAMME_LOGGER = "io.gramme";
     private static final RecentLogLines NEWEST = new RecentLogLines();
 
     private Logging() {}
@@ -46,8 +46,9 @@ public final class Logging {
      * @param logger the logger's name, {@code root} for all loggers, or empty for Gramme's own
      */
     public static void level(String logger, LogLevel level) {
-        String name =
-                logger.isEmpty() ? OWN : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;
+        String name = logger.isEmpty()
+                ? GRAMME_LOGGER
+                : logger.equalsIgnoreCase("root") ? org.slf4j.Logger.ROOT_LOGGER_NAME : logger;
         ((LoggerContext) LoggerFactory.getILoggerFactory())
                 .getLogger(LoggerNames.current(name))
                 .setLevel(logback(level));
@@ -65,7 +66,7 @@ public final class Logging {
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.addAppender(appender);
         root.setLevel(logback(log.level().compareTo(LogLevel.INFO) > 0 ? LogLevel.INFO : log.level()));
-        context.getLogger(OWN).setLevel(logback(log.level()));
+        context.getLogger(GRAMME_LOGGER).setLevel(logback(log.level()));
     }
 
     /** Ignores close, so that the stream outlives its appender and can be reused after reconfiguration. */

@@ -20,8 +20,8 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
-    private static final int MOST_FRAMES = 12;
-    private static final int MOST_CAUSES = 4;
+    private static final int MAX_FRAMES = 12;
+    private static final int MAX_CAUSES = 4;
 
     @Override
     public String doLayout(ILoggingEvent event) {
@@ -35,7 +35,7 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
         escape(line, String.valueOf(event.getFormattedMessage()));
         pairs(line, event.getKeyValuePairs());
         IThrowableProxy thrown = event.getThrowableProxy();
-        for (int depth = 0; thrown != null && depth < MOST_CAUSES; depth++) {
+        for (int depth = 0; thrown != null && depth < MAX_CAUSES; depth++) {
             line.append(depth == 0 ? " | " : " | caused by ");
             thrown(line, thrown);
             thrown = thrown.getCause();
@@ -59,7 +59,7 @@ final class OneLineLayout extends LayoutBase<ILoggingEvent> {
             escape(line, thrown.getMessage());
         }
         StackTraceElementProxy[] frames = thrown.getStackTraceElementProxyArray();
-        for (int i = 0; frames != null && i < Math.min(frames.length, MOST_FRAMES); i++) {
+        for (int i = 0; frames != null && i < Math.min(frames.length, MAX_FRAMES); i++) {
             StackTraceElement frame = frames[i].getStackTraceElement();
             line.append(i == 0 ? " at " : " < ");
             line.append(frame.getClassName().substring(frame.getClassName().lastIndexOf('.') + 1));

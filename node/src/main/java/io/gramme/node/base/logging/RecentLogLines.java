@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     /** About two days of output from an idle node, in a few hundred KB of heap. */
-    static final int MOST_CHARS = 256 << 10;
+    static final int MAX_CHARS = 256 << 10;
 
     private final OneLineLayout layout = new OneLineLayout();
     private final Deque<String> lines = new ArrayDeque<>();
@@ -44,7 +44,7 @@ final class RecentLogLines extends AppenderBase<ILoggingEvent> {
         synchronized (lines) {
             lines.addLast(line);
             chars += line.length();
-            while (chars > MOST_CHARS) {
+            while (chars > MAX_CHARS) {
                 chars -= lines.removeFirst().length();
             }
         }

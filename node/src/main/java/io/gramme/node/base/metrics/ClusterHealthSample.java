@@ -8,11 +8,11 @@ import java.util.List;
  * @param whole the number of partitions with all owners up
  * @param degraded the number of partitions that lack an owner but still have a majority
  * @param withoutQuorum the number of partitions without a majority of their owners
- * @param troubles the problems, by member; empty if the cluster is healthy
+ * @param problems the problems, by member; empty if the cluster is healthy
  * @param oldestHintSeconds the age of this node's oldest hint, or 0 if it has none
  */
 public record ClusterHealthSample(
-        int whole, int degraded, int withoutQuorum, List<Trouble> troubles, long oldestHintSeconds) {
+        int whole, int degraded, int withoutQuorum, List<Trouble> problems, long oldestHintSeconds) {
     /** The value before anything is known. */
     public static final ClusterHealthSample NONE = new ClusterHealthSample(0, 0, 0, List.of(), 0);
 

@@ -13,7 +13,7 @@ public interface HttpMetrics {
      * @param status 100 to 599
      * @param nanos the time from the arrival of the headers to the end of the response
      */
-    default void answered(String route, String method, int status, long nanos) {}
+    default void responded(String route, String method, int status, long nanos) {}
 
     /** A connection to the data or the admin port was opened. */
     default void connectionOpened() {}

@@ -19,10 +19,10 @@ public interface ObjectiveMetrics {
         /**
          * Sets the bucket's objectives.
          *
-         * @param answered the required share of requests that are served
+         * @param availability the required share of requests that are served
          * @param inTime the required share of served requests that take at most {@code seconds}
          */
-        default void objectives(double answered, double inTime, double seconds) {}
+        default void objectives(double availability, double inTime, double seconds) {}
 
         /** Counts a request towards an objective. */
         default void counted(Objective objective, boolean missed) {}

@@ -6,7 +6,7 @@ public interface StrongMetrics {
     StrongMetrics NONE = new StrongMetrics() {};
 
     /** This node began to propose for a partition under a new ballot. */
-    default void ballotBegun() {}
+    default void ballotStarted() {}
 
     /** A proposer needed an extra round trip, because it had not written the key under its ballot. */
     default void prepared() {}

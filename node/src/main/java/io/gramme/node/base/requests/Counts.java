@@ -24,7 +24,7 @@ public record Counts<T>(Map<T, Count> items, long total, long others) {
             return reads + writes;
         }
 
-        private Count and(Count other) {
+        private Count plus(Count other) {
             return new Count(reads + other.reads, writes + other.writes, error + other.error, bytes + other.bytes);
         }
     }
@@ -34,17 +34,17 @@ public record Counts<T>(Map<T, Count> items, long total, long others) {
     }
 
     /** Merges counts that may overlap. If one side does not track an item, its bound is added to the error. */
-    Counts<T> and(Counts<T> other) {
+    Counts<T> plus(Counts<T> other) {
         Map<T, Count> all = new HashMap<>();
         Count here = new Count(0, 0, others, 0);
         Count there = new Count(0, 0, other.others, 0);
-        items.forEach((item, count) -> all.put(item, count.and(other.items.getOrDefault(item, there))));
-        other.items.forEach((item, count) -> all.computeIfAbsent(item, missing -> count.and(here)));
+        items.forEach((item, count) -> all.put(item, count.plus(other.items.getOrDefault(item, there))));
+        other.items.forEach((item, count) -> all.computeIfAbsent(item, missing -> count.plus(here)));
         return new Counts<>(all, total + other.total, others + other.others);
     }
 
     /** Merges counts of disjoint sets of items. */
-    Counts<T> beside(Counts<T> other) {
+    Counts<T> mergeDisjoint(Counts<T> other) {
         Map<T, Count> all = new HashMap<>(items);
         all.putAll(other.items);
         return new Counts<>(all, total + other.total, Math.max(others, other.others));

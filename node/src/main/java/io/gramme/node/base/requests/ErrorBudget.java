@@ -7,7 +7,7 @@ package io.gramme.node.base.requests;
  */
 public record ErrorBudget(double allowed, long requests, long missed, long hourRequests, long hourMissed) {
     /** Returns the remaining error budget: 1 if untouched, 0 if used up, negative if exceeded. */
-    public double left() {
+    public double remaining() {
         return 1 - pace(requests, missed);
     }
 
@@ -21,7 +21,7 @@ public record ErrorBudget(double allowed, long requests, long missed, long hourR
     }
 
     /** Combines the counts of two event loops. */
-    ErrorBudget and(ErrorBudget other) {
+    ErrorBudget plus(ErrorBudget other) {
         return new ErrorBudget(
                 allowed,
                 requests + other.requests,

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  */
 public final class NodeRequests {
     /** The timeout for a shard's response. */
-    static final long PATIENCE_MILLIS = 500;
+    static final long TIMEOUT_MILLIS = 500;
 
     private static final long MONTH = TimeUnit.DAYS.toNanos(30);
 
@@ -44,7 +44,7 @@ public final class NodeRequests {
      *
      * @param silent the numbers of the shards that did not respond in time
      */
-    public record ShardResults<T>(T what, List<Integer> silent) {}
+    public record ShardResults<T>(T value, List<Integer> silent) {}
 
     /**
      * The buckets' performance against their objectives.
@@ -89,22 +89,22 @@ public final class NodeRequests {
 
     /** Collects the most requested recent keys. Each key is counted by only one shard. */
     public void keys(Consumer<ShardResults<Top<Key>>> onKeys) {
-        gather(RecentRequests::keys, parts -> sum(parts, Counts::beside), onKeys);
+        gather(RecentRequests::keys, parts -> sum(parts, Counts::mergeDisjoint), onKeys);
     }
 
     /** Collects the most requested recent buckets. */
     public void buckets(Consumer<ShardResults<Top<Bucket>>> onBuckets) {
-        gather(RecentRequests::buckets, parts -> sum(parts, Counts::and), onBuckets);
+        gather(RecentRequests::buckets, parts -> sum(parts, Counts::plus), onBuckets);
     }
 
     /** Collects each bucket's performance against its objectives. */
     public void served(Consumer<ShardResults<Served>> onServed) {
         gather(
-                RecentRequests::standings,
+                RecentRequests::budgets,
                 parts -> {
                     Map<Bucket, BucketBudgets> all = new HashMap<>();
-                    parts.forEach(part ->
-                            part.forEach((bucket, standing) -> all.merge(bucket, standing, BucketBudgets::and)));
+                    parts.forEach(
+                            part -> part.forEach((bucket, budgets) -> all.merge(bucket, budgets, BucketBudgets::plus)));
                     return new Served(Math.min(MONTH, clock.monotonicNanos() - sinceNanos), all);
                 },
                 onServed);
@@ -118,22 +118,22 @@ public final class NodeRequests {
     private <P, T> void gather(
             BiFunction<RecentRequests, Long, P> part, Function<List<P>, T> together, Consumer<ShardResults<T>> onAll) {
         List<Integer> numbers = IntStream.range(0, shards.size()).boxed().toList();
-        Gather.<Integer, Optional<P>>each(numbers, (shard, answer) -> ask(shard, part, answer), parts -> {
+        Gather.<Integer, Optional<P>>each(numbers, (shard, answer) -> query(shard, part, answer), parts -> {
             List<Integer> silent =
                     numbers.stream().filter(shard -> parts.get(shard).isEmpty()).toList();
-            List<P> heard = parts.stream().flatMap(Optional::stream).toList();
-            onAll.accept(new ShardResults<>(together.apply(heard), silent));
+            List<P> received = parts.stream().flatMap(Optional::stream).toList();
+            onAll.accept(new ShardResults<>(together.apply(received), silent));
         });
     }
 
-    private <P> void ask(int shard, BiFunction<RecentRequests, Long, P> part, Consumer<Optional<P>> answer) {
-        AtomicBoolean told = new AtomicBoolean();
-        Consumer<Optional<P>> once = said -> {
-            if (!told.getAndSet(true)) {
-                answer.accept(said);
+    private <P> void query(int shard, BiFunction<RecentRequests, Long, P> part, Consumer<Optional<P>> answer) {
+        AtomicBoolean completed = new AtomicBoolean();
+        Consumer<Optional<P>> once = result -> {
+            if (!completed.getAndSet(true)) {
+                answer.accept(result);
             }
         };
-        Timers.Timer late = timers.schedule(PATIENCE_MILLIS, () -> once.accept(Optional.empty()));
+        Timers.Timer late = timers.schedule(TIMEOUT_MILLIS, () -> once.accept(Optional.empty()));
         loops.get(shard).execute(() -> {
             P own = part.apply(shards.get(shard), clock.monotonicNanos());
             loops.get(0).execute(() -> {

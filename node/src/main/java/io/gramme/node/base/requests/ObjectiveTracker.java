@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Tracks one event loop's requests against each bucket's objectives. Confined to that loop. */
 public final class ObjectiveTracker {
     /** The number of buckets tracked individually. Twice as many are allowed if they have their own objectives. */
-    static final int MOST = 50;
+    static final int MAX_BUCKETS = 50;
     /** Stands for all remaining buckets; no real bucket has an empty name. */
     static final Bucket OTHERS = new Bucket(new byte[0]);
 
@@ -35,9 +35,9 @@ public final class ObjectiveTracker {
      * @param level the bucket's latest objectives
      */
     public record BucketBudgets(ServiceLevel level, Map<Objective, ErrorBudget> budgets) {
-        BucketBudgets and(BucketBudgets other) {
+        BucketBudgets plus(BucketBudgets other) {
             Map<Objective, ErrorBudget> both = new EnumMap<>(budgets);
-            other.budgets.forEach((objective, budget) -> both.merge(objective, budget, ErrorBudget::and));
+            other.budgets.forEach((objective, budget) -> both.merge(objective, budget, ErrorBudget::plus));
             return new BucketBudgets(level, both);
         }
     }
@@ -60,7 +60,7 @@ public final class ObjectiveTracker {
 
     private static final class Served {
         final Bucket bucket;
-        final ObjectiveWindows answered = new ObjectiveWindows();
+        final ObjectiveWindows availability = new ObjectiveWindows();
         final ObjectiveWindows inTime = new ObjectiveWindows();
 
         private ObjectiveMetrics.OfBucket metrics;
@@ -72,36 +72,37 @@ public final class ObjectiveTracker {
         }
 
         void count(Objective objective, boolean missed, long nowNanos) {
-            ObjectiveWindows lately = objective == Objective.AVAILABILITY ? answered : inTime;
-            lately.month().count(missed, nowNanos);
-            lately.hour().count(missed, nowNanos);
+            ObjectiveWindows windows = objective == Objective.AVAILABILITY ? availability : inTime;
+            windows.month().count(missed, nowNanos);
+            windows.hour().count(missed, nowNanos);
             metrics.counted(objective, missed);
         }
 
-        BucketBudgets standing(ServiceLevel promised, long nowNanos) {
+        BucketBudgets budgets(ServiceLevel promised, long nowNanos) {
             Map<Objective, ErrorBudget> budgets = new EnumMap<>(Objective.class);
-            budgets.put(Objective.AVAILABILITY, answered.budget(promised.allowed(Objective.AVAILABILITY), nowNanos));
+            budgets.put(
+                    Objective.AVAILABILITY, availability.budget(promised.allowed(Objective.AVAILABILITY), nowNanos));
             budgets.put(Objective.LATENCY, inTime.budget(promised.allowed(Objective.LATENCY), nowNanos));
             return new BucketBudgets(promised, budgets);
         }
     }
 
     /** @param nanos the request's duration; negative if no latency objective applies */
-    void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
+    void served(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
         ServiceLevel level = levels.of(bucket);
         Served served = latest;
         if (served == null || !Arrays.equals(served.bucket.name(), bucket)) {
             served = of(new Bucket(bucket), level);
             latest = served;
         }
-        promise(served, served.bucket.equals(OTHERS) ? levels.standard() : level);
-        served.count(Objective.AVAILABILITY, !answered, nowNanos);
-        if (answered && nanos >= 0) {
+        setLevel(served, served.bucket.equals(OTHERS) ? levels.standard() : level);
+        served.count(Objective.AVAILABILITY, !succeeded, nowNanos);
+        if (succeeded && nanos >= 0) {
             served.count(Objective.LATENCY, nanos > level.latencyNanos(), nowNanos);
         }
     }
 
-    private void promise(Served served, ServiceLevel now) {
+    private void setLevel(Served served, ServiceLevel now) {
         if (!now.equals(served.level)) {
             served.level = now;
             // A bucket that has gained its own objectives may now get its own series.
@@ -117,23 +118,23 @@ public final class ObjectiveTracker {
             return known;
         }
         int named = all.size() - (all.containsKey(OTHERS) ? 1 : 0);
-        boolean hasRoom = named < (level.own() ? 2 * MOST : MOST);
-        return all.computeIfAbsent(hasRoom ? bucket : OTHERS, name -> new Served(name, metrics(name, level)));
+        boolean hasCapacity = named < (level.bucketSpecific() ? 2 * MAX_BUCKETS : MAX_BUCKETS);
+        return all.computeIfAbsent(hasCapacity ? bucket : OTHERS, name -> new Served(name, metrics(name, level)));
     }
 
     private ObjectiveMetrics.OfBucket metrics(Bucket bucket, ServiceLevel level) {
         String text = new String(bucket.name(), StandardCharsets.UTF_8);
         boolean isText = text.indexOf('\uFFFD') < 0;
-        return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.own());
+        return metrics.bucket(isText ? text : "0x" + HexFormat.of().formatHex(bucket.name()), level.bucketSpecific());
     }
 
     /** Returns the results by bucket; untracked buckets are combined under {@link #OTHERS}. */
-    Map<Bucket, BucketBudgets> standings(long nowNanos) {
-        Map<Bucket, BucketBudgets> standings = new HashMap<>();
+    Map<Bucket, BucketBudgets> budgets(long nowNanos) {
+        Map<Bucket, BucketBudgets> budgets = new HashMap<>();
         all.forEach((bucket, served) -> {
             ServiceLevel level = bucket.equals(OTHERS) ? levels.standard() : levels.of(bucket.name());
-            standings.put(bucket, served.standing(level, nowNanos));
+            budgets.put(bucket, served.budgets(level, nowNanos));
         });
-        return standings;
+        return budgets;
     }
 }

@@ -31,25 +31,25 @@ public final class Phases {
     public static final long NOT_YET = Long.MIN_VALUE;
 
     private final long arrivedNanos;
-    private final long givenNanos;
+    private final long dispatchedNanos;
     private final @Nullable OpenSpan span;
-    private long begunNanos = NOT_YET;
+    private long startedNanos = NOT_YET;
     private long reachedNanos = NOT_YET;
     private boolean crossesRegions;
     private @Nullable PendingReplicaRequest newest;
 
     /**
      * @param arrivedNanos when the request's headers arrived
-     * @param givenNanos when the complete request was handed to the coordinator
+     * @param dispatchedNanos when the complete request was handed to the coordinator
      */
-    public Phases(long arrivedNanos, long givenNanos) {
-        this(arrivedNanos, givenNanos, null);
+    public Phases(long arrivedNanos, long dispatchedNanos) {
+        this(arrivedNanos, dispatchedNanos, null);
     }
 
     /** @param span the span of the coordination, or {@code null} if the request is not traced */
-    public Phases(long arrivedNanos, long givenNanos, @Nullable OpenSpan span) {
+    public Phases(long arrivedNanos, long dispatchedNanos, @Nullable OpenSpan span) {
         this.arrivedNanos = arrivedNanos;
-        this.givenNanos = givenNanos;
+        this.dispatchedNanos = dispatchedNanos;
         this.span = span;
     }
 
@@ -92,20 +92,20 @@ public final class Phases {
      * One replica request. This node's own copy is treated like any other replica.
      *
      * @param node the replica's name
-     * @param askedNanos when the request was sent
-     * @param answeredNanos when the response arrived, or {@link #NOT_YET} if none arrived before the result
+     * @param sentNanos when the request was sent
+     * @param repliedNanos when the response arrived, or {@link #NOT_YET} if none arrived before the result
      * @param failure the reason for a failure in two or three words, or {@code null}
      */
     public record Replica(
-            ReplicaAction deed,
+            ReplicaAction action,
             String node,
-            long askedNanos,
-            long answeredNanos,
+            long sentNanos,
+            long repliedNanos,
             @Nullable String failure) {}
 
     /** Records that the coordinator has started, on the key's event loop. */
-    public void begun(long nowNanos) {
-        begunNanos = nowNanos;
+    public void started(long nowNanos) {
+        startedNanos = nowNanos;
     }
 
     /** Records that the coordinator has reached R or W, or has given up. */
@@ -133,33 +133,33 @@ public final class Phases {
     }
 
     /** Records a replica request. The caller reports its outcome on the returned object. */
-    public PendingReplicaRequest ask(ReplicaAction deed, String node, long nowNanos) {
-        PendingReplicaRequest asked = new PendingReplicaRequest(this, deed, node, nowNanos);
+    public PendingReplicaRequest startRequest(ReplicaAction action, String node, long nowNanos) {
+        PendingReplicaRequest request = new PendingReplicaRequest(this, action, node, nowNanos);
         if (!isOver()) {
-            asked.before = newest;
-            newest = asked;
+            request.before = newest;
+            newest = request;
         }
-        return asked;
+        return request;
     }
 
     /** A pending replica request. Confined to the coordinator's event loop. */
     public static final class PendingReplicaRequest {
         private final Phases phases;
-        private final ReplicaAction deed;
+        private final ReplicaAction action;
         private final String node;
-        private final long askedNanos;
+        private final long sentNanos;
         private final @Nullable OpenSpan span;
-        private long answeredNanos = NOT_YET;
+        private long repliedNanos = NOT_YET;
         private @Nullable String failure;
         private @Nullable PendingReplicaRequest before;
 
-        private PendingReplicaRequest(Phases phases, ReplicaAction deed, String node, long askedNanos) {
+        private PendingReplicaRequest(Phases phases, ReplicaAction action, String node, long sentNanos) {
             this.phases = phases;
-            this.deed = deed;
+            this.action = action;
             this.node = node;
-            this.askedNanos = askedNanos;
+            this.sentNanos = sentNanos;
             OpenSpan whole = phases.span;
-            this.span = whole == null ? null : whole.ask(node);
+            this.span = whole == null ? null : whole.request(node);
         }
 
         /** Returns the span of this replica request, or {@code null} if it is not traced. */
@@ -168,23 +168,23 @@ public final class Phases {
         }
 
         /** Records a successful response. */
-        public void answered(long nowNanos) {
+        public void replied(long nowNanos) {
             end(nowNanos, null);
         }
 
-        /** @param why the reason in two or three words */
-        public void failed(long nowNanos, String why) {
-            end(nowNanos, why);
+        /** @param reason the reason in two or three words */
+        public void failed(long nowNanos, String reason) {
+            end(nowNanos, reason);
         }
 
-        private void end(long nowNanos, @Nullable String why) {
+        private void end(long nowNanos, @Nullable String reason) {
             if (!phases.isOver()) {
-                answeredNanos = nowNanos;
-                failure = why;
+                repliedNanos = nowNanos;
+                failure = reason;
             }
             OpenSpan own = span;
             if (own != null) {
-                own.end(deed.text() + " " + node, askedNanos, nowNanos, Map.of("gramme.replica", node), why);
+                own.end(action.text() + " " + node, sentNanos, nowNanos, Map.of("gramme.replica", node), reason);
             }
         }
     }
@@ -193,13 +193,13 @@ public final class Phases {
         return arrivedNanos;
     }
 
-    public long givenNanos() {
-        return givenNanos;
+    public long dispatchedNanos() {
+        return dispatchedNanos;
     }
 
     /** Returns {@link #NOT_YET} if no coordinator has started the request. */
-    public long begunNanos() {
-        return begunNanos;
+    public long startedNanos() {
+        return startedNanos;
     }
 
     /** Returns {@link #NOT_YET} until there is a result. */
@@ -211,7 +211,7 @@ public final class Phases {
     public List<Replica> replicas() {
         List<Replica> replicas = new ArrayList<>();
         for (PendingReplicaRequest one = newest; one != null; one = one.before) {
-            replicas.add(new Replica(one.deed, one.node, one.askedNanos, one.answeredNanos, one.failure));
+            replicas.add(new Replica(one.action, one.node, one.sentNanos, one.repliedNanos, one.failure));
         }
         Collections.reverse(replicas);
         return replicas;

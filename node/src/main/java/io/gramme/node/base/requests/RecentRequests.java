@@ -10,13 +10,13 @@ import java.util.Map;
 public final class RecentRequests {
     private static final int KEYS = 256;
     private static final int BUCKETS = 64;
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final Slowest<SlowRequest> slow = new Slowest<>();
     private final TopList<Key> keys = new TopList<>(KEYS);
     private final TopList<Bucket> buckets = new TopList<>(BUCKETS);
     private final ObjectiveTracker served;
-    private Bucket latest = new Bucket(NOTHING);
+    private Bucket latest = new Bucket(EMPTY);
 
     /** @param levels the buckets' objectives */
     public RecentRequests(ServiceLevels levels, ObjectiveMetrics metrics) {
@@ -70,24 +70,24 @@ public final class RecentRequests {
     /**
      * Counts a completed request on one of this loop's connections, even if the client has gone.
      *
-     * @param answered whether the request succeeded or failed with a client error
+     * @param succeeded whether the request succeeded or failed with a client error
      * @param nanos the time since the request was fully received; negative if no latency objective applies
      */
-    public void served(byte[] bucket, boolean answered, long nanos, long nowNanos) {
-        served.served(bucket, answered, nanos, nowNanos);
+    public void served(byte[] bucket, boolean succeeded, long nanos, long nowNanos) {
+        served.served(bucket, succeeded, nanos, nowNanos);
     }
 
-    Map<Bucket, ObjectiveTracker.BucketBudgets> standings(long nowNanos) {
-        return served.standings(nowNanos);
+    Map<Bucket, ObjectiveTracker.BucketBudgets> budgets(long nowNanos) {
+        return served.budgets(nowNanos);
     }
 
     /** Whether a request with this duration would be kept as a {@link SlowRequest}. */
     public boolean isSlow(long nanos, long nowNanos) {
-        return slow.takes(nanos, nowNanos);
+        return slow.accepts(nanos, nowNanos);
     }
 
     public void add(SlowRequest request) {
-        slow.add(request, request.nanos(), request.answeredNanos());
+        slow.add(request, request.nanos(), request.respondedNanos());
     }
 
     List<SlowRequest> slow(long nowNanos) {

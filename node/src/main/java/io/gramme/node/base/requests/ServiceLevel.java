@@ -5,11 +5,11 @@ import io.gramme.node.base.metrics.ObjectiveMetrics.Objective;
 /**
  * The service level objectives of a bucket.
  *
- * @param answered the availability target, in requests per 100,000: 99,900 is 99.9 %
+ * @param availability the availability target, in requests per 100,000: 99,900 is 99.9 %
  * @param latencyNanos the 99th percentile latency target
- * @param own whether the objectives were set for this specific bucket
+ * @param bucketSpecific whether the objectives were set for this specific bucket
  */
-public record ServiceLevel(int answered, long latencyNanos, boolean own) {
+public record ServiceLevel(int availability, long latencyNanos, boolean bucketSpecific) {
     private static final int ALL = 100_000;
     private static final int IN_TIME = 99_000;
 
@@ -24,6 +24,6 @@ public record ServiceLevel(int answered, long latencyNanos, boolean own) {
     }
 
     private int of(Objective objective) {
-        return objective == Objective.AVAILABILITY ? answered : IN_TIME;
+        return objective == Objective.AVAILABILITY ? availability : IN_TIME;
     }
 }

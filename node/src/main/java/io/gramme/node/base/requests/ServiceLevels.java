@@ -3,17 +3,17 @@ package io.gramme.node.base.requests;
 /** One event loop's view of the buckets' objectives. */
 public interface ServiceLevels {
     /** The same objectives for all buckets: 99.9 % availability and 100 ms latency. */
-    ServiceLevels USUAL = new ServiceLevels() {
-        private final ServiceLevel usual = new ServiceLevel(99_900, 100_000_000, false);
+    ServiceLevels DEFAULT = new ServiceLevels() {
+        private final ServiceLevel defaultLevel = new ServiceLevel(99_900, 100_000_000, false);
 
         @Override
         public ServiceLevel standard() {
-            return usual;
+            return defaultLevel;
         }
 
         @Override
         public ServiceLevel of(byte[] bucket) {
-            return usual;
+            return defaultLevel;
         }
     };
 

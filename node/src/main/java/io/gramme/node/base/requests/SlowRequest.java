@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param key the key, or {@code null} for a list
  * @param status the response's status, or 0 if another node responds to the client
  * @param bytes the size of the request and response bodies
- * @param who the access token's name, the certificate's subject, {@code anyone}, or the forwarding node
+ * @param caller the access token's name, the certificate's subject, {@code anyone}, or the forwarding node
  * @param passedOn whether another node received the request from the client
  * @param trace the trace id, or {@code null}; spans exist only if the trace was sampled
  * @param atMillis the wall clock time of the response
- * @param answeredNanos the time of the response, on the same clock as the phases
+ * @param respondedNanos the time of the response, on the same clock as the phases
  */
 public record SlowRequest(
         String id,
@@ -25,19 +25,19 @@ public record SlowRequest(
         @Nullable Key key,
         int status,
         long bytes,
-        String who,
+        String caller,
         boolean passedOn,
         @Nullable String trace,
         long atMillis,
-        long answeredNanos,
+        long respondedNanos,
         Phases phases) {
     /** Returns the time since the request was fully received, so a slow upload does not count. */
     public long nanos() {
-        return answeredNanos - phases.givenNanos();
+        return respondedNanos - phases.dispatchedNanos();
     }
 
     /** Returns the phase that took longest. */
     public Bottleneck bottleneck() {
-        return Bottleneck.of(phases, answeredNanos);
+        return Bottleneck.of(phases, respondedNanos);
     }
 }

@@ -50,7 +50,7 @@ public final class SlowSyncs {
         public void synced(long nanos, int records, long bytes) {
             metrics.synced(nanos, records, bytes);
             long now = clock.monotonicNanos();
-            if (known.takes(nanos, now)) {
+            if (known.accepts(nanos, now)) {
                 known.add(nanos, nanos, now);
                 Sync sync = new Sync(clock.wallMillis(), nanos, records, bytes);
                 control.execute(() -> slowest.add(sync, nanos, now));

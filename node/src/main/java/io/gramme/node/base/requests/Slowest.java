@@ -19,7 +19,7 @@ final class Slowest<T> {
     private final Deque<Minute<T>> minutes = new ArrayDeque<>();
     private @Nullable Minute<T> newest;
 
-    private record One<T>(T what, long nanos) {}
+    private record One<T>(T value, long nanos) {}
 
     private static final class Minute<T> {
         final long number;
@@ -30,18 +30,18 @@ final class Slowest<T> {
             this.number = number;
         }
 
-        boolean takes(long nanos) {
+        boolean accepts(long nanos) {
             return worst.size() < EACH || nanos > worst.get(EACH - 1).nanos;
         }
     }
 
     /** Whether an item with this duration would be kept. A cheap check that almost always returns false. */
-    boolean takes(long nanos, long nowNanos) {
+    boolean accepts(long nanos, long nowNanos) {
         Minute<T> now = newest;
-        return now == null || now.number != Math.floorDiv(nowNanos, MINUTE) || now.takes(nanos);
+        return now == null || now.number != Math.floorDiv(nowNanos, MINUTE) || now.accepts(nanos);
     }
 
-    void add(T what, long nanos, long nowNanos) {
+    void add(T value, long nanos, long nowNanos) {
         long number = Math.floorDiv(nowNanos, MINUTE);
         Minute<T> now = newest;
         if (now == null || now.number != number) {
@@ -50,8 +50,8 @@ final class Slowest<T> {
             minutes.addLast(now);
             forget(number);
         }
-        if (now.takes(nanos)) {
-            now.worst.add(new One<>(what, nanos));
+        if (now.accepts(nanos)) {
+            now.worst.add(new One<>(value, nanos));
             now.worst.sort(Comparator.comparingLong((One<T> one) -> one.nanos).reversed());
             if (now.worst.size() > EACH) {
                 now.worst.remove(EACH);
@@ -69,7 +69,7 @@ final class Slowest<T> {
     List<T> list(long nowNanos) {
         forget(Math.floorDiv(nowNanos, MINUTE));
         List<T> all = new ArrayList<>();
-        minutes.forEach(minute -> minute.worst.forEach(one -> all.add(one.what)));
+        minutes.forEach(minute -> minute.worst.forEach(one -> all.add(one.value)));
         return all;
     }
 }

@@ -28,26 +28,26 @@ final class SpaceSaving<T> {
         int first;
         int last;
 
-        Level(long count, int place) {
+        Level(long count, int index) {
             this.count = count;
-            this.first = place;
-            this.last = place;
+            this.first = index;
+            this.last = index;
         }
     }
 
     private static final class Counter<T> {
         T item;
-        int place;
+        int index;
         Level level;
         long error;
         long reads;
         long writes;
         long bytes;
 
-        Counter(T item, int place) {
+        Counter(T item, int index) {
             this.item = item;
-            this.place = place;
-            this.level = new Level(0, place);
+            this.index = index;
+            this.level = new Level(0, index);
         }
     }
 
@@ -64,7 +64,7 @@ final class SpaceSaving<T> {
     void countAlso(T item, boolean write, long bytes) {
         Counter<T> counter = counters.get(item);
         if (counter == null) {
-            counter = order.size() < capacity ? added(item) : taken(item);
+            counter = order.size() < capacity ? added(item) : replaceSmallest(item);
             counters.put(item, counter);
         }
         if (write) {
@@ -82,7 +82,7 @@ final class SpaceSaving<T> {
         return counter;
     }
 
-    private Counter<T> taken(T item) {
+    private Counter<T> replaceSmallest(T item) {
         Counter<T> rarest = order.get(order.size() - 1);
         counters.remove(rarest.item);
         rarest.item = item;
@@ -96,22 +96,22 @@ final class SpaceSaving<T> {
     /** Increments a counter, whose count is an upper bound on its item's frequency. */
     private void rise(Counter<T> counter) {
         Level left = counter.level;
-        int place = left.first;
-        Counter<T> first = order.get(place);
-        order.set(counter.place, first);
-        first.place = counter.place;
-        order.set(place, counter);
-        counter.place = place;
-        Level before = place == 0 ? null : order.get(place - 1).level;
+        int index = left.first;
+        Counter<T> first = order.get(index);
+        order.set(counter.index, first);
+        first.index = counter.index;
+        order.set(index, counter);
+        counter.index = index;
+        Level before = index == 0 ? null : order.get(index - 1).level;
         if (before != null && before.count == left.count + 1) {
-            before.last = place;
+            before.last = index;
             left.first++;
             counter.level = before;
         } else if (left.first == left.last) {
             left.count++;
         } else {
             left.first++;
-            counter.level = new Level(left.count + 1, place);
+            counter.level = new Level(left.count + 1, index);
         }
     }
 

@@ -29,6 +29,6 @@ public final class SpanNames {
         attributes.put("db.system.name", "gramme");
         attributes.put("db.operation.name", operation);
         attributes.put("db.collection.name", collection);
-        span.end(operation + " " + collection, phases.begunNanos(), phases.reachedNanos(), attributes, error);
+        span.end(operation + " " + collection, phases.startedNanos(), phases.reachedNanos(), attributes, error);
     }
 }

@@ -17,13 +17,13 @@ final class Tally {
     }
 
     void count(boolean isMissed, long nowNanos) {
-        int now = turn(nowNanos);
+        int now = rotate(nowNanos);
         requests[now]++;
         missed[now] += isMissed ? 1 : 0;
     }
 
     /** Expires old slots and returns the current one. Runs for every request, so it divides only at a slot's end. */
-    private int turn(long nowNanos) {
+    private int rotate(long nowNanos) {
         if (nowNanos < endNanos) {
             return slot;
         }
@@ -39,12 +39,12 @@ final class Tally {
     }
 
     long requests(long nowNanos) {
-        turn(nowNanos);
+        rotate(nowNanos);
         return sum(requests);
     }
 
     long missed(long nowNanos) {
-        turn(nowNanos);
+        rotate(nowNanos);
         return sum(missed);
     }
 

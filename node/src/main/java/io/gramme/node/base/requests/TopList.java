@@ -21,7 +21,7 @@ final class TopList<T> {
     }
 
     void count(T item, boolean write, long bytes, long nowNanos) {
-        turn(nowNanos);
+        rotate(nowNanos);
         newer.count(item, write, bytes);
     }
 
@@ -30,7 +30,7 @@ final class TopList<T> {
         newer.countAlso(item, write, bytes);
     }
 
-    private void turn(long nowNanos) {
+    private void rotate(long nowNanos) {
         if (newerSince == Long.MIN_VALUE) {
             newerSince = nowNanos;
             olderSince = nowNanos;
@@ -47,13 +47,13 @@ final class TopList<T> {
     }
 
     Counts<T> counts(long nowNanos) {
-        turn(nowNanos);
-        return newer.counts().and(older.counts());
+        rotate(nowNanos);
+        return newer.counts().plus(older.counts());
     }
 
     /** Returns the period that the counts cover. */
     long nanos(long nowNanos) {
-        turn(nowNanos);
+        rotate(nowNanos);
         return nowNanos - olderSince;
     }
 }

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes a {@link DurableCell} asynchronously for an event loop. Writes run in order on an executor that may block, and
  * the loop is notified when each is durable. A failed write stops the node, and nothing queued behind it runs. After
- * {@link #waitingForRoom}, a write to a full disk instead waits for space, as does everything behind it.
+ * {@link #waitingForSpace}, a write to a full disk instead waits for space, as does everything behind it.
  */
 public final class CellWriter {
-    private static final long AGAIN_MILLIS = 1_000;
+    private static final long RETRY_MILLIS = 1_000;
     /** A write that fails with less free space than this is attributed to a full disk. */
-    private static final long LEAST_FREE_BYTES = 1 << 20;
+    private static final long MIN_FREE_BYTES = 1 << 20;
 
     private final DurableCell cell;
-    private final String what;
+    private final String description;
     private final SerialExecutor disk;
     private final SerialExecutor loop;
     private final FatalHandler fatal;
@@ -34,13 +34,14 @@ public final class CellWriter {
     }
 
     /**
-     * @param what describes the content in error messages
+     * @param description describes the content in error messages
      * @param disk the executor on which writes block
      * @param loop the event loop that calls this writer and receives its callbacks
      */
-    public CellWriter(DurableCell cell, String what, SerialExecutor disk, SerialExecutor loop, FatalHandler fatal) {
+    public CellWriter(
+            DurableCell cell, String description, SerialExecutor disk, SerialExecutor loop, FatalHandler fatal) {
         this.cell = cell;
-        this.what = what;
+        this.description = description;
         this.disk = disk;
         this.loop = loop;
         this.fatal = fatal;
@@ -52,7 +53,7 @@ public final class CellWriter {
      * @param on the disk that holds the cell
      * @param by timers that can be called from any thread
      */
-    public CellWriter waitingForRoom(Files on, Timers by) {
+    public CellWriter waitingForSpace(Files on, Timers by) {
         files = on;
         timers = by;
         return this;
@@ -84,16 +85,16 @@ public final class CellWriter {
         disk.execute(() -> {
             steps.add(step);
             if (steps.size() == 1) {
-                goOn();
+                runSteps();
             }
         });
     }
 
-    private void goOn() {
+    private void runSteps() {
         while (!failed && !steps.isEmpty()) {
             if (!steps.element().isDone()) {
                 Invariants.present(timers, "a write cannot wait for disk space without timers")
-                        .schedule(AGAIN_MILLIS, () -> disk.execute(this::goOn));
+                        .schedule(RETRY_MILLIS, () -> disk.execute(this::runSteps));
                 return;
             }
             steps.remove();
@@ -105,19 +106,19 @@ public final class CellWriter {
             cell.write(payload);
             loop.execute(onDurable);
         } catch (IOException fault) {
-            if (lacksRoom()) {
+            if (lacksSpace()) {
                 return false;
             }
             failed = true;
-            fatal.onFatal(what + " could not be made durable", fault);
+            fatal.onFatal(description + " could not be made durable", fault);
         }
         return true;
     }
 
-    private boolean lacksRoom() {
+    private boolean lacksSpace() {
         Files of = files;
         try {
-            return of != null && of.space().bytesForNewFiles() < LEAST_FREE_BYTES;
+            return of != null && of.space().bytesForNewFiles() < MIN_FREE_BYTES;
         } catch (IOException unknown) {
             return false;
         }

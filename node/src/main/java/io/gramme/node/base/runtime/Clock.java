@@ -9,7 +9,7 @@ public interface Clock {
      * This machine's uncorrected wall clock, used only for comparison with other nodes. It differs from
      * {@link #wallMillis()} if the clock corrects itself by its peers.
      */
-    default long ownWallMillis() {
+    default long localWallMillis() {
         return wallMillis();
     }
 

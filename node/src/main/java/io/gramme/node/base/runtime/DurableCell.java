@@ -18,7 +18,7 @@ public final class DurableCell {
     private static final int MAGIC = 0x47524d43;
     private static final int HEADER_BYTES = 12;
     private static final int COPIED_BYTES = 16 << 10;
-    private static final String ASIDE = ".new";
+    private static final String TEMP_SUFFIX = ".new";
 
     private final Files files;
     private final String directory;
@@ -76,7 +76,7 @@ public final class DurableCell {
      *     of retrying
      */
     public void write(byte[] payload) throws IOException {
-        String aside = path + ASIDE;
+        String aside = path + TEMP_SUFFIX;
         if (files.exists(aside)) {
             files.delete(aside);
         }

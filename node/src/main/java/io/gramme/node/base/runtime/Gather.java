@@ -22,26 +22,26 @@ public final class Gather {
     /**
      * Queries each target.
      *
-     * @param ask receives a target and a callback for its response, which it may call immediately or later
-     * @param onAll receives the responses in the order of {@code asked}; called inside this call if there are no
+     * @param request receives a target and a callback for its response, which it may call immediately or later
+     * @param onAll receives the responses in the order of {@code targets}; called inside this call if there are no
      *     targets
      */
     public static <T, A extends @Nullable Object> void each(
-            Collection<T> asked, BiConsumer<T, Consumer<A>> ask, Consumer<List<A>> onAll) {
-        int count = asked.size();
+            Collection<T> targets, BiConsumer<T, Consumer<A>> request, Consumer<List<A>> onAll) {
+        int count = targets.size();
         if (count == 0) {
             onAll.accept(new ArrayList<>());
             return;
         }
-        SortedMap<Integer, A> answers = new TreeMap<>();
+        SortedMap<Integer, A> results = new TreeMap<>();
         int next = 0;
-        for (T one : asked) {
-            int place = next++;
-            ask.accept(one, answer -> {
-                Invariants.check(!answers.containsKey(place), "received two responses to one request");
-                answers.put(place, answer);
-                if (answers.size() == count) {
-                    onAll.accept(new ArrayList<>(answers.values()));
+        for (T one : targets) {
+            int index = next++;
+            request.accept(one, result -> {
+                Invariants.check(!results.containsKey(index), "received two responses to one request");
+                results.put(index, result);
+                if (results.size() == count) {
+                    onAll.accept(new ArrayList<>(results.values()));
                 }
             });
         }
@@ -50,17 +50,17 @@ public final class Gather {
     /**
      * Evaluates a function on each of several event loops, such as those of all shards.
      *
-     * @param question runs on each loop with that loop's index
+     * @param query runs on each loop with that loop's index
      * @param home the loop on which {@code onAll} receives the results, in the order of {@code loops}
      */
     public static <A extends @Nullable Object> void onLoops(
-            List<SerialExecutor> loops, SerialExecutor home, IntFunction<A> question, Consumer<List<A>> onAll) {
+            List<SerialExecutor> loops, SerialExecutor home, IntFunction<A> query, Consumer<List<A>> onAll) {
         List<Integer> indexes = IntStream.range(0, loops.size()).boxed().toList();
         Gather.<Integer, A>each(
                 indexes,
-                (index, answer) -> loops.get(index).execute(() -> {
-                    A own = question.apply(index);
-                    home.execute(() -> answer.accept(own));
+                (index, result) -> loops.get(index).execute(() -> {
+                    A own = query.apply(index);
+                    home.execute(() -> result.accept(own));
                 }),
                 onAll);
     }

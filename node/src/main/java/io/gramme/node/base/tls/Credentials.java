@@ -35,20 +35,20 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
      * @throws PemFault if they do not match; the message describes the certificate file
      */
     public static Credentials of(List<X509Certificate> chain, PrivateKey key) throws PemFault {
-        X509Certificate own = chain.get(0);
-        if (!belong(own, key)) {
+        X509Certificate leaf = chain.get(0);
+        if (!matches(leaf, key)) {
             for (int at = 1; at < chain.size(); at++) {
-                if (belong(chain.get(at), key)) {
+                if (matches(chain.get(at), key)) {
                     throw new PemFault(
                             "has its certificates in the wrong order: the certificate for the node's key is number "
                                     + (at + 1) + "; put it first, followed by its issuer's");
                 }
             }
-            throw new PemFault("does not belong to the private key: it is the certificate of " + name(own)
+            throw new PemFault("does not belong to the private key: it is the certificate of " + name(leaf)
                     + ", which has a different key");
         }
         checkOrder(chain);
-        checkUse(own);
+        checkUse(leaf);
         return new Credentials(chain, key);
     }
 
@@ -78,12 +78,12 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
         return issuer.getSubjectX500Principal().equals(of.getIssuerX500Principal());
     }
 
-    private static void checkUse(X509Certificate own) throws PemFault {
+    private static void checkUse(X509Certificate leaf) throws PemFault {
         try {
-            List<String> uses = own.getExtendedKeyUsage();
+            List<String> uses = leaf.getExtendedKeyUsage();
             if (uses != null && !uses.contains(FOR_SERVERS) && !uses.contains(FOR_ANYTHING)) {
                 throw new PemFault(
-                        "is a client certificate (" + name(own) + "); clients would reject it from a server");
+                        "is a client certificate (" + name(leaf) + "); clients would reject it from a server");
             }
         } catch (CertificateParsingException broken) {
             throw new PemFault("is malformed: " + broken.getMessage());
@@ -91,7 +91,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Whether the certificate verifies a signature made with the key. */
-    private static boolean belong(X509Certificate certificate, PrivateKey key) throws PemFault {
+    private static boolean matches(X509Certificate certificate, PrivateKey key) throws PemFault {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
@@ -124,7 +124,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** The server's own certificate. */
-    public X509Certificate own() {
+    public X509Certificate leaf() {
         return chain.get(0);
     }
 
@@ -137,7 +137,7 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     public List<String> names() {
         List<String> names = new ArrayList<>();
         try {
-            Collection<List<?>> alternatives = own().getSubjectAlternativeNames();
+            Collection<List<?>> alternatives = leaf().getSubjectAlternativeNames();
             for (List<?> name : alternatives == null ? List.<List<?>>of() : alternatives) {
                 if (name.get(0).equals(DNS_NAME) || name.get(0).equals(IP_ADDRESS)) {
                     names.add(String.valueOf(name.get(1)).toLowerCase(Locale.ROOT));
@@ -169,6 +169,6 @@ public record Credentials(List<X509Certificate> chain, PrivateKey key) {
     /** Omits the key. */
     @Override
     public String toString() {
-        return "Credentials[" + name(own()) + "]";
+        return "Credentials[" + name(leaf()) + "]";
     }
 }

@@ -51,7 +51,7 @@ public final class ServerContext {
         } catch (SSLException | RuntimeException refused) {
             Throwable cause = refused.getCause() == null ? refused : refused.getCause();
             throw new PemFault("cannot be used: the TLS library rejects the certificate of "
-                    + Credentials.name(credentials.own()) + " or its "
+                    + Credentials.name(credentials.leaf()) + " or its "
                     + credentials.key().getAlgorithm() + " key ("
                     + cause.getMessage() + "); use RSA, or EC with the curve P-256 or P-384");
         }

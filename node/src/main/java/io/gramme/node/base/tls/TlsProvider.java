@@ -45,18 +45,18 @@ public enum TlsProvider {
     }
 
     /**
-     * @param wanted the value of the system property
+     * @param requested the value of the system property
      * @param loads whether the native library loads
      */
-    static TlsProvider of(@Nullable String wanted, BooleanSupplier loads) {
-        if (wanted == null) {
+    static TlsProvider of(@Nullable String requested, BooleanSupplier loads) {
+        if (requested == null) {
             return loads.getAsBoolean() ? NATIVE : JDK;
         }
-        if (wanted.equals("jdk")) {
+        if (requested.equals("jdk")) {
             return JDK;
         }
-        if (!wanted.equals("native")) {
-            throw new IllegalArgumentException(PROPERTY + " is " + wanted + "; it must be native or jdk");
+        if (!requested.equals("native")) {
+            throw new IllegalArgumentException(PROPERTY + " is " + requested + "; it must be native or jdk");
         }
         if (!loads.getAsBoolean()) {
             throw new IllegalStateException(

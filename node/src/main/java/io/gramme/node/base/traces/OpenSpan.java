@@ -46,18 +46,18 @@ public final class OpenSpan {
     }
 
     /** Starts a child span for a request to a node, which may be this one. */
-    public OpenSpan ask(String node) {
+    public OpenSpan request(String node) {
         return child(tracer.isOf(node) ? Kind.INTERNAL : Kind.CLIENT);
     }
 
     /** Derives the id from the parent's (SplitMix64 finalizer), so event loops share no random generator. */
-    private OpenSpan child(Kind its) {
+    private OpenSpan child(Kind childKind) {
         long id = context.span() + GOLDEN * ++children;
         id = (id ^ (id >>> 30)) * 0xbf58476d1ce4e5b9L;
         id = (id ^ (id >>> 27)) * 0x94d049bb133111ebL;
         id ^= id >>> 31;
         TraceContext at = new TraceContext(context.high(), context.low(), id == 0 ? 1 : id, true);
-        return new OpenSpan(tracer, at, context.span(), its, origin);
+        return new OpenSpan(tracer, at, context.span(), childKind, origin);
     }
 
     /**

@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
 public final class SpanQueue implements Spans {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.traces");
     /** The maximum number of queued spans. A request produces about ten. */
-    public static final int MOST_WAITING = 8_192;
+    public static final int MAX_WAITING = 8_192;
 
     static final int BATCH = 512;
-    static final long EVERY_MILLIS = 1_000;
+    static final long FLUSH_MILLIS = 1_000;
 
     /** How often one batch is sent to a busy collector. The pause doubles each time. */
-    static final int MOST_ATTEMPTS = 4;
+    static final int MAX_ATTEMPTS = 4;
     /** The limit on a pause that the collector requests. */
-    static final long LONGEST_PAUSE_MILLIS = 300_000;
+    static final long MAX_PAUSE_MILLIS = 300_000;
 
     static final long REJECTIONS_LOGGED_EVERY_MILLIS = 60_000;
 
@@ -49,7 +49,7 @@ public final class SpanQueue implements Spans {
     /**
      * The queue's dependencies.
      *
-     * @param executor blocks on the collector; must hold somewhat more than {@link #MOST_WAITING} tasks
+     * @param executor blocks on the collector; must hold somewhat more than {@link #MAX_WAITING} tasks
      * @param timers run their tasks on {@code executor}
      */
     public record Ports(SpanSender sender, SerialExecutor executor, Timers timers, TraceMetrics metrics) {}
@@ -62,7 +62,7 @@ public final class SpanQueue implements Spans {
 
     @Override
     public void add(Span span) {
-        if (waiting.incrementAndGet() > MOST_WAITING) {
+        if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
             ports.metrics.dropped(1);
         } else {
@@ -76,7 +76,7 @@ public final class SpanQueue implements Spans {
             send();
         } else if (!timed) {
             timed = true;
-            ports.timers.schedule(EVERY_MILLIS, () -> {
+            ports.timers.schedule(FLUSH_MILLIS, () -> {
                 timed = false;
                 send();
             });
@@ -117,9 +117,9 @@ public final class SpanQueue implements Spans {
             logRejection(receipt);
             finishBatch(batch.size() - receipt.rejected());
         } catch (SpanSender.Busy busy) {
-            long backoffMillis = new Backoff(EVERY_MILLIS, LONGEST_PAUSE_MILLIS).delay(attempts - 1);
-            pause(Math.max(backoffMillis, Math.min(busy.retryAfterMillis(), LONGEST_PAUSE_MILLIS)));
-            if (attempts == MOST_ATTEMPTS) {
+            long backoffMillis = new Backoff(FLUSH_MILLIS, MAX_PAUSE_MILLIS).delay(attempts - 1);
+            pause(Math.max(backoffMillis, Math.min(busy.retryAfterMillis(), MAX_PAUSE_MILLIS)));
+            if (attempts == MAX_ATTEMPTS) {
                 onFailed(batch.size(), busy);
                 finishBatch(0);
             }

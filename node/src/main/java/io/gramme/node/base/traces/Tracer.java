@@ -14,7 +14,7 @@ public final class Tracer {
     public static final Tracer OFF = new Tracer(null, "", 0);
 
     /** The length of {@code tracestate} that W3C Trace Context asks every system to keep. */
-    private static final int LONGEST_STATE = 512;
+    private static final int MAX_STATE_LENGTH = 512;
 
     private final @Nullable Ports ports;
     private final String node;
@@ -54,10 +54,10 @@ public final class Tracer {
         if (on == null) {
             return null;
         }
-        TraceContext given = TraceContext.of(traceparent);
-        if (given != null) {
-            String state = tracestate == null || tracestate.length() > LONGEST_STATE ? "" : tracestate;
-            return given.sampled() ? goOn(on, given, state) : null;
+        TraceContext incoming = TraceContext.of(traceparent);
+        if (incoming != null) {
+            String state = tracestate == null || tracestate.length() > MAX_STATE_LENGTH ? "" : tracestate;
+            return incoming.sampled() ? continueTrace(on, incoming, state) : null;
         }
         if (on.randomness.nextDouble() >= ratio) {
             return null;
@@ -66,12 +66,12 @@ public final class Tracer {
     }
 
     /** Continues the trace of a client or another node; returns {@code null} if tracing is off. */
-    public @Nullable OpenSpan goOn(TraceContext caller) {
+    public @Nullable OpenSpan continueTrace(TraceContext caller) {
         Ports on = ports;
-        return on == null ? null : goOn(on, caller, "");
+        return on == null ? null : continueTrace(on, caller, "");
     }
 
-    private OpenSpan goOn(Ports on, TraceContext caller, String state) {
+    private OpenSpan continueTrace(Ports on, TraceContext caller, String state) {
         return open(on, new TraceContext(caller.high(), caller.low(), id(on), true), caller.span(), state);
     }
 

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  */
 final class AccessTokenCodec {
     private static final byte VERSION = 1;
-    private static final int MOST_TEXT = 255;
+    private static final int MAX_TEXT_LENGTH = 255;
 
     private AccessTokenCodec() {}
 
@@ -44,19 +44,19 @@ final class AccessTokenCodec {
     }
 
     private static void write(DataOutputStream out, AccessTokenEntry entry) throws IOException {
-        AccessTokenSpec terms = entry.terms();
-        text(out, terms.name());
+        AccessTokenSpec spec = entry.spec();
+        text(out, spec.name());
         int mask = 0;
-        for (Permission permission : terms.allow()) {
+        for (Permission permission : spec.allow()) {
             mask |= bit(permission);
         }
         out.writeByte(mask);
-        out.writeByte(terms.buckets().size());
-        for (String bucket : terms.buckets()) {
+        out.writeByte(spec.buckets().size());
+        for (String bucket : spec.buckets()) {
             text(out, bucket);
         }
-        out.writeLong(terms.requests());
-        out.writeLong(terms.bytes());
+        out.writeLong(spec.requests());
+        out.writeLong(spec.bytes());
         text(out, entry.createdBy());
         out.writeLong(entry.createdStamp());
         out.writeLong(entry.expiresMillis());
@@ -65,7 +65,7 @@ final class AccessTokenCodec {
 
     private static void text(DataOutputStream out, String text) throws IOException {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        if (utf8.length > MOST_TEXT) {
+        if (utf8.length > MAX_TEXT_LENGTH) {
             throw new IllegalArgumentException("string too long: " + utf8.length + " bytes");
         }
         out.writeByte(utf8.length);
@@ -85,7 +85,7 @@ final class AccessTokenCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
-            if (version != VERSION || count < 0 || count > AccessTokenRules.MOST) {
+            if (version != VERSION || count < 0 || count > AccessTokenRules.MAX_ENTRIES) {
                 throw new IllegalArgumentException("cannot decode " + count + " tokens in format version " + version);
             }
             SortedMap<AccessTokenHash, AccessTokenEntry> entries = new TreeMap<>();
@@ -111,8 +111,8 @@ final class AccessTokenCodec {
         for (int left = in.readUnsignedByte(); left > 0; left--) {
             buckets.add(text(in));
         }
-        AccessTokenSpec terms = new AccessTokenSpec(name, allow, buckets, in.readLong(), in.readLong());
-        return new AccessTokenEntry(terms, text(in), in.readLong(), in.readLong(), in.readLong());
+        AccessTokenSpec spec = new AccessTokenSpec(name, allow, buckets, in.readLong(), in.readLong());
+        return new AccessTokenEntry(spec, text(in), in.readLong(), in.readLong(), in.readLong());
     }
 
     private static String text(DataInputStream in) throws IOException {

@@ -46,20 +46,20 @@ public interface AccessTokenEditor {
      * @param lastUsedMillis the time of its last use on this node, or 0 if it has not been used since startup
      */
     record Listed(
-            AccessTokenSpec terms,
+            AccessTokenSpec spec,
             boolean configured,
             String createdBy,
             long createdMillis,
             long expiresMillis,
-            AccessTokenStatus standing,
+            AccessTokenStatus status,
             long lastUsedMillis) {}
 
     /**
      * The caller that creates a token.
      *
-     * @param isGood whether the caller is still authorized
+     * @param isValid whether the caller is still authorized
      */
-    record AccessTokenCreator(String name, BooleanSupplier isGood) {}
+    record AccessTokenCreator(String name, BooleanSupplier isValid) {}
 
     /** Returns the tokens that are not revoked, sorted by name. */
     List<Listed> list();
@@ -72,7 +72,7 @@ public interface AccessTokenEditor {
      */
     void create(
             AccessTokenHash hash,
-            AccessTokenSpec terms,
+            AccessTokenSpec spec,
             long lifetimeMillis,
             AccessTokenCreator maker,
             Consumer<Edited> onEdited);

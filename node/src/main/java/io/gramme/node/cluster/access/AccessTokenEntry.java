@@ -10,7 +10,7 @@ package io.gramme.node.cluster.access;
  * @param revokedStamp hybrid logical clock timestamp, or 0 if not revoked
  */
 public record AccessTokenEntry(
-        AccessTokenSpec terms, String createdBy, long createdStamp, long expiresMillis, long revokedStamp) {
+        AccessTokenSpec spec, String createdBy, long createdStamp, long expiresMillis, long revokedStamp) {
     public AccessTokenEntry {
         if (createdStamp <= 0 || expiresMillis < 0 || revokedStamp < 0) {
             throw new IllegalArgumentException(
@@ -27,7 +27,7 @@ public record AccessTokenEntry(
     }
 
     AccessTokenEntry revoked(long stamp) {
-        return new AccessTokenEntry(terms, createdBy, createdStamp, expiresMillis, stamp);
+        return new AccessTokenEntry(spec, createdBy, createdStamp, expiresMillis, stamp);
     }
 
     public boolean isRevoked() {

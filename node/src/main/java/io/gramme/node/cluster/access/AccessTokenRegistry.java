@@ -34,7 +34,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     private static final int ANNOUNCEMENT = 1;
 
     /** Maximum stored length of a creator's name, because a certificate's subject can be long. */
-    private static final int MOST_MAKER = 64;
+    private static final int MAX_CREATOR_LENGTH = 64;
 
     private final Clock clock;
     private final List<SerialExecutor> loops;
@@ -48,15 +48,15 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
 
     /** One shard's snapshot. Confined to that shard's event loop. */
     private static final class Page implements Supplier<AccessTokenTable> {
-        private AccessTokenTable book;
+        private AccessTokenTable table;
 
-        Page(AccessTokenTable book) {
-            this.book = book;
+        Page(AccessTokenTable table) {
+            this.table = table;
         }
 
         @Override
         public AccessTokenTable get() {
-            return book;
+            return table;
         }
     }
 
@@ -74,7 +74,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         Optional<byte[]> held =
                 stored.isEmpty() && member ? Optional.of(AccessTokenCodec.encode(new TreeMap<>())) : stored;
         map = new MetadataMap<>(ports, new AccessTokenRules(clock, this::publish), held);
-        AccessTokenTable first = book(map.entries());
+        AccessTokenTable first = table(map.entries());
         loops.forEach(loop -> pages.add(new Page(first)));
     }
 
@@ -96,16 +96,16 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         Map<AccessTokenHash, AccessTokenState> before = new HashMap<>(configured);
         configured.clear();
         for (Token token : tokens) {
-            AccessTokenSpec terms = new AccessTokenSpec(
+            AccessTokenSpec spec = new AccessTokenSpec(
                     token.name(), EnumSet.copyOf(token.allow()), token.buckets(), token.requests(), token.bytes());
             AccessTokenHash hash = AccessTokenHash.ofHex(token.sha256());
             AccessTokenState same = before.get(hash);
-            configured.put(hash, same != null && same.terms().equals(terms) ? same : new AccessTokenState(terms, 0));
+            configured.put(hash, same != null && same.spec().equals(spec) ? same : new AccessTokenState(spec, 0));
         }
     }
 
     /** Returns the snapshots that a shard uses to authorize requests. Read them on that shard's event loop. */
-    public Supplier<AccessTokenTable> books(int shard) {
+    public Supplier<AccessTokenTable> tables(int shard) {
         return pages.get(shard);
     }
 
@@ -128,14 +128,14 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     }
 
     private void publish(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
-        AccessTokenTable book = book(entries);
+        AccessTokenTable table = table(entries);
         for (int shard = 0; shard < pages.size(); shard++) {
             Page page = pages.get(shard);
-            loops.get(shard).execute(() -> page.book = book);
+            loops.get(shard).execute(() -> page.table = table);
         }
     }
 
-    private AccessTokenTable book(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
+    private AccessTokenTable table(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
         Map<AccessTokenHash, AccessTokenState> before = known;
         known = new HashMap<>();
         Map<AccessTokenHash, Line> lines = new HashMap<>();
@@ -143,24 +143,24 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         boolean waits = behind && !(entries.isEmpty() && map.isInformed());
         entries.forEach((hash, entry) -> {
             AccessTokenState same = before.get(hash);
-            AccessTokenState token = same == null ? new AccessTokenState(entry.terms(), entry.expiresMillis()) : same;
+            AccessTokenState token = same == null ? new AccessTokenState(entry.spec(), entry.expiresMillis()) : same;
             known.put(hash, token);
-            AccessTokenStatus standing = standing(entry);
+            AccessTokenStatus status = status(entry);
             lines.put(
                     hash,
                     new Line(
                             token,
-                            waits && standing == AccessTokenStatus.GOOD ? AccessTokenStatus.NOT_YET_KNOWN : standing));
+                            waits && status == AccessTokenStatus.GOOD ? AccessTokenStatus.NOT_YET_KNOWN : status));
         });
         configured.forEach((hash, token) -> lines.put(hash, new Line(token, AccessTokenStatus.GOOD)));
         return new AccessTokenTable(lines, lines.isEmpty(), waits);
     }
 
-    private AccessTokenStatus standing(AccessTokenEntry entry) {
+    private AccessTokenStatus status(AccessTokenEntry entry) {
         if (entry.isRevoked()) {
             return AccessTokenStatus.REVOKED;
         }
-        return isConfigured(entry.terms().name()) ? AccessTokenStatus.REPLACED : AccessTokenStatus.GOOD;
+        return isConfigured(entry.spec().name()) ? AccessTokenStatus.REPLACED : AccessTokenStatus.GOOD;
     }
 
     private boolean isConfigured(String name) {
@@ -171,36 +171,35 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     public List<Listed> list() {
         long now = clock.wallMillis();
         Stream<Listed> ofFile = configured.values().stream()
-                .map(token ->
-                        new Listed(token.terms(), true, "", 0, 0, AccessTokenStatus.GOOD, token.lastUsedMillis()));
-        Stream<Listed> made = map.entries().entrySet().stream()
+                .map(token -> new Listed(token.spec(), true, "", 0, 0, AccessTokenStatus.GOOD, token.lastUsedMillis()));
+        Stream<Listed> created = map.entries().entrySet().stream()
                 .filter(one -> !one.getValue().isRevoked())
                 .map(one -> listed(one.getKey(), one.getValue(), now));
-        return Stream.concat(ofFile, made)
-                .sorted(Comparator.comparing((Listed one) -> one.terms().name()).thenComparing(Listed::createdMillis))
+        return Stream.concat(ofFile, created)
+                .sorted(Comparator.comparing((Listed one) -> one.spec().name()).thenComparing(Listed::createdMillis))
                 .toList();
     }
 
     private Listed listed(AccessTokenHash hash, AccessTokenEntry entry, long now) {
         AccessTokenState token = known.get(hash);
         return new Listed(
-                entry.terms(),
+                entry.spec(),
                 false,
                 entry.createdBy(),
                 entry.createdMillis(),
                 entry.expiresMillis(),
-                entry.isExpired(now) ? AccessTokenStatus.EXPIRED : standing(entry),
+                entry.isExpired(now) ? AccessTokenStatus.EXPIRED : status(entry),
                 token == null ? 0 : token.lastUsedMillis());
     }
 
     @Override
     public void create(
             AccessTokenHash hash,
-            AccessTokenSpec terms,
+            AccessTokenSpec spec,
             long lifetimeMillis,
             AccessTokenCreator maker,
             Consumer<Edited> onEdited) {
-        Refused early = obstacle(terms, lifetimeMillis);
+        Refused early = validate(spec, lifetimeMillis);
         if (early != null) {
             onEdited.accept(early);
             return;
@@ -212,11 +211,11 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                 return;
             }
             // Authorize the caller against the state just merged from the peers.
-            map.whenInForce(() -> {
-                Refused late = barred(reach, maker);
-                late = late == null ? obstacle(terms, lifetimeMillis) : late;
+            map.whenApplied(() -> {
+                Refused late = checkAllowed(reach, maker);
+                late = late == null ? validate(spec, lifetimeMillis) : late;
                 if (late == null) {
-                    make(hash, terms, lifetimeMillis, maker.name(), onEdited);
+                    make(hash, spec, lifetimeMillis, maker.name(), onEdited);
                 } else {
                     onEdited.accept(late);
                 }
@@ -224,21 +223,21 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         });
     }
 
-    private static @Nullable Refused barred(ReplicationResult reach, AccessTokenCreator maker) {
+    private static @Nullable Refused checkAllowed(ReplicationResult reach, AccessTokenCreator maker) {
         if (!reach.majority()) {
             return new Refused(
                     Reason.NO_MAJORITY,
                     "creating a token requires a majority of the nodes; unreachable from this node: "
                             + String.join(", ", reach.pending()));
         }
-        return maker.isGood().getAsBoolean()
+        return maker.isValid().getAsBoolean()
                 ? null
                 : new Refused(Reason.CONFLICT, "the caller is no longer authorized, according to other nodes");
     }
 
-    private @Nullable Refused obstacle(AccessTokenSpec terms, long lifetimeMillis) {
+    private @Nullable Refused validate(AccessTokenSpec spec, long lifetimeMillis) {
         List<AccessTokenEntry> live = live();
-        if (isFirst() && !terms.administers()) {
+        if (isFirst() && !spec.administers()) {
             return new Refused(
                     Reason.NO_ADMIN_LEFT,
                     "the first token locks out all clients without a token, so it must allow admin on all"
@@ -250,11 +249,11 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                     "the first token locks out all clients without a token, even after it expires, so it"
                             + " must not expire; create it without expires");
         }
-        if (isConfigured(terms.name())
-                || live.stream().anyMatch(one -> one.terms().name().equals(terms.name()))) {
-            return new Refused(Reason.CONFLICT, "token " + terms.name() + " already exists");
+        if (isConfigured(spec.name())
+                || live.stream().anyMatch(one -> one.spec().name().equals(spec.name()))) {
+            return new Refused(Reason.CONFLICT, "token " + spec.name() + " already exists");
         }
-        return live.size() < AccessTokenRules.MOST_LIVE
+        return live.size() < AccessTokenRules.MAX_LIVE
                 ? null
                 : new Refused(Reason.CONFLICT, "the limit of " + live.size() + " tokens is reached");
     }
@@ -271,17 +270,17 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     }
 
     private void make(
-            AccessTokenHash hash, AccessTokenSpec terms, long lifetimeMillis, String by, Consumer<Edited> onEdited) {
+            AccessTokenHash hash, AccessTokenSpec spec, long lifetimeMillis, String by, Consumer<Edited> onEdited) {
         boolean first = isFirst();
         long now = clock.wallMillis();
         long expires = lifetimeMillis == 0 ? 0 : now + lifetimeMillis;
-        String maker = by.substring(0, Math.min(by.length(), MOST_MAKER));
+        String maker = by.substring(0, Math.min(by.length(), MAX_CREATOR_LENGTH));
         SortedMap<AccessTokenHash, AccessTokenEntry> next = map.copy();
-        next.put(hash, new AccessTokenEntry(terms, maker, map.stamp(), expires, 0));
+        next.put(hash, new AccessTokenEntry(spec, maker, map.stamp(), expires, 0));
         map.edit(AccessTokenRules.bounded(next, now), reach -> {
-            AccessTokenEntry made = map.entries().get(hash);
+            AccessTokenEntry entry = map.entries().get(hash);
             onEdited.accept(
-                    made == null || made.isRevoked()
+                    entry == null || entry.isRevoked()
                             ? new Refused(Reason.CONFLICT, "the token was revoked concurrently")
                             : new Done(first, expires, reach));
         });
@@ -291,14 +290,14 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     public void revoke(String name, boolean force, Consumer<Edited> onEdited) {
         SortedMap<AccessTokenHash, AccessTokenEntry> next = map.copy();
         long stamp = map.stamp();
-        next.replaceAll((hash, entry) ->
-                entry.terms().name().equals(name) && !entry.isRevoked() ? entry.revoked(stamp) : entry);
+        next.replaceAll(
+                (hash, entry) -> entry.spec().name().equals(name) && !entry.isRevoked() ? entry.revoked(stamp) : entry);
         if (next.equals(map.entries())) {
             String text = isConfigured(name)
                     ? name + " is defined in this node's configuration; remove it from the configuration of every node"
                     : "there is no token " + Redaction.of(name);
             onEdited.accept(new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, text));
-        } else if (!force && administeredUntil(next) < leastAdministered()) {
+        } else if (!force && administeredUntil(next) < minAdminExpiry()) {
             onEdited.accept(new Refused(Reason.NO_ADMIN_LEFT, lastAdmin(name, administeredUntil(next) > 0)));
         } else {
             map.edit(next, reach -> onEdited.accept(new Done(false, 0, reach)));
@@ -313,21 +312,21 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     }
 
     /** The admin validity that a revocation must preserve: unlimited, if a non-expiring admin token exists now. */
-    private long leastAdministered() {
+    private long minAdminExpiry() {
         long until = administeredUntil(map.entries());
         return until == Long.MAX_VALUE ? until : Math.min(until, 1);
     }
 
     /** The expiry of the last admin token: {@code Long.MAX_VALUE} for never, or 0 if there is no admin token. */
     private long administeredUntil(SortedMap<AccessTokenHash, AccessTokenEntry> entries) {
-        if (configured.values().stream().anyMatch(token -> token.terms().administers())) {
+        if (configured.values().stream().anyMatch(token -> token.spec().administers())) {
             return Long.MAX_VALUE;
         }
         long now = clock.wallMillis();
         return entries.values().stream()
-                .filter(entry -> entry.terms().administers()
+                .filter(entry -> entry.spec().administers()
                         && entry.isLive(now)
-                        && !isConfigured(entry.terms().name()))
+                        && !isConfigured(entry.spec().name()))
                 .mapToLong(entry -> entry.expiresMillis() == 0 ? Long.MAX_VALUE : entry.expiresMillis())
                 .max()
                 .orElse(0);

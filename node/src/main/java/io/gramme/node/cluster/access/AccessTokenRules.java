@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 /** Merges token maps: the result is their union, and a revocation wins. Confined to the control loop. */
 final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, AccessTokenEntry> {
     /** Maximum number of valid tokens. */
-    static final int MOST_LIVE = 1_000;
+    static final int MAX_LIVE = 1_000;
     /** Maximum number of entries, including revoked and expired tokens. The surplus retains revocations. */
-    static final int MOST = 2 * MOST_LIVE;
+    static final int MAX_ENTRIES = 2 * MAX_LIVE;
 
     private final Clock clock;
     private final Consumer<SortedMap<AccessTokenHash, AccessTokenEntry>> onEntries;
@@ -52,7 +52,7 @@ final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, Acces
      */
     static SortedMap<AccessTokenHash, AccessTokenEntry> bounded(
             SortedMap<AccessTokenHash, AccessTokenEntry> entries, long nowMillis) {
-        int tooMany = entries.size() - MOST;
+        int tooMany = entries.size() - MAX_ENTRIES;
         if (tooMany <= 0) {
             return entries;
         }
@@ -86,7 +86,7 @@ final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, Acces
 
     /** A full disk must not keep a revoked token valid. */
     @Override
-    public boolean isPublishedAtOnce() {
+    public boolean isPublishedImmediately() {
         return true;
     }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public record AccessTokenSpec(String name, Set<Permission> allow, List<String> buckets, long requests, long bytes) {
     /** Maximum number of buckets per token, so that all tokens fit into one message. */
-    public static final int MOST_BUCKETS = 32;
+    public static final int MAX_BUCKETS = 32;
 
     public AccessTokenSpec {
         if (name.isEmpty() || allow.isEmpty() || requests < 0 || bytes < 0) {

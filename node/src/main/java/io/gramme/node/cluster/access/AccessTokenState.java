@@ -11,27 +11,27 @@ public final class AccessTokenState {
     /** Resolution of the last-used time, so that only one request per second writes to it. */
     private static final long USED_MILLIS = 1_000;
 
-    private final AccessTokenSpec terms;
+    private final AccessTokenSpec spec;
     private final Grant grant;
     private final long expiresMillis;
     private final @Nullable RateLimit requests;
     private final @Nullable RateLimit bytes;
     private final AtomicLong lastUsedMillis = new AtomicLong();
 
-    AccessTokenState(AccessTokenSpec terms, long expiresMillis) {
-        this.terms = terms;
-        this.grant = Grant.of(terms.allowed(), terms.buckets());
+    AccessTokenState(AccessTokenSpec spec, long expiresMillis) {
+        this.spec = spec;
+        this.grant = Grant.of(spec.allowed(), spec.buckets());
         this.expiresMillis = expiresMillis;
-        this.requests = terms.requests() == 0 ? null : new RateLimit(terms.requests());
-        this.bytes = terms.bytes() == 0 ? null : new RateLimit(terms.bytes());
+        this.requests = spec.requests() == 0 ? null : new RateLimit(spec.requests());
+        this.bytes = spec.bytes() == 0 ? null : new RateLimit(spec.bytes());
     }
 
-    public AccessTokenSpec terms() {
-        return terms;
+    public AccessTokenSpec spec() {
+        return spec;
     }
 
     public String name() {
-        return terms.name();
+        return spec.name();
     }
 
     public Grant grant() {

@@ -29,10 +29,10 @@ public final class AccessTokenTable {
      * @param token {@code null} if the token is unknown
      */
     public record Verdict(
-            AccessTokenStatus standing, @Nullable AccessTokenState token) {}
+            AccessTokenStatus status, @Nullable AccessTokenState token) {}
 
     /** A current or former token. */
-    record Line(AccessTokenState token, AccessTokenStatus standing) {}
+    record Line(AccessTokenState token, AccessTokenStatus status) {}
 
     /**
      * @param open no token has ever been created, so all requests are allowed
@@ -54,14 +54,14 @@ public final class AccessTokenTable {
         return behind;
     }
 
-    public Verdict judge(AccessTokenHash hash, long wallMillis) {
+    public Verdict check(AccessTokenHash hash, long wallMillis) {
         Line line = lines.get(hash);
         if (line == null) {
             return new Verdict(behind ? AccessTokenStatus.NOT_YET_KNOWN : AccessTokenStatus.UNKNOWN, null);
         }
         AccessTokenState token = line.token();
-        if (line.standing() != AccessTokenStatus.GOOD) {
-            return new Verdict(line.standing(), token);
+        if (line.status() != AccessTokenStatus.GOOD) {
+            return new Verdict(line.status(), token);
         }
         return new Verdict(token.isExpired(wallMillis) ? AccessTokenStatus.EXPIRED : AccessTokenStatus.GOOD, token);
     }

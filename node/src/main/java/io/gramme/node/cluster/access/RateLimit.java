@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RateLimit {
     private static final long SECOND = 1_000_000_000L;
     /** Caps a single charge so that its duration in nanoseconds does not overflow. */
-    private static final long MOST_CHARGED = 1L << 32;
+    private static final long MAX_CHARGE = 1L << 32;
 
     private final long perSecond;
     private final AtomicLong fullAt = new AtomicLong(Long.MIN_VALUE);
@@ -51,7 +51,7 @@ public final class RateLimit {
 
     /** Takes an amount even if that exceeds the limit. */
     public void charge(long nowNanos, long amount) {
-        fullAt.updateAndGet(before -> after(before, nowNanos, Math.min(amount, MOST_CHARGED)));
+        fullAt.updateAndGet(before -> after(before, nowNanos, Math.min(amount, MAX_CHARGE)));
     }
 
     private long after(long before, long nowNanos, long amount) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BucketCodec {
     /** Maximum number of buckets with settings. */
-    static final int MOST_BUCKETS = 10_000;
+    static final int MAX_BUCKETS = 10_000;
 
     private static final byte STAMP_PER_BUCKET = 1;
     private static final byte STAMP_PER_SETTING = 2;
@@ -81,7 +81,7 @@ final class BucketCodec {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int version = in.readUnsignedByte();
             int count = in.readInt();
-            if ((version != STAMP_PER_BUCKET && version != STAMP_PER_SETTING) || count < 0 || count > MOST_BUCKETS) {
+            if ((version != STAMP_PER_BUCKET && version != STAMP_PER_SETTING) || count < 0 || count > MAX_BUCKETS) {
                 throw new IllegalArgumentException(
                         "cannot decode " + count + " bucket settings in format version " + version);
             }

@@ -61,13 +61,13 @@ record BucketEntry(
     }
 
     /** Returns this entry with the wanted values of the assigned settings, and of {@code siblings} if it was not set. */
-    BucketEntry assign(Set<BucketSetting> assigned, BucketSettings wanted, long stamp) {
-        boolean fixes = siblings == null && wanted.siblings() != null;
+    BucketEntry assign(Set<BucketSetting> assigned, BucketSettings requested, long stamp) {
+        boolean fixes = siblings == null && requested.siblings() != null;
         return new BucketEntry(
                 stampsOf(setting -> assigned.contains(setting) ? stamp : stamp(setting)),
-                BucketSetting.combine(setting -> assigned.contains(setting) ? wanted : settings),
+                BucketSetting.combine(setting -> assigned.contains(setting) ? requested : settings),
                 fixes ? stamp : siblingsStamp,
-                fixes ? wanted.siblings() : siblings);
+                fixes ? requested.siblings() : siblings);
     }
 
     /** Commutative, associative and idempotent. If both entries have one timestamp each, so does the result. */

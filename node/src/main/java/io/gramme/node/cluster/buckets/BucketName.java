@@ -6,11 +6,11 @@ import java.util.Arrays;
 /** A bucket name, compared in unsigned byte order. The array is not copied and must not be modified. */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode compare the contents
 record BucketName(byte[] bytes) implements Comparable<BucketName> {
-    static final int MOST_BYTES = 128;
+    static final int MAX_BYTES = 128;
 
     BucketName {
-        if (bytes.length < 1 || bytes.length > MOST_BYTES) {
-            throw new IllegalArgumentException("bucket of " + bytes.length + " bytes, allowed 1.." + MOST_BYTES);
+        if (bytes.length < 1 || bytes.length > MAX_BYTES) {
+            throw new IllegalArgumentException("bucket of " + bytes.length + " bytes, allowed 1.." + MAX_BYTES);
         }
     }
 

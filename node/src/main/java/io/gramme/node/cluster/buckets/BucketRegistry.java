@@ -84,31 +84,31 @@ public final class BucketRegistry {
             byte[] bucket, Set<BucketSetting> named, UnaryOperator<BucketSettings> change, Consumer<Edited> onEdited) {
         BucketName name = new BucketName(bucket);
         BucketEntry before = entry(name);
-        BucketSettings wanted = change.apply(before.effective());
-        String obstacle = obstacle(name, before, wanted);
-        if (obstacle != null) {
-            onEdited.accept(new Refused(obstacle));
+        BucketSettings requested = change.apply(before.effective());
+        String validate = validate(name, before, requested);
+        if (validate != null) {
+            onEdited.accept(new Refused(validate));
             return;
         }
-        boolean fixes = before.siblings() == null && wanted.siblings() != null;
-        if (fixes && wanted.siblings() == Siblings.MERGE && level.getAsInt() < FeatureLevel.DOCUMENTS) {
+        boolean fixes = before.siblings() == null && requested.siblings() != null;
+        if (fixes && requested.siblings() == Siblings.MERGE && level.getAsInt() < FeatureLevel.DOCUMENTS) {
             onEdited.accept(olderMembers("siblings: merge", FeatureLevel.DOCUMENTS));
             return;
         }
-        if (wanted.expiryEvents() != null && level.getAsInt() < FeatureLevel.CHANGE_FEEDS) {
+        if (requested.expiryEvents() != null && level.getAsInt() < FeatureLevel.CHANGE_FEEDS) {
             onEdited.accept(olderMembers("expiryEvents", FeatureLevel.CHANGE_FEEDS));
             return;
         }
-        if ((wanted.readRegions() != null || wanted.writeRegions() != null)
+        if ((requested.readRegions() != null || requested.writeRegions() != null)
                 && level.getAsInt() < FeatureLevel.REGIONS) {
-            onEdited.accept(
-                    olderMembers(wanted.readRegions() == null ? "writeRegions" : "readRegions", FeatureLevel.REGIONS));
+            onEdited.accept(olderMembers(
+                    requested.readRegions() == null ? "writeRegions" : "readRegions", FeatureLevel.REGIONS));
             return;
         }
         Set<BucketSetting> assigned = BucketSetting.matching(
-                setting -> named.contains(setting) || setting.differs(before.settings(), wanted));
+                setting -> named.contains(setting) || setting.differs(before.settings(), requested));
         Set<BucketSetting> stamped = level.getAsInt() < FeatureLevel.SETTING_STAMPS ? BucketSetting.ALL : assigned;
-        BucketEntry after = before.assign(stamped, wanted, map.stamp());
+        BucketEntry after = before.assign(stamped, requested, map.stamp());
         SortedMap<BucketName, BucketEntry> edited = map.copy();
         edited.put(name, after);
         map.edit(edited, reach -> onEdited.accept(edited(name, before, after, assigned, reach)));
@@ -145,29 +145,29 @@ public final class BucketRegistry {
         return map.entries().getOrDefault(name, BucketEntry.EMPTY);
     }
 
-    private @Nullable String obstacle(BucketName name, BucketEntry before, BucketSettings wanted) {
-        if (before.siblings() != null && wanted.siblings() != null && wanted.siblings() != before.siblings()) {
+    private @Nullable String validate(BucketName name, BucketEntry before, BucketSettings requested) {
+        if (before.siblings() != null && requested.siblings() != null && requested.siblings() != before.siblings()) {
             return fixed(before.siblings());
         }
-        if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MOST_BUCKETS) {
-            return BucketCodec.MOST_BUCKETS + " buckets already have settings, which is the limit";
+        if (!map.entries().containsKey(name) && map.entries().size() >= BucketCodec.MAX_BUCKETS) {
+            return BucketCodec.MAX_BUCKETS + " buckets already have settings, which is the limit";
         }
-        if (wanted.hasObjective() && level.getAsInt() < FeatureLevel.OBJECTIVES) {
+        if (requested.hasObjective() && level.getAsInt() < FeatureLevel.OBJECTIVES) {
             return "availability and latency can be set once all nodes run this release and the cluster is at feature level "
                     + FeatureLevel.OBJECTIVES + "; run gramme cluster upgrade";
         }
         BucketSettings old = before.settings();
-        String count = count("r", old.r(), wanted.r(), 1);
-        count = count == null ? count("w", old.w(), wanted.w(), 1) : count;
-        count = count == null ? count("pr", old.pr(), wanted.pr(), 0) : count;
-        return count == null ? count("pw", old.pw(), wanted.pw(), 0) : count;
+        String count = count("r", old.r(), requested.r(), 1);
+        count = count == null ? count("w", old.w(), requested.w(), 1) : count;
+        count = count == null ? count("pr", old.pr(), requested.pr(), 0) : count;
+        return count == null ? count("pw", old.pw(), requested.pw(), 0) : count;
     }
 
     /** A value from before N was lowered may stay, so that it does not block changes of the other settings. */
-    private @Nullable String count(String setting, @Nullable Integer old, @Nullable Integer value, int least) {
-        int most = replicas.getAsInt();
-        boolean fits = value == null || value.equals(old) || (value >= least && value <= most);
-        return fits ? null : setting + " is " + value + ", allowed " + least + ".." + most;
+    private @Nullable String count(String setting, @Nullable Integer old, @Nullable Integer value, int min) {
+        int max = replicas.getAsInt();
+        boolean fits = value == null || value.equals(old) || (value >= min && value <= max);
+        return fits ? null : setting + " is " + value + ", allowed " + min + ".." + max;
     }
 
     private static String fixed(@Nullable Siblings siblings) {

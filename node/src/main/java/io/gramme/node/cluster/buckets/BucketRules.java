@@ -49,16 +49,16 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
         SortedMap<BucketName, BucketEntry> merged = new TreeMap<>(ours);
         theirs.forEach((name, entry) -> {
             BucketEntry mine = merged.get(name);
-            if (mine != null || merged.size() < BucketCodec.MOST_BUCKETS) {
+            if (mine != null || merged.size() < BucketCodec.MAX_BUCKETS) {
                 BucketEntry both = mine == null ? entry : mine.merge(entry);
-                tellLoser(name, mine, entry, both);
+                reportLostEdit(name, mine, entry, both);
                 merged.put(name, both);
             }
         });
         return merged;
     }
 
-    private void tellLoser(BucketName name, @Nullable BucketEntry mine, BucketEntry theirs, BucketEntry both) {
+    private void reportLostEdit(BucketName name, @Nullable BucketEntry mine, BucketEntry theirs, BucketEntry both) {
         if (mine != null
                 && mine.siblings() != null
                 && theirs.siblings() != null
@@ -73,7 +73,7 @@ final class BucketRules implements MetadataMap.Rules<BucketName, BucketEntry> {
         for (BucketSetting setting : BucketSetting.ALL) {
             BucketEntry loser = setting.differs(mine.settings(), both.settings()) ? mine : theirs;
             if (loser.stamp(setting) > 0 && setting.differs(loser.settings(), both.settings())) {
-                events.tell("bucket " + name + ": " + describe(setting, loser) + " is superseded by the newer "
+                events.report("bucket " + name + ": " + describe(setting, loser) + " is superseded by the newer "
                         + describe(setting, both));
             }
         }

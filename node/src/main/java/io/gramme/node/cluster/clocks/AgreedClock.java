@@ -21,8 +21,8 @@ public final class AgreedClock implements Clock {
         this.machine = machine;
     }
 
-    public void learn(Bounds heard) {
-        bounds = heard;
+    public void learn(Bounds peerBounds) {
+        bounds = peerBounds;
     }
 
     /** @param offsetMillis see {@link PeerClocks#earliestOffsetMillis} */
@@ -62,8 +62,8 @@ public final class AgreedClock implements Clock {
     }
 
     @Override
-    public long ownWallMillis() {
-        return machine.ownWallMillis();
+    public long localWallMillis() {
+        return machine.localWallMillis();
     }
 
     @Override

@@ -35,13 +35,13 @@ public final class ClockSkewMonitor {
     }
 
     public void start() {
-        peers.onHeard(this::look);
+        peers.onReading(this::check);
     }
 
-    private void look() {
+    private void check() {
         clock.learn(peers.bounds());
         clock.learnEarliest(peers.earliestOffsetMillis());
-        long wall = clock.ownWallMillis();
+        long wall = clock.localWallMillis();
         long theirs = peers.wallMillis();
         metrics.clockSkew(peers.greatestSkewMillis());
         boolean now = !HybridClock.mayStamp(wall, theirs);
@@ -52,14 +52,14 @@ public final class ClockSkewMonitor {
                 events.alarm("this node's clock is " + (wall - theirs) / 1_000
                         + " s ahead of its peers'; other nodes coordinate its writes until the clock is corrected");
             } else {
-                events.tell("this node's clock agrees with its peers' again");
+                events.report("this node's clock agrees with its peers' again");
             }
         }
-        lookBehind(clock.wallMillis() - wall);
+        checkLag(clock.wallMillis() - wall);
     }
 
     /** A slow clock only raises an alarm. It blocks nothing, because timestamps and TTLs use the agreed time. */
-    private void lookBehind(long lagMillis) {
+    private void checkLag(long lagMillis) {
         boolean now = lagMillis > HybridClock.FAR_AHEAD_MILLIS;
         if (now != behind) {
             behind = now;
@@ -67,7 +67,7 @@ public final class ClockSkewMonitor {
                 events.alarm("this node's clock is " + lagMillis / 1_000
                         + " s behind its peers': it uses their time until its own is corrected");
             } else {
-                events.tell("this node's clock is no longer behind its peers'");
+                events.report("this node's clock is no longer behind its peers'");
             }
         }
     }

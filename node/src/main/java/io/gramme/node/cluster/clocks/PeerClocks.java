@@ -34,23 +34,23 @@ public final class PeerClocks {
     /** The peers' time is unknown. */
     public static final long UNKNOWN = -1;
 
-    private static final int MAX_ASKED = 5;
-    private static final int ANSWER_MILLIS = 1_000;
+    private static final int MAX_POLLED = 5;
+    private static final int TIMEOUT_MILLIS = 1_000;
     private static final long PAUSE_MILLIS = 5_000;
     /** The polling interval until the first response. It grows, because there may be no peers. */
     private static final Backoff FIRST_PAUSES_MILLIS = new Backoff(100, 500);
 
     private static final long FRESH_MILLIS = 60_000;
-    private static final long KEPT_MILLIS = 3_600_000;
+    private static final long RETENTION_MILLIS = 3_600_000;
 
     private final Ports ports;
-    private final TreeMap<NodeId, ClockReading> heard = new TreeMap<>();
+    private final TreeMap<NodeId, ClockReading> readings = new TreeMap<>();
     private Bounds bounds = Bounds.NONE;
     private int polls;
     private boolean hasResponse;
     private boolean known;
     private long distanceMillis;
-    private Runnable onHeard = () -> {};
+    private Runnable onReading = () -> {};
     private boolean stopped;
 
     /** The dependencies, all owned by the shard. */
@@ -98,23 +98,23 @@ public final class PeerClocks {
         ports.transport()
                 .handle(
                         ClockRequest.class,
-                        (ask, responder) -> responder.reply(
-                                new ClockReply(Math.max(0, ports.clock().ownWallMillis()))));
+                        (request, responder) -> responder.reply(
+                                new ClockReply(Math.max(0, ports.clock().localWallMillis()))));
         ports.views().onChange((before, after) -> {
             if (before.ring() == null && after.ring() != null) {
-                askSome();
+                pollPeers();
             }
         });
     }
 
     /** Sets the listener that runs on this loop when readings arrive or expire. Call before {@link #start}. */
-    public void onHeard(Runnable listener) {
-        onHeard = listener;
+    public void onReading(Runnable listener) {
+        onReading = listener;
     }
 
     /** Starts polling. The first poll runs as soon as a ring is known, because the node is about to serve reads. */
     public void start() {
-        ask();
+        poll();
     }
 
     /** Stops polling. */
@@ -144,7 +144,7 @@ public final class PeerClocks {
         }
         long earliest = Long.MAX_VALUE;
         for (Member member : ring.members().all()) {
-            ClockReading reading = heard.get(member.id());
+            ClockReading reading = readings.get(member.id());
             earliest = reading == null ? earliest : Math.min(earliest, reading.distanceMillis());
         }
         return earliest;
@@ -153,7 +153,7 @@ public final class PeerClocks {
     private boolean knowsMajorityOf(List<Member> members) {
         NodeId self = ports.views().current().self();
         long known = members.stream()
-                .filter(member -> member.id().equals(self) || heard.containsKey(member.id()))
+                .filter(member -> member.id().equals(self) || readings.containsKey(member.id()))
                 .count();
         return known > members.size() / 2;
     }
@@ -161,34 +161,34 @@ public final class PeerClocks {
     /** The largest difference between this node's wall clock and a peer's that the readings prove, or 0. */
     public long greatestSkewMillis() {
         long now = ports.clock().monotonicMillis();
-        long wall = ports.clock().ownWallMillis();
-        return heard.values().stream()
+        long wall = ports.clock().localWallMillis();
+        return readings.values().stream()
                 .filter(one -> now - one.atMillis() <= FRESH_MILLIS)
                 .mapToLong(one -> Math.abs(wall - now - one.distanceMillis()) - one.errorMillis())
                 .reduce(0, Math::max);
     }
 
-    private void ask() {
+    private void poll() {
         if (stopped) {
             return;
         }
-        settle();
-        askSome();
-        ports.timers().schedule(hasResponse ? PAUSE_MILLIS : FIRST_PAUSES_MILLIS.delay(polls++), this::ask);
+        updateBounds();
+        pollPeers();
+        ports.timers().schedule(hasResponse ? PAUSE_MILLIS : FIRST_PAUSES_MILLIS.delay(polls++), this::poll);
     }
 
-    private void askSome() {
+    private void pollPeers() {
         for (NodeId peer : chosen()) {
             long sent = ports.clock().monotonicMillis();
-            ports.transport().request(peer, new ClockRequest(), ANSWER_MILLIS, outcome -> {
+            ports.transport().request(peer, new ClockRequest(), TIMEOUT_MILLIS, outcome -> {
                 if (outcome instanceof ClockReply is) {
-                    onAnswer(peer, is.wallMillis(), sent);
+                    onReply(peer, is.wallMillis(), sent);
                 }
             });
         }
     }
 
-    private void onAnswer(NodeId peer, long wallMillis, long sentMillis) {
+    private void onReply(NodeId peer, long wallMillis, long sentMillis) {
         long now = ports.clock().monotonicMillis();
         long middle = sentMillis + (now - sentMillis) / 2;
         Ring ring = ports.views().current().ring();
@@ -197,9 +197,9 @@ public final class PeerClocks {
                         .byId(peer)
                         .filter(member -> !ring.isLocal(member.index()))
                         .isPresent();
-        heard.put(peer, new ClockReading(wallMillis - middle, remote ? now - middle : 0, now));
+        readings.put(peer, new ClockReading(wallMillis - middle, remote ? now - middle : 0, now));
         hasResponse = true;
-        settle();
+        updateBounds();
     }
 
     /**
@@ -211,30 +211,30 @@ public final class PeerClocks {
         Ring ring = view.ring();
         List<NodeId> reachable = new ArrayList<>();
         for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
-            boolean mayAnswer = !known || view.peer(member.index()).reachable();
-            if (!member.id().equals(view.self()) && mayAnswer) {
+            boolean mayReply = !known || view.peer(member.index()).reachable();
+            if (!member.id().equals(view.self()) && mayReply) {
                 reachable.add(member.id());
             }
         }
         List<NodeId> chosen = new ArrayList<>();
-        while (!reachable.isEmpty() && chosen.size() < MAX_ASKED) {
+        while (!reachable.isEmpty() && chosen.size() < MAX_POLLED) {
             chosen.add(reachable.remove(ports.randomness().nextInt(reachable.size())));
         }
         return chosen;
     }
 
-    private void settle() {
+    private void updateBounds() {
         long now = ports.clock().monotonicMillis();
-        heard.values().removeIf(one -> now - one.atMillis() > KEPT_MILLIS);
-        bounds = Bounds.of(distances(now, KEPT_MILLIS));
+        readings.values().removeIf(one -> now - one.atMillis() > RETENTION_MILLIS);
+        bounds = Bounds.of(distances(now, RETENTION_MILLIS));
         long[] distances = distances(now, FRESH_MILLIS);
         known = distances.length > 0;
         distanceMillis = known ? distances[distances.length / 2] : 0;
-        onHeard.run();
+        onReading.run();
     }
 
     private long[] distances(long now, long ageMillis) {
-        return heard.values().stream()
+        return readings.values().stream()
                 .filter(one -> now - one.atMillis() <= ageMillis)
                 .mapToLong(ClockReading::distanceMillis)
                 .sorted()

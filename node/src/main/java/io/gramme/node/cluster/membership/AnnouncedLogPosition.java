@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
  */
 final class AnnouncedLogPosition {
     /** Time for a peer that remembers a later position to report it. */
-    static final long HEARING_MILLIS = 30_000;
+    static final long GRACE_MILLIS = 30_000;
 
-    private static final long UNANSWERED = -1;
+    private static final long NO_REPLY = -1;
 
     private final LongSupplier opened;
     private final LongSupplier synced;
-    private long answeredMillis = UNANSWERED;
+    private long repliedMillis = NO_REPLY;
 
     AnnouncedLogPosition(LongSupplier opened, LongSupplier synced) {
         this.opened = opened;
@@ -24,14 +24,14 @@ final class AnnouncedLogPosition {
     }
 
     /** Records a response from a peer. */
-    void onAnswer(long nowMillis) {
-        if (answeredMillis == UNANSWERED) {
-            answeredMillis = nowMillis;
+    void onReply(long nowMillis) {
+        if (repliedMillis == NO_REPLY) {
+            repliedMillis = nowMillis;
         }
     }
 
     long at(long nowMillis) {
-        boolean heard = answeredMillis != UNANSWERED && nowMillis - answeredMillis >= HEARING_MILLIS;
-        return heard ? synced.getAsLong() : opened.getAsLong();
+        boolean graceElapsed = repliedMillis != NO_REPLY && nowMillis - repliedMillis >= GRACE_MILLIS;
+        return graceElapsed ? synced.getAsLong() : opened.getAsLong();
     }
 }

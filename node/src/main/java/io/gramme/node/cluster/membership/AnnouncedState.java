@@ -54,7 +54,7 @@ final class AnnouncedState {
 
     /** Records that a member is alive. */
     void onMemberAlive(long nowMillis) {
-        logPosition.onAnswer(nowMillis);
+        logPosition.onReply(nowMillis);
     }
 
     Marks marks(long nowMillis) {
@@ -122,7 +122,7 @@ final class AnnouncedState {
                 location.zoneText(),
                 own.weight(),
                 version,
-                own.speaks().features(),
+                own.supportedLevel().features(),
                 Condition.flags(publisher.writeBlocks())
                         | conditions
                         | location.flags()

@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #KEPT} events and logs each
+ * The operator-facing history of cluster events seen by this node. Keeps the newest {@link #MAX_EVENTS} events and logs each
  * one. Confined to the control loop.
  */
 public final class ClusterEvents {
     /** The number of events retained. */
-    public static final int KEPT = 1_000;
+    public static final int MAX_EVENTS = 1_000;
     /** Maximum number of concurrent followers. */
-    public static final int MOST_FOLLOWERS = 64;
+    public static final int MAX_FOLLOWERS = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.cluster");
 
@@ -42,7 +42,7 @@ public final class ClusterEvents {
     public record Event(long sequence, long wallMillis, boolean alarm, String text) {}
 
     /** Records a normal event. */
-    public void tell(String text) {
+    public void report(String text) {
         add(false, text);
         LOG.info("{}", text);
     }
@@ -59,12 +59,12 @@ public final class ClusterEvents {
         if (now == Liveness.DEAD) {
             alarm(text);
         } else {
-            tell(text);
+            report(text);
         }
     }
 
     private void add(boolean alarm, String text) {
-        if (newest.size() == KEPT) {
+        if (newest.size() == MAX_EVENTS) {
             newest.removeFirst();
         }
         Event event = new Event(++sequence, clock.wallMillis(), alarm, text);
@@ -78,7 +78,7 @@ public final class ClusterEvents {
      * @return {@code false} if the follower limit is reached
      */
     public boolean follow(Consumer<Event> follower) {
-        return followers.size() < MOST_FOLLOWERS && followers.add(follower);
+        return followers.size() < MAX_FOLLOWERS && followers.add(follower);
     }
 
     /** Stops delivering events to the follower. */

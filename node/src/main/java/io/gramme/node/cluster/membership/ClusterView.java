@@ -45,7 +45,7 @@ public final class ClusterView {
             boolean isDiskSuspect,
             String lostMajority,
             Map<String, String> unreachableRegions,
-            List<String> unheard,
+            List<String> silentMembers,
             OtherClusters otherClusters,
             Set<Integer> voteless) {}
 
@@ -68,9 +68,9 @@ public final class ClusterView {
      * @param reachable whether requests are expected to arrive: the member is not dead, and no request has failed in
      *     the last second without a later success. Reacts quickly, and is used only to order candidates
      * @param conditions the conditions that the member last reported, for display; empty if it is healthy or gone
-     * @param troubles the problems that this node has detected with the member, for display
+     * @param problems the problems that this node has detected with the member, for display
      */
-    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> troubles) {
+    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> problems) {
         public static final PeerView UNKNOWN = new PeerView(Liveness.UNKNOWN, true);
 
         /** Creates the view of a member without conditions or problems. */
@@ -132,8 +132,8 @@ public final class ClusterView {
     }
 
     /** The names of the unreachable members of the regions without a majority, so that operators need not query them. */
-    public List<String> unheard() {
-        return itself.unheard;
+    public List<String> silentMembers() {
+        return itself.silentMembers;
     }
 
     /** The recent evidence of a cluster that this node is not part of. */

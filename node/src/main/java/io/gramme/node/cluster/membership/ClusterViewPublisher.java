@@ -33,21 +33,21 @@ public final class ClusterViewPublisher {
     /** How long a failed request counts against a peer. */
     private static final long FAILURE_MILLIS = 1_000;
 
-    private static final long TROUBLE_MILLIS = 500;
+    private static final long CHECK_MILLIS = 500;
 
     /** Two probe rounds after the first response, in which peers can report a later state of this disk. */
-    private static final long HEARING_MILLIS = 2_000;
+    private static final long DISK_CONFIRM_MILLIS = 2_000;
 
     private final Ports ports;
     private final NodeId self;
     private final List<ShardViews> shards = new ArrayList<>();
     private final Map<NodeId, Long> failedAtMillis = new HashMap<>();
-    private final PeerProblemDetector watch = new PeerProblemDetector();
+    private final PeerProblemDetector detector = new PeerProblemDetector();
     private final Set<WriteBlock> writeBlocks = EnumSet.of(WriteBlock.COUNTER_RANGE, WriteBlock.UNANSWERED);
     private Function<NodeId, Liveness> liveness = node -> Liveness.UNKNOWN;
     private Function<NodeId, Optional<MemberView>> members = node -> Optional.empty();
-    private @Nullable ConnectivityMonitor troubles;
-    private BiConsumer<Epoch, NodeId> onRingWanted = (epoch, from) -> {};
+    private @Nullable ConnectivityMonitor connectivity;
+    private BiConsumer<Epoch, NodeId> onRingRequested = (epoch, from) -> {};
     private RingOffers onRingOffered = (epoch, delta, from) -> {};
     private Runnable onWriteBlocks = () -> {};
     private @Nullable Ring ring;
@@ -103,16 +103,16 @@ public final class ClusterViewPublisher {
      * Sets the source of the members' gossip state, including this node's.
      *
      * @param silence whether no packets arrive from any member
-     * @param news receives an event when a problem with a peer begins or ends
+     * @param events receives an event when a problem with a peer begins or ends
      */
-    void membersFrom(Function<NodeId, Optional<MemberView>> source, BooleanSupplier silence, ClusterEvents news) {
+    void membersFrom(Function<NodeId, Optional<MemberView>> source, BooleanSupplier silence, ClusterEvents events) {
         members = source;
-        troubles = new ConnectivityMonitor(source, silence, news);
+        connectivity = new ConnectivityMonitor(source, silence, events);
     }
 
     /** Sets the listener that is called when a peer reports a newer ring. */
-    public void onRingWanted(BiConsumer<Epoch, NodeId> listener) {
-        onRingWanted = listener;
+    public void onRingRequested(BiConsumer<Epoch, NodeId> listener) {
+        onRingRequested = listener;
     }
 
     /** Sets the listener that is called after every change of {@link #writeBlocks()}. */
@@ -124,9 +124,9 @@ public final class ClusterViewPublisher {
     public void ring(Ring newest) {
         boolean first = ring == null;
         ring = newest;
-        watch.keep(newest.members().all().stream().map(Member::id).toList());
+        detector.keep(newest.members().all().stream().map(Member::id).toList());
         if (first) {
-            ports.timers().schedule(TROUBLE_MILLIS, this::lookForTrouble);
+            ports.timers().schedule(CHECK_MILLIS, this::checkConnectivity);
         }
         publish();
     }
@@ -142,7 +142,7 @@ public final class ClusterViewPublisher {
         if (set ? writeBlocks.add(block) : writeBlocks.remove(block)) {
             if (block == WriteBlock.UNANSWERED && !set) {
                 // The first peer to respond may not be the one that remembers a later state of this disk.
-                ports.timers().schedule(HEARING_MILLIS, this::confirmDisk);
+                ports.timers().schedule(DISK_CONFIRM_MILLIS, this::confirmDisk);
             }
             publish();
             onWriteBlocks.run();
@@ -172,14 +172,14 @@ public final class ClusterViewPublisher {
     private void publishNow() {
         publishing = false;
         boolean alone = ring != null && ring.members().all().size() == 1;
-        String lostMajority = troubles == null ? "" : troubles.lostMajority();
-        Map<String, String> regions = troubles == null ? Map.of() : troubles.unreachableRegions();
-        List<String> unheard = troubles == null ? List.of() : troubles.unheard();
+        String lostMajority = connectivity == null ? "" : connectivity.lostMajority();
+        Map<String, String> regions = connectivity == null ? Map.of() : connectivity.unreachableRegions();
+        List<String> silentMembers = connectivity == null ? List.of() : connectivity.silentMembers();
         boolean confirmed = (diskConfirmed || alone) && !writeBlocks.contains(WriteBlock.RESTORED);
         boolean suspect = !confirmed
                 && (writeBlocks.contains(WriteBlock.UNANSWERED) || writeBlocks.contains(WriteBlock.RESTORED));
         ClusterView.Self itself = new ClusterView.Self(
-                mayCoordinate(), confirmed, suspect, lostMajority, regions, unheard, otherClusters, voteless());
+                mayCoordinate(), confirmed, suspect, lostMajority, regions, silentMembers, otherClusters, voteless());
         ClusterView view = new ClusterView(ring, self, peers(), itself);
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardViews views = shards.get(shard);
@@ -207,11 +207,11 @@ public final class ClusterViewPublisher {
                         .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private void lookForTrouble() {
-        if (troubles != null && troubles.look(current(), watch, nowMillis())) {
+    private void checkConnectivity() {
+        if (connectivity != null && connectivity.check(current(), detector, nowMillis())) {
             publish();
         }
-        ports.timers().schedule(TROUBLE_MILLIS, this::lookForTrouble);
+        ports.timers().schedule(CHECK_MILLIS, this::checkConnectivity);
     }
 
     private Map<Integer, PeerView> peers() {
@@ -220,13 +220,13 @@ public final class ClusterViewPublisher {
             return peers;
         }
         for (Member member : ring.members().all()) {
-            Liveness believed = member.id().equals(self) ? Liveness.ALIVE : liveness.apply(member.id());
-            boolean gone = believed == Liveness.DEAD || believed == Liveness.LEFT;
+            Liveness state = member.id().equals(self) ? Liveness.ALIVE : liveness.apply(member.id());
+            boolean gone = state == Liveness.DEAD || state == Liveness.LEFT;
             boolean reachable = !gone && !failedAtMillis.containsKey(member.id());
-            Set<Condition> says = gone ? Set.of() : conditions(member.id());
-            watch.onLiveness(member.id(), believed, nowMillis());
-            Set<PeerProblem> found = gone || troubles == null ? Set.of() : troubles.of(member.id());
-            peers.put(member.index(), new PeerView(believed, reachable, says, found));
+            Set<Condition> reported = gone ? Set.of() : conditions(member.id());
+            detector.onLiveness(member.id(), state, nowMillis());
+            Set<PeerProblem> found = gone || connectivity == null ? Set.of() : connectivity.of(member.id());
+            peers.put(member.index(), new PeerView(state, reachable, reported, found));
         }
         return peers;
     }
@@ -252,18 +252,18 @@ public final class ClusterViewPublisher {
     }
 
     /** May be called on any shard's event loop. */
-    void onRingWanted(Epoch epoch, NodeId from) {
-        ports.control().execute(() -> onRingWanted.accept(epoch, from));
+    void onRingRequested(Epoch epoch, NodeId from) {
+        ports.control().execute(() -> onRingRequested.accept(epoch, from));
     }
 
     /** May be called on any shard's event loop. */
     void onPeerOutcome(NodeId peer, boolean arrived) {
         ports.control().execute(() -> {
             if (arrived) {
-                watch.onArrived(peer);
+                detector.onArrived(peer);
                 lift(peer);
             } else if (ring != null && ring.members().byId(peer).isPresent()) {
-                watch.onFailed(peer, nowMillis());
+                detector.onFailed(peer, nowMillis());
                 fail(peer);
             }
         });

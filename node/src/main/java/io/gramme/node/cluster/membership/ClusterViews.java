@@ -18,7 +18,7 @@ public interface ClusterViews {
     }
 
     /** Requests a fetch of a ring at least as new as the epoch that a peer reported. Cheap to call often. */
-    void wantRing(Epoch epoch, NodeId from);
+    void requestRing(Epoch epoch, NodeId from);
 
     /**
      * Offers the ring delta that a peer sent when it refused a request with a stale epoch. If the delta does not apply,
@@ -27,7 +27,7 @@ public interface ClusterViews {
      * @param delta the encoded delta; empty if the peer sent none
      */
     default void offerRing(Epoch epoch, byte[] delta, NodeId from) {
-        wantRing(epoch, from);
+        requestRing(epoch, from);
     }
 
     /** Records whether a request reached a peer. A failure counts for one second. */

@@ -48,13 +48,13 @@ final class ConnectivityMonitor {
      * @param watch the source of flapping and connection problems
      * @return whether anything has changed
      */
-    boolean look(ClusterView view, PeerProblemDetector watch, long nowMillis) {
+    boolean check(ClusterView view, PeerProblemDetector watch, long nowMillis) {
         Ring ring = view.ring();
         if (ring == null) {
             // The first view with a ring arrives in a separate task, which may run late after a process pause.
             return false;
         }
-        boolean changed = lookForMajorities(view, ring, nowMillis);
+        boolean changed = checkMajorities(view, ring, nowMillis);
         Map<NodeId, Set<PeerProblem>> found = new HashMap<>();
         for (Member member : ring.members().all()) {
             boolean another = !member.id().equals(view.self());
@@ -63,7 +63,7 @@ final class ConnectivityMonitor {
                 now.addAll(watch.of(member.id(), nowMillis));
                 members.apply(member.id()).ifPresent(one -> now.addAll(PeerProblem.of(one.link())));
             }
-            tell(member.name(), view.selfName(), of(member.id()), now);
+            report(member.name(), view.selfName(), of(member.id()), now);
             found.put(member.id(), now);
         }
         changed |= !found.equals(known);
@@ -92,9 +92,9 @@ final class ConnectivityMonitor {
     }
 
     /** The names of the unreachable members of the regions without a majority. */
-    List<String> unheard() {
+    List<String> silentMembers() {
         return majorities.values().stream()
-                .flatMap(majority -> majority.unheard().stream())
+                .flatMap(majority -> majority.silentMembers().stream())
                 .toList();
     }
 
@@ -103,25 +103,25 @@ final class ConnectivityMonitor {
         return known.getOrDefault(peer, Set.of());
     }
 
-    private void tell(String name, String self, Set<PeerProblem> before, Set<PeerProblem> now) {
-        for (PeerProblem trouble : PeerProblem.values()) {
-            String text = name + ' ' + trouble.meaning(self);
-            if (now.contains(trouble) && !before.contains(trouble)) {
+    private void report(String name, String self, Set<PeerProblem> before, Set<PeerProblem> now) {
+        for (PeerProblem problem : PeerProblem.values()) {
+            String text = name + ' ' + problem.meaning(self);
+            if (now.contains(problem) && !before.contains(problem)) {
                 events.alarm(text);
-            } else if (before.contains(trouble) && !now.contains(trouble)) {
-                events.tell("resolved: " + text);
+            } else if (before.contains(problem) && !now.contains(problem)) {
+                events.report("resolved: " + text);
             }
         }
     }
 
     /** Treats a member that has just missed a ping as suspect, even before the failure detector does. */
-    private Liveness heard(Member member, ClusterView view) {
+    private Liveness observedLiveness(Member member, ClusterView view) {
         Liveness verdict = view.peer(member.index()).liveness();
         boolean silent = members.apply(member.id()).map(MemberView::silent).orElse(false);
         return verdict == Liveness.ALIVE && silent ? Liveness.SUSPECT : verdict;
     }
 
-    private boolean lookForMajorities(ClusterView view, Ring ring, long nowMillis) {
+    private boolean checkMajorities(ClusterView view, Ring ring, long nowMillis) {
         Map<Scope, MajorityMonitor> current = new LinkedHashMap<>();
         boolean changed = false;
         for (Region region : ring.regions().all()) {
@@ -131,7 +131,7 @@ final class ConnectivityMonitor {
             MajorityMonitor kept = majorities.remove(scope);
             MajorityMonitor majority = kept == null ? new MajorityMonitor(scope.region, scope.local) : kept;
             current.put(scope, majority);
-            changed |= lookForMajority(majority, view, others(view, ring, region), nowMillis);
+            changed |= checkMajority(majority, view, others(view, ring, region), nowMillis);
         }
         for (MajorityMonitor obsolete : majorities.values()) {
             changed |= !obsolete.lost().isEmpty();
@@ -145,20 +145,20 @@ final class ConnectivityMonitor {
         for (Member member : ring.members().all()) {
             boolean counts = member.region() == region.id() && member.state() != MemberState.LOST;
             if (counts && member.index() != view.selfIndex()) {
-                others.put(member.name(), heard(member, view));
+                others.put(member.name(), observedLiveness(member, view));
             }
         }
         return others;
     }
 
-    private boolean lookForMajority(
+    private boolean checkMajority(
             MajorityMonitor majority, ClusterView view, SortedMap<String, Liveness> others, long nowMillis) {
         String before = majority.lost();
-        String lost = majority.look(view.selfName(), others, silence.getAsBoolean(), nowMillis);
+        String lost = majority.check(view.selfName(), others, silence.getAsBoolean(), nowMillis);
         if (before.isEmpty() && !lost.isEmpty()) {
             events.alarm(lost);
         } else if (!before.isEmpty() && lost.isEmpty()) {
-            events.tell("resolved: " + before);
+            events.report("resolved: " + before);
         }
         return !before.equals(lost);
     }

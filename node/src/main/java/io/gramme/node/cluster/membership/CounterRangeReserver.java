@@ -41,10 +41,10 @@ public final class CounterRangeReserver {
         this.publisher = publisher;
         this.skips = skips;
         this.onDurable = onDurable;
-        this.counterRange = identity.current().bootCounter() == 1 ? new CounterRangeAllocator(0, 0) : begun();
+        this.counterRange = identity.current().bootCounter() == 1 ? new CounterRangeAllocator(0, 0) : newAllocator();
     }
 
-    private CounterRangeAllocator begun() {
+    private CounterRangeAllocator newAllocator() {
         return new CounterRangeAllocator(
                 identity.current().counterRangeEnd(), Long.remainderUnsigned(skips.nextLong(), LONGEST_SKIP));
     }
@@ -56,7 +56,7 @@ public final class CounterRangeReserver {
     /** Restarts the numbering for a new generation and voids all earlier grants. */
     public void onIdentityRaised() {
         waiting.clear();
-        counterRange = begun();
+        counterRange = newAllocator();
         publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, true);
         extend();
     }
@@ -76,19 +76,19 @@ public final class CounterRangeReserver {
     }
 
     private void extend() {
-        CounterRangeAllocator asking = counterRange;
-        PersistRangeEnd wanted = asking.poll();
-        if (wanted != null) {
-            identity.change(was -> was.withCounterRangeEnd(wanted.end()), () -> onPersisted(asking, wanted));
+        CounterRangeAllocator allocator = counterRange;
+        PersistRangeEnd request = allocator.poll();
+        if (request != null) {
+            identity.change(was -> was.withCounterRangeEnd(request.end()), () -> onPersisted(allocator, request));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // ignores a range that has since been replaced
-    private void onPersisted(CounterRangeAllocator asking, PersistRangeEnd wanted) {
-        if (asking != counterRange) {
+    private void onPersisted(CounterRangeAllocator allocator, PersistRangeEnd request) {
+        if (allocator != counterRange) {
             return;
         }
-        counterRange.onPersisted(wanted);
+        counterRange.onPersisted(request);
         onDurable.run();
         publisher.setWriteBlock(WriteBlock.COUNTER_RANGE, false);
         while (!waiting.isEmpty()) {

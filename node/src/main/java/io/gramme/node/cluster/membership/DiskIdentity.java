@@ -76,7 +76,7 @@ public record DiskIdentity(
     }
 
     /** Records the newest epoch known to the peers. This node may vote again in later epochs. */
-    DiskIdentity heard(long newestEpoch) {
+    DiskIdentity withPeerEpoch(long newestEpoch) {
         return votesAfter == VOTES_OPEN
                 ? new DiskIdentity(node, bootCounter, generation, run, counterRangeEnd, newestEpoch)
                 : this;

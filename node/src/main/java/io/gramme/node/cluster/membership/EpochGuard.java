@@ -39,7 +39,7 @@ public record EpochGuard(ClusterViews views, Reason unknownPartition, Reason new
         } else if (!isReady.test(partition)) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         } else if (epoch.isAfter(ring.epoch())) {
-            views.wantRing(epoch, responder.from());
+            views.requestRing(epoch, responder.from());
             responder.refuse(new NotServed(newerEpoch));
         } else if (epoch.packed() < ring.changedAt(partition) || !ownership.test(ring)) {
             responder.refuse(new Refusal.StaleRing(ring.epoch(), new byte[0]));

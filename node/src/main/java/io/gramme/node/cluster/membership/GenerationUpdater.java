@@ -11,13 +11,13 @@ import java.util.function.Consumer;
  */
 final class GenerationUpdater {
     /** How long to collect the members' epochs after the first other member is seen. */
-    private static final long HEARING_MILLIS = 2_000;
+    private static final long COLLECT_MILLIS = 2_000;
 
     private final Membership.Parts parts;
     private final Consumer<DiskIdentity> onRaised;
     private final FatalHandler fatal;
     private boolean raising;
-    private long heardMillis = -1;
+    private long firstContactMillis = -1;
 
     GenerationUpdater(Membership.Parts parts, Consumer<DiskIdentity> onRaised, FatalHandler fatal) {
         this.parts = parts;
@@ -31,7 +31,7 @@ final class GenerationUpdater {
      * @param known the marks that the peer knows, or this node's own if only the boot counter differs
      * @param newestEpoch a packed epoch; this node votes again once a later ring version names it as a voter
      */
-    void onTold(long boot, Marks known, Marks own, long newestEpoch) {
+    void onLaterState(long boot, Marks known, Marks own, long newestEpoch) {
         raise(
                 new Greatest(boot, known.generation(), newestEpoch),
                 "a peer knows a later state of this node than its disk holds (boot " + boot + ", " + known
@@ -55,13 +55,13 @@ final class GenerationUpdater {
     /** The highest known counters of this node, and the epoch after which it may vote. */
     private record Greatest(long boot, long generation, long votesAfter) {}
 
-    private void raise(Greatest known, String why) {
+    private void raise(Greatest known, String reason) {
         if (raising) {
             return;
         }
         raising = true;
         parts.publisher().setWriteBlock(WriteBlock.RESTORED, true);
-        parts.events().alarm(why);
+        parts.events().alarm(reason);
         try {
             parts.identity().change(was -> was.raised(known.boot, known.generation, known.votesAfter), this::onDurable);
         } catch (IllegalStateException usedUp) {
@@ -74,15 +74,15 @@ final class GenerationUpdater {
      *
      * @param company whether another member is alive or this node is the only member
      * @param newestEpoch the newest packed epoch known to any member
-     * @param onHeard called once this node knows after which epoch it may vote
+     * @param onCollected called once this node knows after which epoch it may vote
      */
-    void onTick(long nowMillis, boolean company, long newestEpoch, Runnable onHeard) {
+    void onTick(long nowMillis, boolean company, long newestEpoch, Runnable onCollected) {
         if (!company || parts.identity().current().votesAfter() != DiskIdentity.VOTES_OPEN) {
-            heardMillis = -1;
-        } else if (heardMillis < 0) {
-            heardMillis = nowMillis;
-        } else if (nowMillis - heardMillis >= HEARING_MILLIS && !raising) {
-            parts.identity().change(was -> was.heard(newestEpoch), onHeard);
+            firstContactMillis = -1;
+        } else if (firstContactMillis < 0) {
+            firstContactMillis = nowMillis;
+        } else if (nowMillis - firstContactMillis >= COLLECT_MILLIS && !raising) {
+            parts.identity().change(was -> was.withPeerEpoch(newestEpoch), onCollected);
         }
     }
 
@@ -93,7 +93,7 @@ final class GenerationUpdater {
      */
     void onAlone(long newestEpoch, Runnable onKnown) {
         if (parts.identity().current().votesAfter() == DiskIdentity.VOTES_OPEN) {
-            parts.identity().change(was -> was.heard(newestEpoch), onKnown);
+            parts.identity().change(was -> was.withPeerEpoch(newestEpoch), onKnown);
         } else {
             onKnown.run();
         }

@@ -80,7 +80,7 @@ final class GossipConversions {
     }
 
     /** Returns the names of the live members that report this flag. */
-    static List<String> saying(List<MemberView> members, MemberFlag flag) {
+    static List<String> namesWithFlag(List<MemberView> members, MemberFlag flag) {
         return members.stream()
                 .filter(one -> one.state() == MemberState.ALIVE && one.meta().has(flag))
                 .map(one -> one.meta().name())

@@ -33,7 +33,7 @@ final class GossipDriver {
      */
     private static final int STARTING_MILLIS = 2_000;
 
-    private static final int AGAIN_MILLIS = 50;
+    private static final int RETRY_MILLIS = 50;
 
     private final ClusterViewPublisher.Ports view;
     private final NodeTransport transport;
@@ -42,9 +42,9 @@ final class GossipDriver {
     private final Deque<Step> steps = new ArrayDeque<>();
     private @Nullable Gossip machine;
     private @Nullable Timer wake;
-    private @Nullable Responder asking;
+    private @Nullable Responder pendingResponder;
     private long startedMillis;
-    private boolean able = true;
+    private boolean responsive = true;
     private boolean stopped;
 
     /** An input to the gossip state machine. */
@@ -89,27 +89,27 @@ final class GossipDriver {
     }
 
     /** Whether no packet has arrived from any member for several seconds. */
-    boolean hearsNobody() {
+    boolean isIsolated() {
         Gossip running = machine;
-        return running != null && running.hearsNobody(view.clock().monotonicMillis());
+        return running != null && running.isIsolated(view.clock().monotonicMillis());
     }
 
     /** Feeds an event to the state machine. Ignored before start and after stop. */
     void on(Event event) {
         Gossip running = machine;
         if (running != null && !stopped) {
-            carryOut(event.apply(running, view.clock().monotonicMillis()));
+            execute(event.apply(running, view.clock().monotonicMillis()));
         }
     }
 
     /** Records whether all event loops are responsive. The process replies to probes only while they are. */
     void onHealth(boolean healthy) {
-        able = healthy;
+        responsive = healthy;
         on((gossip, now) -> gossip.onHealth(now, healthy));
     }
 
     /** Runs a step's effects. Steps that they cause are queued behind it; the last step sets the wake-up time. */
-    private void carryOut(Step step) {
+    private void execute(Step step) {
         steps.add(step);
         if (steps.size() > 1) {
             return;
@@ -117,7 +117,7 @@ final class GossipDriver {
         Step last = step;
         while (!steps.isEmpty()) {
             last = steps.element();
-            last.effects().forEach(this::carryOut);
+            last.effects().forEach(this::execute);
             steps.remove();
         }
         if (wake != null) {
@@ -127,7 +127,7 @@ final class GossipDriver {
         wake = view.timers().schedule(delay, () -> on(Gossip::onTick));
     }
 
-    private void carryOut(Effect effect) {
+    private void execute(Effect effect) {
         switch (effect.kind()) {
             case SEND_DATAGRAM -> {
                 Effect.SendDatagram send = (Effect.SendDatagram) effect;
@@ -135,8 +135,8 @@ final class GossipDriver {
             }
             case EXCHANGE_STATE -> exchange((Effect.ExchangeState) effect);
             case REPLY_STATE -> {
-                Responder responder = Invariants.present(asking, "state reply without a request");
-                asking = null;
+                Responder responder = Invariants.present(pendingResponder, "state reply without a request");
+                pendingResponder = null;
                 responder.reply(new PushPullReply(((Effect.ReplyState) effect).bytes()));
             }
             case TCP_PING -> ping((Effect.TcpPing) effect);
@@ -150,7 +150,7 @@ final class GossipDriver {
             if (outcome instanceof PushPullReply reply) {
                 on((gossip, now) -> gossip.onStateReceived(now, reply.body()));
             } else if (!stopped && view.clock().monotonicMillis() - startedMillis < STARTING_MILLIS) {
-                view.timers().schedule(AGAIN_MILLIS, () -> exchange(exchange));
+                view.timers().schedule(RETRY_MILLIS, () -> exchange(exchange));
             }
         });
     }
@@ -159,11 +159,10 @@ final class GossipDriver {
         PeerAddress to = GossipConversions.transport(ping.to());
         control().requestAt(to, new TcpPing(ping.sequence()), PING_MILLIS, outcome -> {
             if (outcome instanceof TcpPong pong) {
-                if (!GossipConversions.gossip(pong.answered().node()).equals(ping.target())) {
+                if (!GossipConversions.gossip(pong.responder().node()).equals(ping.target())) {
                     control().isMistaken(to);
                 }
-                on((gossip, now) ->
-                        gossip.onTcpAnswer(now, pong.sequence(), GossipConversions.gossip(pong.answered())));
+                on((gossip, now) -> gossip.onTcpAck(now, pong.sequence(), GossipConversions.gossip(pong.responder())));
             }
         });
     }
@@ -173,16 +172,16 @@ final class GossipDriver {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return;
         }
-        asking = responder;
+        pendingResponder = responder;
         on((gossip, now) -> gossip.onStateRequested(now, message.body()));
-        if (asking != null) {
-            asking = null;
+        if (pendingResponder != null) {
+            pendingResponder = null;
             responder.refuse(new NotServed(Reason.MALFORMED));
         }
     }
 
     private void onTcpPing(TcpPing ping, Responder responder) {
-        if (able && !stopped) {
+        if (responsive && !stopped) {
             responder.reply(new TcpPong(ping.sequence(), identity.process()));
         } else {
             responder.refuse(new NotServed(Reason.OVERLOADED));

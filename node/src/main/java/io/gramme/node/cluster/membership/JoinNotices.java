@@ -11,35 +11,35 @@ import java.util.Optional;
 final class JoinNotices {
     private JoinNotices() {}
 
-    static void tell(ClusterEvents events, Ring ring, NodeId self, NodeProfile own) {
+    static void report(ClusterEvents events, Ring ring, NodeId self, NodeProfile own) {
         Members members = ring.members();
         String name = own.name();
-        Optional<Member> seat = members.byId(self);
-        String shown = nameBeforeJoining(members, self, name);
-        if (seat.isPresent()) {
-            if (!seat.get().name().equals(name)) {
-                events.tell("this node is " + seat.get().name() + " in the ring and " + name
+        Optional<Member> member = members.byId(self);
+        String displayName = nameBeforeJoining(members, self, name);
+        if (member.isPresent()) {
+            if (!member.get().name().equals(name)) {
+                events.report("this node is " + member.get().name() + " in the ring and " + name
                         + " in its configuration; the ring's name is in use");
             }
-            tellRegion(events, ring, own.region());
+            reportRegion(events, ring, own.region());
         } else if (members.byName(name).isPresent()) {
-            events.alarm("the ring has a node " + name + " with another identity, so this node is named " + shown
+            events.alarm("the ring has a node " + name + " with another identity, so this node is named " + displayName
                     + " and has not joined the ring; to replace that node, run gramme plan replace " + name + " "
-                    + shown);
+                    + displayName);
         } else if (own.region().isEmpty() && ring.regions().isSeveral()) {
             events.alarm("this node cannot join the ring, because the cluster has several regions and node.region is"
                     + " empty; set it and restart the node");
         } else if (!own.region().isEmpty()
                 && ring.regions().byName(own.region()).isEmpty()) {
-            events.tell("this node has not joined the ring, which has no region " + own.region()
+            events.report("this node has not joined the ring, which has no region " + own.region()
                     + "; to add the region, start all of its nodes and run gramme plan region add " + own.region());
         } else {
-            events.tell("this node has not joined the ring; to add it, run gramme plan join " + name);
+            events.report("this node has not joined the ring; to add it, run gramme plan join " + name);
         }
     }
 
     /** A name that the ring lacks is expected after a region was renamed. The name of another region is a mistake. */
-    private static void tellRegion(ClusterEvents events, Ring ring, String configured) {
+    private static void reportRegion(ClusterEvents events, Ring ring, String configured) {
         if (configured.isEmpty() || configured.equals(ring.region().name())) {
             return;
         }
@@ -49,7 +49,7 @@ final class JoinNotices {
             events.alarm(difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
                     + " its data directory and let it join again");
         } else {
-            events.tell(difference);
+            events.report(difference);
         }
     }
 

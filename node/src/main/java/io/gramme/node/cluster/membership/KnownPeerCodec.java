@@ -20,12 +20,12 @@ import java.util.List;
 final class KnownPeerCodec {
     private static final byte VERSION = 1;
     private static final int FIXED_BYTES = 2 + 6 * Long.BYTES;
-    private static final int MOST = 4096;
+    private static final int MAX_PEERS = 4096;
 
     private KnownPeerCodec() {}
 
     static byte[] encode(List<RememberedMember> peers) {
-        int kept = Math.min(peers.size(), MOST);
+        int kept = Math.min(peers.size(), MAX_PEERS);
         List<byte[]> addresses = new ArrayList<>();
         int length = 1 + Integer.BYTES;
         for (RememberedMember peer : peers.subList(0, kept)) {

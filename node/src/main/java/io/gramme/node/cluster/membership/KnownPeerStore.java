@@ -28,11 +28,11 @@ final class KnownPeerStore {
     private final CellWriter cell;
     private final ClusterEvents events;
     private final Supplier<@Nullable Known> known;
-    private byte[] kept = {};
+    private byte[] saved = {};
     /** The last persisted state of each member, without the constantly changing log position. */
     private List<RememberedMember> runs = List.of();
 
-    private long keptMillis;
+    private long savedMillis;
     private boolean writing;
     private boolean isDue;
 
@@ -48,7 +48,7 @@ final class KnownPeerStore {
     }
 
     /** Returns the peers that an earlier process stored. An unreadable list is discarded and rebuilt. */
-    List<RememberedMember> recall(Optional<byte[]> stored) {
+    List<RememberedMember> load(Optional<byte[]> stored) {
         try {
             return stored.map(KnownPeerCodec::decode).orElse(List.of());
         } catch (IllegalArgumentException foreign) {
@@ -59,31 +59,31 @@ final class KnownPeerStore {
 
     /** Starts the persistence interval when gossip starts. */
     void begin(long nowMillis) {
-        keptMillis = nowMillis;
+        savedMillis = nowMillis;
     }
 
     void onTick(long nowMillis) {
-        if (nowMillis - keptMillis >= LOGS_MILLIS) {
-            keptMillis = nowMillis;
-            keep();
+        if (nowMillis - savedMillis >= LOGS_MILLIS) {
+            savedMillis = nowMillis;
+            save();
         } else {
-            keepRuns();
+            saveRuns();
         }
     }
 
     /** Persists the known ring members if anything has changed. */
-    void keep() {
+    void save() {
         Known now = known.get();
         if (now != null) {
             List<RememberedMember> members = membersOf(now);
-            if (!Arrays.equals(KnownPeerCodec.encode(members), kept)) {
+            if (!Arrays.equals(KnownPeerCodec.encode(members), saved)) {
                 write(members, () -> {});
             }
         }
     }
 
     /** Persists the known ring members if anything other than log positions has changed. */
-    void keepRuns() {
+    void saveRuns() {
         Known now = known.get();
         if (writing || now == null) {
             isDue = writing;
@@ -92,15 +92,15 @@ final class KnownPeerStore {
         List<RememberedMember> members = membersOf(now);
         if (!runsOf(members).equals(runs)) {
             writing = true;
-            write(members, this::onKept);
+            write(members, this::onSaved);
         }
     }
 
-    private void onKept() {
+    private void onSaved() {
         writing = false;
         if (isDue) {
             isDue = false;
-            keepRuns();
+            saveRuns();
         }
     }
 
@@ -131,8 +131,8 @@ final class KnownPeerStore {
     }
 
     private void write(List<RememberedMember> members, Runnable onDurable) {
-        kept = KnownPeerCodec.encode(members);
+        saved = KnownPeerCodec.encode(members);
         runs = runsOf(members);
-        cell.write(kept.clone(), onDurable);
+        cell.write(saved.clone(), onDurable);
     }
 }

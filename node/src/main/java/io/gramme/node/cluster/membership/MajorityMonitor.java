@@ -13,7 +13,7 @@ final class MajorityMonitor {
     /** Grace period for suspected members to respond. Total silence skips it, having already lasted for seconds. */
     static final long LASTING_MILLIS = 1_000;
     /** Time for a node to receive packets again after a process pause. */
-    static final long HEARING_MILLIS = 2_000;
+    static final long GRACE_MILLIS = 2_000;
     /** A gap longer than this between two checks indicates a process pause. */
     static final long LATE_MILLIS = 2_000;
     /** For this long, a member that has never been seen is assumed to be starting. */
@@ -24,16 +24,16 @@ final class MajorityMonitor {
     private final String region;
     private final boolean local;
     private long firstMillis = -1;
-    private long lookedMillis;
+    private long checkedMillis;
     /** The time at which the majority was lost. */
     private long withoutMillis;
 
     private boolean without;
     /** Nothing is reported before this time. */
-    private long patientMillis;
+    private long graceEndMillis;
 
     private String lost = "";
-    private List<String> unheard = List.of();
+    private List<String> silentMembers = List.of();
 
     /**
      * @param region the region's name for messages; empty if the cluster has only one
@@ -52,31 +52,31 @@ final class MajorityMonitor {
      * @param silent whether no packets arrive from any of them
      * @return a message for operators once the loss has outlasted the grace period; empty while there is a majority
      */
-    String look(String self, SortedMap<String, Liveness> others, boolean silent, long nowMillis) {
+    String check(String self, SortedMap<String, Liveness> others, boolean silent, long nowMillis) {
         if (firstMillis < 0) {
             firstMillis = nowMillis;
-            lookedMillis = nowMillis;
+            checkedMillis = nowMillis;
         }
-        if (nowMillis - lookedMillis > LATE_MILLIS) {
-            patientMillis = nowMillis + HEARING_MILLIS;
+        if (nowMillis - checkedMillis > LATE_MILLIS) {
+            graceEndMillis = nowMillis + GRACE_MILLIS;
         }
         boolean starting = nowMillis - firstMillis < STARTING_MILLIS;
-        lookedMillis = nowMillis;
+        checkedMillis = nowMillis;
         List<String> missed = others.keySet().stream()
-                .filter(name -> isUnheard(others.get(name), silent, starting))
+                .filter(name -> isSilent(others.get(name), silent, starting))
                 .toList();
         int all = others.size() + (local ? 1 : 0);
         if (missed.isEmpty() || 2 * (all - missed.size()) > all) {
             without = false;
-            unheard = List.of();
+            silentMembers = List.of();
             lost = "";
             return lost;
         }
         withoutMillis = without ? withoutMillis : nowMillis;
         without = true;
-        boolean lasts = nowMillis >= patientMillis && (silent || nowMillis - withoutMillis >= LASTING_MILLIS);
+        boolean lasts = nowMillis >= graceEndMillis && (silent || nowMillis - withoutMillis >= LASTING_MILLIS);
         if (lasts || !lost.isEmpty()) {
-            unheard = missed;
+            silentMembers = missed;
             lost = text(self, missed);
         }
         return lost;
@@ -88,17 +88,17 @@ final class MajorityMonitor {
     }
 
     /** The names of the unreachable members while there is no majority. */
-    List<String> unheard() {
-        return unheard;
+    List<String> silentMembers() {
+        return silentMembers;
     }
 
-    private static boolean isUnheard(@Nullable Liveness liveness, boolean silent, boolean starting) {
+    private static boolean isSilent(@Nullable Liveness liveness, boolean silent, boolean starting) {
         return liveness == Liveness.UNKNOWN ? !starting : silent || liveness != Liveness.ALIVE;
     }
 
-    private String text(String self, List<String> unheard) {
-        String names = String.join(", ", unheard.subList(0, Math.min(NAMED, unheard.size())));
-        String more = unheard.size() > NAMED ? " and " + (unheard.size() - NAMED) + " more" : "";
+    private String text(String self, List<String> silentMembers) {
+        String names = String.join(", ", silentMembers.subList(0, Math.min(NAMED, silentMembers.size())));
+        String more = silentMembers.size() > NAMED ? " and " + (silentMembers.size() - NAMED) + " more" : "";
         if (!local) {
             return self + " cannot reach region " + region + ": no contact with " + names + more
                     + "; either they are down or the link between the regions is cut";

@@ -31,7 +31,7 @@ public final class MemberHandshakePolicy implements HandshakePolicy {
     }
 
     @Override
-    public Verdict judge(Hello peer) {
+    public Verdict check(Hello peer) {
         Membership known = membership;
         NodeId node = peer.process().node();
         if (known == null || node.equals(self)) {

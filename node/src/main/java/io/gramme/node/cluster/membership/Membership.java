@@ -45,9 +45,9 @@ public final class Membership {
     private final GossipDriver driver;
     private final PeerAddressBook peers;
     private final PeerRegions regions;
-    private final KnownPeerStore memory;
+    private final KnownPeerStore peerStore;
     private final GossipCounts gossipCounts;
-    private final GenerationUpdater raiser;
+    private final GenerationUpdater generations;
     private final AnnouncedState announced;
     private final ReconnectionCheck reconnection;
     private Listener listener = new Listener() {};
@@ -79,7 +79,7 @@ public final class Membership {
      */
     public record Parts(
             LocalIdentity identity,
-            MemberHandshakePolicy judge,
+            MemberHandshakePolicy handshakePolicy,
             ClusterViewPublisher publisher,
             ClusterEvents events,
             CellWriter remembered) {}
@@ -87,7 +87,7 @@ public final class Membership {
     /** Receives updates from gossip. Called on the control loop. */
     public interface Listener {
         /** A member reported that it has a ring with this epoch and hash. */
-        default void onRingHeard(NodeId member, Epoch epoch, long hash) {}
+        default void onRingAnnounced(NodeId member, Epoch epoch, long hash) {}
 
         /** Another member's announcement superseded the known one. */
         default void onAnnouncement(Announcement announcement, NodeId from) {}
@@ -114,23 +114,23 @@ public final class Membership {
         this.driver = new GossipDriver(ports.view(), ports.transport(), parts.identity(), this::onEffect);
         this.peers = new PeerAddressBook(parts.identity().current().node(), ports.transport());
         this.regions = new PeerRegions(self(), driver, peers);
-        this.memory = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
+        this.peerStore = new KnownPeerStore(self(), parts.remembered(), parts.events(), this::knownPeers);
         this.gossipCounts = new GossipCounts(ports.metrics());
-        this.raiser = new GenerationUpdater(parts, this::onRaised, ports.fatal());
+        this.generations = new GenerationUpdater(parts, this::onRaised, ports.fatal());
         this.reconnection =
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
         ports.transport()
                 .onOtherCluster(new OtherClusterMonitor(
                         ports.view(), parts.publisher().controlViews(), parts.publisher()::otherClusters));
-        parts.judge().knows(this);
+        parts.handshakePolicy().knows(this);
         parts.publisher().livenessFrom(this::liveness);
-        parts.publisher().membersFrom(this::member, driver::hearsNobody, parts.events());
-        parts.publisher().onWriteBlocks(this::tellMeta);
+        parts.publisher().membersFrom(this::member, driver::isIsolated, parts.events());
+        parts.publisher().onWriteBlocks(this::publishMeta);
     }
 
     /** Sets the listener. Call before starting. */
-    public void listener(Listener wanted) {
-        listener = wanted;
+    public void listener(Listener newListener) {
+        listener = newListener;
     }
 
     /** Starts monitoring the event loops. */
@@ -141,7 +141,7 @@ public final class Membership {
 
     /** Joins the cluster's gossip once the first ring is known. */
     public void join(KnownRing first, Joining joining) {
-        List<RememberedMember> remembered = memory.recall(joining.rememberedPeers());
+        List<RememberedMember> remembered = peerStore.load(joining.rememberedPeers());
         known = first;
         peers.ring(first.ring());
         Self self = new Self(
@@ -157,8 +157,8 @@ public final class Membership {
         List<io.gramme.gossip.Address> seeds =
                 joining.seeds().stream().map(GossipConversions::gossip).toList();
         driver.start(machine, (gossip, now) -> gossip.onStart(now, seeds, remembered));
-        tellRing();
-        JoinNotices.tell(parts.events(), first.ring(), self(), profile());
+        publishRing();
+        JoinNotices.report(parts.events(), first.ring(), self(), profile());
         if (first.ring().members().all().stream().allMatch(member -> member.id().equals(self()))) {
             parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         } else {
@@ -166,7 +166,7 @@ public final class Membership {
                     .timers()
                     .schedule(UNANSWERED_MILLIS, () -> parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false));
         }
-        memory.begin(now());
+        peerStore.begin(now());
         reconnection.start();
         tick();
     }
@@ -177,9 +177,9 @@ public final class Membership {
         peers.ring(newer.ring());
         parts.publisher().ring(newer.ring());
         if (driver.machine() != null) {
-            tellRing();
+            publishRing();
             if (announced.onRing(newer, now())) {
-                tellMeta();
+                publishMeta();
             }
         }
     }
@@ -187,11 +187,11 @@ public final class Membership {
     /** Call before proposing a ring, because a proposer must announce its rings without delay. */
     public void onProposal(Epoch next) {
         if (announced.onProposal(next)) {
-            tellMeta();
+            publishMeta();
         }
     }
 
-    private void tellRing() {
+    private void publishRing() {
         Ring ring = Invariants.present(known, "joined without a ring").ring();
         Members members = ring.members();
         regions.onRing(ring, profile());
@@ -209,30 +209,30 @@ public final class Membership {
 
     /** Treats the disk as restored because it has lost durable data. */
     public void onDamage() {
-        raiser.onTold(parts.identity().current().bootCounter(), marks(), marks(), newestEpoch());
+        generations.onLaterState(parts.identity().current().bootCounter(), marks(), marks(), newestEpoch());
     }
 
     /** Handles a data directory that was restored from a snapshot. */
     public void onSnapshotRestored() {
-        raiser.onSnapshot();
+        generations.onSnapshot();
     }
 
     /** Prepares a recovery without the other members. Runs {@code make} once this node may vote in the new term. */
     public void onRecovery(Runnable make) {
-        raiser.onAlone(newestEpoch(), make);
+        generations.onAlone(newestEpoch(), make);
     }
 
     /** Sets or clears a gossiped condition that is not derived from a write block. */
     public void onCondition(Condition condition, boolean holds) {
         if (announced.set(condition, holds)) {
-            tellMeta();
+            publishMeta();
             parts.publisher().publish();
         }
     }
 
     /** Returns the names of the live nodes that store keys but are not ring members. */
     public List<String> unjoinedWithKeys() {
-        return GossipConversions.saying(members(), MemberFlag.SEATLESS_DATA);
+        return GossipConversions.namesWithFlag(members(), MemberFlag.SEATLESS_DATA);
     }
 
     /** Gossips an announcement to the cluster. */
@@ -312,7 +312,7 @@ public final class Membership {
     }
 
     /** This node's display name: its configured name, unless a ring member already has that name. */
-    public String shownName() {
+    public String displayName() {
         return announced.name(known);
     }
 
@@ -343,23 +343,23 @@ public final class Membership {
         }
         onMarks();
         if (announced.isRingDue(now(), this::members)) {
-            tellMeta();
+            publishMeta();
         }
         gossipCounts.report(driver.machine(), known);
-        memory.onTick(now());
-        raiser.onTick(now(), hasCompany(), newestEpoch(), this::tellMeta);
+        peerStore.onTick(now());
+        generations.onTick(now(), hasPeerOrIsSoleMember(), newestEpoch(), this::publishMeta);
         ports.view().timers().schedule(TICK_MILLIS, this::tick);
     }
 
     /** Whether another member is alive or this node is the only member. */
-    private boolean hasCompany() {
+    private boolean hasPeerOrIsSoleMember() {
         return addresses().size() > 1
                 || (known != null && known.ring().members().all().size() == 1);
     }
 
     /** Persists the known state of the ring members. Also call this before stopping. */
     public void remember() {
-        memory.keep();
+        peerStore.save();
     }
 
     private KnownPeerStore.@Nullable Known knownPeers() {
@@ -374,7 +374,7 @@ public final class Membership {
         return announced.marks(now());
     }
 
-    private void tellMeta() {
+    private void publishMeta() {
         driver.on((gossip, now) -> gossip.onMeta(now, announced.meta(known)));
     }
 
@@ -388,8 +388,9 @@ public final class Membership {
     private void onEffect(Effect effect) {
         switch (effect.kind()) {
             case TOLD_OF_GREATER_SELF -> {
-                Effect.RestoredDiskDetected told = (Effect.RestoredDiskDetected) effect;
-                raiser.onTold(told.told().bootCounter(), told.told().marks(), marks(), newestEpoch());
+                Effect.RestoredDiskDetected restored = (Effect.RestoredDiskDetected) effect;
+                generations.onLaterState(
+                        restored.reported().bootCounter(), restored.reported().marks(), marks(), newestEpoch());
             }
             case REFUSED -> onRefused((Effect.Refused) effect);
             case IDENTITY_CONFLICT -> {
@@ -401,9 +402,9 @@ public final class Membership {
                                 + "; a data directory was copied");
             }
             case OTHER_CLUSTER_MET -> {
-                Effect.ForeignClusterDetected met = (Effect.ForeignClusterDetected) effect;
+                Effect.ForeignClusterDetected foreign = (Effect.ForeignClusterDetected) effect;
                 parts.events()
-                        .alarm("ignoring packets of another cluster, " + met.cluster() + ", from " + met.from()
+                        .alarm("ignoring packets of another cluster, " + foreign.cluster() + ", from " + foreign.from()
                                 + "; check the seeds of both clusters");
             }
             case MEMBER_CHANGED -> onMemberChanged((Effect.MemberChanged) effect);
@@ -418,7 +419,7 @@ public final class Membership {
 
     private void onRefused(Effect.Refused refused) {
         if (refused.verdict() == Effect.Verdict.RESTORED) {
-            raiser.onTold(refused.known().bootCounter(), marks(), marks(), newestEpoch());
+            generations.onLaterState(refused.known().bootCounter(), marks(), marks(), newestEpoch());
             return;
         }
         ports.fatal()
@@ -439,11 +440,11 @@ public final class Membership {
             parts.publisher().setWriteBlock(WriteBlock.UNANSWERED, false);
         }
         regions.onMember(after);
-        peers.heard(
+        peers.learn(
                 GossipConversions.ring(after.node()),
                 GossipConversions.transport(after.meta().peer()));
         if (before == null || !before.process().equals(after.process())) {
-            memory.keepRuns();
+            peerStore.saveRuns();
             if (before != null && after.state() == MemberState.ALIVE) {
                 ports.transport().restarted(idOf(after), after.process().bootCounter());
             }
@@ -451,7 +452,7 @@ public final class Membership {
         parts.publisher().publish();
         Epoch epoch = epochOf(after);
         if (!epoch.equals(Epoch.NONE)) {
-            listener.onRingHeard(
+            listener.onRingAnnounced(
                     GossipConversions.ring(after.node()),
                     epoch,
                     after.meta().ring().hash());
@@ -465,7 +466,7 @@ public final class Membership {
         KnownRing ring = known;
         boolean left = ring != null && ring.ring().members().hasDeparted(GossipConversions.ring(last.node()));
         parts.events()
-                .tell(last.meta().name()
+                .report(last.meta().name()
                         + (left ? " has left the ring" : " was removed from the member list after a long absence"));
     }
 

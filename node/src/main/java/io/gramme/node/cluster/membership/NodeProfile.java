@@ -12,7 +12,7 @@ import io.gramme.ring.FeatureLevel;
  * @param zone the failure zone
  * @param weight the node's relative share of the partitions, 1..65535
  * @param addresses the advertised addresses
- * @param speaks the highest feature level that this release supports
+ * @param supportedLevel the highest feature level that this release supports
  */
 public record NodeProfile(
         String cluster,
@@ -21,4 +21,4 @@ public record NodeProfile(
         String zone,
         int weight,
         Addresses addresses,
-        FeatureLevel speaks) {}
+        FeatureLevel supportedLevel) {}

@@ -23,7 +23,7 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
     }
 
     /** Whether a member was declared lost, or is down and leaving. */
-    public boolean isGivenUp(int node) {
+    public boolean isWrittenOff(int node) {
         Member member = ring.member(node);
         return member != null && !member.activeInRing() && !isUp(node);
     }
@@ -48,7 +48,7 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
 
     /** Whether so many owners are given up that the partition will not have a majority until it has moved. */
     public boolean isDepleted(int partition) {
-        return !isMajority(partition, node -> !isGivenUp(node));
+        return !isMajority(partition, node -> !isWrittenOff(node));
     }
 
     /** Whether an owner is given up while no majority is up, so that its successor may miss acknowledged writes. */
@@ -56,7 +56,7 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         // Just after startup, the owners that have not been seen yet may well be running.
         return view.isDiskConfirmed()
                 ? !hasMajority(partition)
-                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isGivenUp)
+                        && Arrays.stream(ring.current(partition).toArray()).anyMatch(this::isWrittenOff)
                 : isDepleted(partition);
     }
 
@@ -73,17 +73,18 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         // Just after startup, a member that has not been seen yet may well be running.
         boolean undecided = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isDiskConfirmed();
         return undecided
-                || !isGivenUp(owner)
+                || !isWrittenOff(owner)
                 || Arrays.stream(ring.current(partition).toArray())
                         .allMatch(other -> other == view.selfIndex()
-                                || isGivenUp(other)
+                                || isWrittenOff(other)
                                 || ((!isUp(other) || isUntrusted(other))
                                         && !ring.regions().isSeveral()));
     }
 
     /** Whether only owners that are given up may have an intact copy of a partition. */
     public boolean lacksIntactOwner(int partition) {
-        return Arrays.stream(ring.current(partition).toArray()).allMatch(node -> isGivenUp(node) || isUntrusted(node));
+        return Arrays.stream(ring.current(partition).toArray())
+                .allMatch(node -> isWrittenOff(node) || isUntrusted(node));
     }
 
     /** Whether a partition is moving away from an owner that is down, and no other peer has an intact copy of it. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerAddressBook {
     private final NodeId self;
     private final NodeTransport transport;
-    private final Map<NodeId, PeerAddress> heard = new HashMap<>();
+    private final Map<NodeId, PeerAddress> learned = new HashMap<>();
     private Map<NodeId, PeerAddress> published = Map.of();
     private Set<NodeId> remote = Set.of();
     private @Nullable Ring ring;
@@ -42,14 +42,14 @@ final class PeerAddressBook {
         }
     }
 
-    void heard(NodeId node, PeerAddress address) {
-        if (!node.equals(self) && !address.equals(heard.put(node, address))) {
+    void learn(NodeId node, PeerAddress address) {
+        if (!node.equals(self) && !address.equals(learned.put(node, address))) {
             publish();
         }
     }
 
     void forget(NodeId node) {
-        if (heard.remove(node) != null) {
+        if (learned.remove(node) != null) {
             publish();
         }
     }
@@ -69,7 +69,7 @@ final class PeerAddressBook {
                 }
             }
         }
-        addresses.putAll(heard);
+        addresses.putAll(learned);
         if (!addresses.equals(published)) {
             published = Collections.unmodifiableMap(addresses);
             transport.publish(PeerDirectory.of(addresses, remote));

@@ -23,8 +23,8 @@ public final class ReconnectTrigger implements ClusterViews.Listener {
             return;
         }
         for (Member member : ring.members().all()) {
-            boolean heard = after.peer(member.index()).liveness() == Liveness.ALIVE;
-            if (heard && before.peer(member.index()).liveness() != Liveness.ALIVE) {
+            boolean alive = after.peer(member.index()).liveness() == Liveness.ALIVE;
+            if (alive && before.peer(member.index()).liveness() != Liveness.ALIVE) {
                 transport.isBack(member.id());
             }
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RingDeltas {
     /** A peer that is further behind fetches the whole ring. */
-    private static final int KEPT = 32;
+    private static final int MAX_DELTAS = 32;
 
     private static final byte[] NONE = {};
 
@@ -31,7 +31,7 @@ public final class RingDeltas {
         }
         rings.addLast(ring);
         encoded.clear();
-        if (rings.size() > KEPT) {
+        if (rings.size() > MAX_DELTAS) {
             rings.removeFirst();
         }
     }

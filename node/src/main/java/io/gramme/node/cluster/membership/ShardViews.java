@@ -42,16 +42,16 @@ final class ShardViews implements ClusterViews {
     }
 
     @Override
-    public void wantRing(Epoch epoch, NodeId from) {
+    public void requestRing(Epoch epoch, NodeId from) {
         if (current.epoch().compareTo(epoch) < 0) {
-            publisher.onRingWanted(epoch, from);
+            publisher.onRingRequested(epoch, from);
         }
     }
 
     @Override
     public void offerRing(Epoch epoch, byte[] delta, NodeId from) {
         if (delta.length == 0) {
-            wantRing(epoch, from);
+            requestRing(epoch, from);
         } else if (current.epoch().compareTo(epoch) < 0 && !epoch.equals(offered)) {
             offered = epoch;
             publisher.onRingOffered(epoch, delta, from);
@@ -68,11 +68,11 @@ final class ShardViews implements ClusterViews {
             return;
         }
         long now = publisher.nowMillis();
-        Long told = failedAtMillis.get(peer);
-        if (told == null && failedAtMillis.size() >= Member.MAX_INDICES) {
+        Long reportedMillis = failedAtMillis.get(peer);
+        if (reportedMillis == null && failedAtMillis.size() >= Member.MAX_INDICES) {
             return;
         }
-        if (told == null || now - told >= QUIET_MILLIS) {
+        if (reportedMillis == null || now - reportedMillis >= QUIET_MILLIS) {
             failedAtMillis.put(peer, now);
             publisher.onPeerOutcome(peer, false);
         }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * later requests them from the members, because the secret may have been rotated since. Confined to the control loop.
  */
 public final class SharedKeys {
-    private static final int ASK_MILLIS = 2_000;
-    private static final long AGAIN_MILLIS = 500;
+    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final long RETRY_MILLIS = 500;
     /**
      * How many rounds to wait for a member that has the keys if others run an earlier release. That release cannot send
      * its keys, and a member that does not respond may be gone permanently.
@@ -38,7 +38,7 @@ public final class SharedKeys {
     private final Transport control;
     private final Timers timers;
     private final Function<Ring, List<NodeId>> others;
-    private Optional<byte[]> kept;
+    private Optional<byte[]> stored;
     private @Nullable Search search;
     private boolean stopped;
 
@@ -46,13 +46,13 @@ public final class SharedKeys {
      * Starts serving key requests from peers.
      *
      * @param self this node's id
-     * @param kept the keys on this node's disk, if any
+     * @param stored the keys on this node's disk, if any
      */
-    public SharedKeys(ClusterSecret secret, Transport control, Timers timers, NodeId self, Optional<byte[]> kept) {
+    public SharedKeys(ClusterSecret secret, Transport control, Timers timers, NodeId self, Optional<byte[]> stored) {
         this.secret = secret;
         this.control = control;
         this.timers = timers;
-        this.kept = kept;
+        this.stored = stored;
         this.others = ring -> ring.members().all().stream()
                 .filter(member -> member.state() != MemberState.LOST)
                 .map(Member::id)
@@ -60,7 +60,7 @@ public final class SharedKeys {
                 .toList();
         control.handle(
                 HashKeysRequest.class,
-                (ask, responder) -> this.kept.ifPresentOrElse(
+                (request, responder) -> this.stored.ifPresentOrElse(
                         keys -> responder.reply(new HashKeysReply(keys)),
                         () -> responder.refuse(new NotServed(Reason.NOT_READY))));
     }
@@ -70,12 +70,12 @@ public final class SharedKeys {
      * newer ring, so that the search does not wait for members that have left.
      */
     public void find(Ring ring, Consumer<byte[]> onFound) {
-        Search begun = search;
-        if (begun != null) {
-            begun.ring = ring;
+        Search current = search;
+        if (current != null) {
+            current.ring = ring;
         } else {
             search = new Search(ring, onFound);
-            search.ask();
+            search.query();
         }
     }
 
@@ -98,28 +98,31 @@ public final class SharedKeys {
             this.amongInitialMembers = ring.epoch().equals(Epoch.FIRST);
         }
 
-        void ask() {
+        void query() {
             List<NodeId> members = others.apply(ring);
-            if (kept.isPresent()) {
-                onFound.accept(kept.get());
+            if (stored.isPresent()) {
+                onFound.accept(stored.get());
             } else if (!secret.isSet() || members.isEmpty()) {
                 derive();
             } else {
                 Gather.<NodeId, Optional<Reason>>each(
                         members,
-                        (member, answer) -> control.request(
-                                member, new HashKeysRequest(), ASK_MILLIS, outcome -> answer.accept(refusal(outcome))),
+                        (member, reply) -> control.request(
+                                member,
+                                new HashKeysRequest(),
+                                TIMEOUT_MILLIS,
+                                outcome -> reply.accept(refusal(outcome))),
                         this::onAll);
             }
         }
 
         private void derive() {
-            found(secret.treeKey(ring.shape().cluster()));
+            complete(secret.treeKey(ring.shape().cluster()));
         }
 
-        private void found(byte[] keys) {
-            if (kept.isEmpty() && !stopped) {
-                kept = Optional.of(keys);
+        private void complete(byte[] keys) {
+            if (stored.isEmpty() && !stopped) {
+                stored = Optional.of(keys);
                 onFound.accept(keys);
             }
         }
@@ -127,7 +130,7 @@ public final class SharedKeys {
         /** Returns the reason for a member's refusal; empty if it sent the keys or did not respond. */
         private Optional<Reason> refusal(Outcome outcome) {
             if (outcome instanceof HashKeysReply keys) {
-                found(keys.keys());
+                complete(keys.keys());
             }
             Optional<Reason> reason =
                     outcome instanceof Failure.Refused refused && refused.refusal() instanceof NotServed not
@@ -149,8 +152,8 @@ public final class SharedKeys {
                             .isPresent());
             if (none || notUnderstood >= OLDER_ROUNDS) {
                 derive();
-            } else if (kept.isEmpty() && !stopped) {
-                timers.schedule(AGAIN_MILLIS, this::ask);
+            } else if (stored.isEmpty() && !stopped) {
+                timers.schedule(RETRY_MILLIS, this::query);
             }
         }
     }

@@ -21,7 +21,7 @@ final class StallDetector {
     private final List<SerialExecutor> watched;
     private final SerialExecutor control;
     private final Consumer<Boolean> onHealth;
-    private final long[] turnedMillis;
+    private final long[] lastRunMillis;
     private final boolean[] asked;
     private boolean healthy = true;
     private boolean stopped;
@@ -33,12 +33,12 @@ final class StallDetector {
         this.control = ports.control();
         this.watched = watched;
         this.onHealth = onHealth;
-        this.turnedMillis = new long[watched.size()];
+        this.lastRunMillis = new long[watched.size()];
         this.asked = new boolean[watched.size()];
     }
 
     void start() {
-        Arrays.fill(turnedMillis, clock.monotonicMillis());
+        Arrays.fill(lastRunMillis, clock.monotonicMillis());
         check();
     }
 
@@ -52,9 +52,9 @@ final class StallDetector {
         }
         long now = clock.monotonicMillis();
         boolean all = true;
-        for (int i = 0; i < turnedMillis.length; i++) {
-            all &= now - turnedMillis[i] <= STUCK_MILLIS;
-            ask(i);
+        for (int i = 0; i < lastRunMillis.length; i++) {
+            all &= now - lastRunMillis[i] <= STUCK_MILLIS;
+            probe(i);
         }
         if (all != healthy) {
             healthy = all;
@@ -63,15 +63,15 @@ final class StallDetector {
         timers.schedule(CHECK_MILLIS, this::check);
     }
 
-    private void ask(int executor) {
+    private void probe(int executor) {
         if (asked[executor]) {
             return;
         }
         asked[executor] = true;
         watched.get(executor).execute(() -> {
-            long turned = clock.monotonicMillis();
+            long ranMillis = clock.monotonicMillis();
             control.execute(() -> {
-                turnedMillis[executor] = turned;
+                lastRunMillis[executor] = ranMillis;
                 asked[executor] = false;
             });
         });

@@ -19,14 +19,14 @@ public final class SupportedLevels {
     /**
      * One node's supported feature level.
      *
-     * @param speaks the highest feature level that its release supports, or 0 if the node has not been seen
+     * @param supported the highest feature level that its release supports, or 0 if the node has not been seen
      */
-    public record NodeLevel(String name, Liveness liveness, int speaks) {
+    public record NodeLevel(String name, Liveness liveness, int supported) {
         /** Explains to an operator why this node holds back an upgrade. */
         public String text() {
-            return speaks == 0
+            return supported == 0
                     ? name + " has not been seen since this node started"
-                    : name + " (" + liveness.text() + ") runs a release that supports only feature level " + speaks;
+                    : name + " (" + liveness.text() + ") runs a release that supports only feature level " + supported;
         }
     }
 
@@ -35,11 +35,11 @@ public final class SupportedLevels {
         List<NodeLevel> all = new ArrayList<>();
         for (Member member : ring.members().all()) {
             if (member.state() != MemberState.LOST) {
-                int speaks = membership
+                int supported = membership
                         .member(member.id())
                         .map(SupportedLevels::levelOf)
                         .orElse(0);
-                all.add(new NodeLevel(member.name(), membership.liveness(member.id()), speaks));
+                all.add(new NodeLevel(member.name(), membership.liveness(member.id()), supported));
             }
         }
         for (MemberView node : membership.members()) {

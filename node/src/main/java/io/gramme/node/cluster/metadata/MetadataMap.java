@@ -56,7 +56,7 @@ public final class MetadataMap<K, V> {
         void publish(SortedMap<K, V> entries);
 
         /** Whether the shards apply an edit before it is durable, so that a full disk cannot delay it. */
-        default boolean isPublishedAtOnce() {
+        default boolean isPublishedImmediately() {
             return false;
         }
     }
@@ -72,7 +72,7 @@ public final class MetadataMap<K, V> {
      */
     public record ReplicationResult(boolean waiting, List<String> pending, List<String> older, boolean majority) {
         static final ReplicationResult ALL = new ReplicationResult(false, List.of(), List.of(), true);
-        static final ReplicationResult NO_ROOM = new ReplicationResult(true, List.of(), List.of(), false);
+        static final ReplicationResult DISK_FULL = new ReplicationResult(true, List.of(), List.of(), false);
 
         public ReplicationResult {
             pending = List.copyOf(pending);
@@ -120,12 +120,12 @@ public final class MetadataMap<K, V> {
     }
 
     /** Sets the replication mechanism. Without one, edits stay local. */
-    void spreadBy(Broadcaster way) {
-        spreading = way;
+    void spreadBy(Broadcaster broadcaster) {
+        spreading = broadcaster;
     }
 
     /** Runs a task on the control loop once the current entries are durable and every shard has applied them. */
-    public void whenInForce(Runnable task) {
+    public void whenApplied(Runnable task) {
         ports.cell().afterWrites(() -> passThrough(0, task));
     }
 
@@ -156,7 +156,7 @@ public final class MetadataMap<K, V> {
     void inform() {
         if (!informed) {
             informed = true;
-            become(entries, () -> {});
+            install(entries, () -> {});
         }
     }
 
@@ -179,7 +179,7 @@ public final class MetadataMap<K, V> {
         SortedMap<K, V> merged = rules.merge(entries, rules.decode(encoded));
         if (!merged.equals(entries) || !informed) {
             informed = true;
-            become(merged, () -> {});
+            install(merged, () -> {});
             lastStamp = Math.max(lastStamp, newestStamp());
         }
     }
@@ -197,24 +197,24 @@ public final class MetadataMap<K, V> {
      *     full
      */
     public void edit(SortedMap<K, V> next, Consumer<ReplicationResult> onReach) {
-        AtomicBoolean answered = new AtomicBoolean();
-        Consumer<ReplicationResult> answer = reach -> {
-            if (!answered.getAndSet(true)) {
+        AtomicBoolean responded = new AtomicBoolean();
+        Consumer<ReplicationResult> respond = reach -> {
+            if (!responded.getAndSet(true)) {
                 onReach.accept(reach);
             }
         };
-        Runnable spread = () -> whenInForce(() -> spreading.toAll(answer));
+        Runnable spread = () -> whenApplied(() -> spreading.toAll(respond));
         if (next.equals(entries)) {
             spread.run();
         } else {
-            become(next, spread);
+            install(next, spread);
         }
-        ports.cell().ifWaiting(() -> answer.accept(ReplicationResult.NO_ROOM));
+        ports.cell().ifWaiting(() -> respond.accept(ReplicationResult.DISK_FULL));
     }
 
-    private void become(SortedMap<K, V> next, Runnable onDurable) {
+    private void install(SortedMap<K, V> next, Runnable onDurable) {
         entries = next;
-        if (rules.isPublishedAtOnce()) {
+        if (rules.isPublishedImmediately()) {
             rules.publish(next);
         }
         ports.cell().write(encoded(), () -> {

@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class MetadataReplicator {
     private static final int EXCHANGE_MILLIS = 3_000;
     private static final long ROUND_MILLIS = 30_000;
-    private static final long FIRST_ASK_MILLIS = 100;
-    private static final long ASK_MILLIS = 500;
-    private static final int MOST_ASKED = 5;
+    private static final long FIRST_POLL_MILLIS = 100;
+    private static final long POLL_MILLIS = 500;
+    private static final int MAX_POLLED = 5;
     private static final int RETURN_ATTEMPTS = 4;
     /** How long a starting node waits for the first response from any peer. */
     private static final long ALONE_MILLIS = 2_000;
@@ -79,8 +79,8 @@ public final class MetadataReplicator {
     public record Kind<P extends MapMessage.Push>(
             int announcement,
             Class<P> push,
-            Function<byte[], P> ask,
-            Function<byte[], MapMessage.Answer> answer,
+            Function<byte[], P> request,
+            Function<byte[], MapMessage.Answer> reply,
             Consumer<Boolean> onBehind) {}
 
     public MetadataReplicator(MetadataMap<?, ?> map, Kind<?> kind, Membership membership, Ports ports) {
@@ -102,7 +102,7 @@ public final class MetadataReplicator {
         }
         kind.onBehind().accept(!alone);
         if (!alone) {
-            ask();
+            poll();
             ports.timers().schedule(ALONE_MILLIS, this::onUpToDate);
         }
         ports.timers().schedule(ROUND_MILLIS, this::round);
@@ -122,10 +122,10 @@ public final class MetadataReplicator {
     /** Marks the local map as current. The node may rely on it once it is in effect. */
     private void onUpToDate() {
         upToDate = true;
-        map.whenInForce(this::tellInForce);
+        map.whenApplied(this::notifyApplied);
     }
 
-    private void tellInForce() {
+    private void notifyApplied() {
         if (upToDate && map.isInformed()) {
             kind.onBehind().accept(false);
         }
@@ -158,9 +158,9 @@ public final class MetadataReplicator {
 
     /** Retries, because gossip can see the peer again before the transport has reconnected. */
     private void exchangeAfterReturn(NodeId peer, int attempts) {
-        exchange(peer, given -> {
-            if (given == PushResult.NOT_YET && attempts > 1) {
-                ports.timers().schedule(ASK_MILLIS, () -> exchangeAfterReturn(peer, attempts - 1));
+        exchange(peer, result -> {
+            if (result == PushResult.NOT_YET && attempts > 1) {
+                ports.timers().schedule(POLL_MILLIS, () -> exchangeAfterReturn(peer, attempts - 1));
             }
         });
     }
@@ -173,14 +173,14 @@ public final class MetadataReplicator {
                 && ring.members().byId(membership.self()).isPresent();
     }
 
-    private void ask() {
+    private void poll() {
         if (!stopped && !(upToDate && map.isInformed())) {
-            List<NodeId> asked = new ArrayList<>(others());
-            while (asked.size() > MOST_ASKED) {
-                asked.remove(ports.randomness().nextInt(asked.size()));
+            List<NodeId> peers = new ArrayList<>(others());
+            while (peers.size() > MAX_POLLED) {
+                peers.remove(ports.randomness().nextInt(peers.size()));
             }
-            asked.forEach(peer -> exchange(peer, given -> {}));
-            ports.timers().schedule(upToDate ? ASK_MILLIS : FIRST_ASK_MILLIS, this::ask);
+            peers.forEach(peer -> exchange(peer, result -> {}));
+            ports.timers().schedule(upToDate ? POLL_MILLIS : FIRST_POLL_MILLIS, this::poll);
         }
     }
 
@@ -195,7 +195,7 @@ public final class MetadataReplicator {
     /** Called once a changed map is durable and published to the shards. */
     private void onMap() {
         announce();
-        tellInForce();
+        notifyApplied();
     }
 
     public void stop() {
@@ -212,7 +212,7 @@ public final class MetadataReplicator {
     /** Handles a gossip announcement, ignoring those of other maps. */
     public void onAnnouncement(Announcement announcement, NodeId from) {
         if (announcement.kind() == kind.announcement() && !Arrays.equals(announcement.payload(), map.digest())) {
-            exchange(from, given -> {});
+            exchange(from, result -> {});
         }
     }
 
@@ -230,20 +230,20 @@ public final class MetadataReplicator {
                 .filter(node -> !node.equals(membership.self()))
                 .toList();
         if (!others.isEmpty()) {
-            exchange(others.get(ports.randomness().nextInt(others.size())), given -> {});
+            exchange(others.get(ports.randomness().nextInt(others.size())), result -> {});
         }
     }
 
-    private void exchange(NodeId peer, Consumer<PushResult> onGiven) {
-        ports.control().request(peer, kind.ask().apply(map.encoded()), EXCHANGE_MILLIS, outcome -> {
+    private void exchange(NodeId peer, Consumer<PushResult> onResult) {
+        ports.control().request(peer, kind.request().apply(map.encoded()), EXCHANGE_MILLIS, outcome -> {
             if (!stopped) {
-                onGiven.accept(given(peer, outcome));
+                onResult.accept(result(peer, outcome));
             }
         });
     }
 
-    private PushResult given(NodeId peer, Outcome outcome) {
-        if (outcome instanceof MapMessage.Answer answer && merge(answer.body())) {
+    private PushResult result(NodeId peer, Outcome outcome) {
+        if (outcome instanceof MapMessage.Answer reply && merge(reply.body())) {
             onUpToDate();
             return PushResult.HELD;
         }
@@ -263,7 +263,7 @@ public final class MetadataReplicator {
         if (!map.isInformed()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
         } else if (merge(push.body())) {
-            map.whenInForce(() -> responder.reply(kind.answer().apply(map.encoded())));
+            map.whenApplied(() -> responder.reply(kind.reply().apply(map.encoded())));
         } else {
             responder.refuse(new NotServed(Reason.UNSUPPORTED));
         }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 final class MetadataRollout {
     /** The longest that an edit waits for a live node that does not respond. */
-    static final long PATIENCE_MILLIS = 1_500;
+    static final long TIMEOUT_MILLIS = 1_500;
 
     private static final long RETRY_MILLIS = 100;
     private static final long LATER_MILLIS = 1_000;
@@ -34,7 +34,7 @@ final class MetadataRollout {
     private final Map<NodeId, String> pending = new TreeMap<>();
     private final TreeSet<NodeId> awaited = new TreeSet<>();
     private final List<String> older = new ArrayList<>();
-    private boolean answered;
+    private boolean responded;
     private boolean over;
 
     /** The result of pushing the map to one node. */
@@ -49,7 +49,7 @@ final class MetadataRollout {
 
     /** Sends the whole map to a node. */
     interface Push {
-        void to(NodeId node, Consumer<PushResult> onGiven);
+        void to(NodeId node, Consumer<PushResult> onResult);
     }
 
     MetadataRollout(Membership membership, Timers timers, Push push, Consumer<ReplicationResult> onReach) {
@@ -73,9 +73,9 @@ final class MetadataRollout {
         }
         pending.remove(membership.self());
         awaited.remove(membership.self());
-        timers.schedule(PATIENCE_MILLIS, this::answer);
+        timers.schedule(TIMEOUT_MILLIS, this::respond);
         List.copyOf(awaited).forEach(this::push);
-        answerWhenDone();
+        respondWhenDone();
     }
 
     /** Ends the retries, because a later edit includes this one. */
@@ -88,47 +88,48 @@ final class MetadataRollout {
     }
 
     private void push(NodeId node) {
-        push.to(node, given -> {
-            if (given == PushResult.HELD) {
+        push.to(node, result -> {
+            if (result == PushResult.HELD) {
                 pending.remove(node);
                 awaited.remove(node);
-            } else if (given == PushResult.UNKNOWN_THERE) {
+            } else if (result == PushResult.UNKNOWN_THERE) {
                 String name = pending.remove(node);
                 older.add(name == null ? node.toString() : name);
                 awaited.remove(node);
             } else if (membership.member(node).filter(MetadataRollout::isLive).isEmpty()) {
                 awaited.remove(node);
             } else {
-                timers.schedule(answered ? LATER_MILLIS : RETRY_MILLIS, () -> again(node));
+                timers.schedule(responded ? LATER_MILLIS : RETRY_MILLIS, () -> retryPush(node));
             }
-            answerWhenDone();
+            respondWhenDone();
         });
     }
 
-    private void again(NodeId node) {
-        if (!over || !answered) {
+    private void retryPush(NodeId node) {
+        if (!over || !responded) {
             push(node);
         }
     }
 
-    private void answerWhenDone() {
+    private void respondWhenDone() {
         if (awaited.isEmpty()) {
-            answer();
+            respond();
         }
     }
 
-    private void answer() {
-        if (!answered) {
-            answered = true;
+    private void respond() {
+        if (!responded) {
+            responded = true;
             onReach.accept(new ReplicationResult(false, new ArrayList<>(pending.values()), older, hasMajority()));
         }
     }
 
     private boolean hasMajority() {
         Ring ring = membership.ring();
-        List<Member> seats = ring == null ? List.of() : ring.members().all();
-        long reached =
-                seats.stream().filter(seat -> !pending.containsKey(seat.id())).count();
-        return 2 * reached > seats.size();
+        List<Member> members = ring == null ? List.of() : ring.members().all();
+        long reached = members.stream()
+                .filter(member -> !pending.containsKey(member.id()))
+                .count();
+        return 2 * reached > members.size();
     }
 }

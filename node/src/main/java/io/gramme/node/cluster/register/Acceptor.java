@@ -35,11 +35,11 @@ public final class Acceptor {
         }
         if (request instanceof Prepare prepare) {
             Reply refusal = refusal(state, prepare.id(), prepare.ballot(), mayVote);
-            return refusal == null ? prepare(state, prepare) : answer(state, refusal);
+            return refusal == null ? prepare(state, prepare) : reply(state, refusal);
         }
         Accept accept = (Accept) request;
         Reply refusal = refusal(state, accept.id(), accept.ballot(), mayVote);
-        return refusal == null ? accept(state, accept) : answer(state, refusal);
+        return refusal == null ? accept(state, accept) : reply(state, refusal);
     }
 
     private static @Nullable Reply refusal(AcceptorState state, RegisterId id, Ballot ballot, boolean mayVote) {
@@ -82,13 +82,13 @@ public final class Acceptor {
 
     private static Step become(AcceptorState state, RegisterId id, Part part, Reply reply) {
         if (part.equals(state.part(id))) {
-            return answer(state, reply);
+            return reply(state, reply);
         }
         AcceptorState next = state.with(id, part);
         return new Step(next, List.of(new Persist(next), new Answer(reply)));
     }
 
-    private static Step answer(AcceptorState state, Reply reply) {
+    private static Step reply(AcceptorState state, Reply reply) {
         return new Step(state, List.of(new Answer(reply)));
     }
 }

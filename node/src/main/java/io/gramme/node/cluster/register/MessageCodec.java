@@ -15,7 +15,7 @@ public final class MessageCodec {
     public static final int MAX_BYTES =
             1 + 2 * RegisterBytes.ID_BYTES + 2 * RegisterBytes.BALLOT_BYTES + 5 + Value.MAX_BYTES;
 
-    private static final int USUAL_BYTES = 128;
+    private static final int INITIAL_BYTES = 128;
 
     private static final int PREPARE = 1;
     private static final int ACCEPT = 2;
@@ -35,7 +35,7 @@ public final class MessageCodec {
         if (request instanceof Request.Accept accept) {
             return message(ACCEPT, accept.id(), accept.ballot(), out -> RegisterBytes.putValue(out, accept.value()));
         }
-        ByteSink out = new ByteSink(USUAL_BYTES).raw(LEARN);
+        ByteSink out = new ByteSink(INITIAL_BYTES).raw(LEARN);
         RegisterBytes.putDecision(out, ((Request.Learn) request).decision());
         return out.toByteArray();
     }
@@ -113,7 +113,7 @@ public final class MessageCodec {
     }
 
     private static byte[] message(int kind, RegisterId id, Ballot ballot, Consumer<ByteSink> tail) {
-        ByteSink out = new ByteSink(USUAL_BYTES).raw(kind);
+        ByteSink out = new ByteSink(INITIAL_BYTES).raw(kind);
         RegisterBytes.putId(out, id);
         RegisterBytes.putBallot(out, ballot);
         tail.accept(out);

@@ -46,9 +46,9 @@ public final class Proposal {
     private Phase phase = Phase.WAITING;
     private Ballot ballot = Ballot.NONE;
     private long highestRound;
-    private long patienceMillis;
+    private long timeoutMillis;
     private long wakeAtMillis;
-    private @Nullable Vote found;
+    private @Nullable Vote highestVote;
     private @Nullable Value proposed;
     private boolean ownValueSent;
 
@@ -62,7 +62,7 @@ public final class Proposal {
         this.plan = plan;
         this.jitter = jitter;
         this.deadlineMillis = nowMillis + plan.budgetMillis();
-        this.patienceMillis = plan.phaseMillis();
+        this.timeoutMillis = plan.phaseMillis();
     }
 
     /** Begins the first attempt; call once. */
@@ -93,7 +93,7 @@ public final class Proposal {
             if (phase == Phase.WAITING) {
                 prepare(nowMillis);
             } else {
-                patienceMillis *= refusals.isEmpty() ? 2 : 1;
+                timeoutMillis *= refusals.isEmpty() ? 2 : 1;
                 retryLater(nowMillis);
             }
         }
@@ -122,11 +122,11 @@ public final class Proposal {
     }
 
     private void onPromised(int acceptor, @Nullable Vote accepted, long nowMillis) {
-        if (accepted != null && (found == null || accepted.ballot().isAbove(found.ballot()))) {
-            found = accepted;
+        if (accepted != null && (highestVote == null || accepted.ballot().isAbove(highestVote.ballot()))) {
+            highestVote = accepted;
         }
         if (votes.add(acceptor) && votes.size() == plan.majority()) {
-            Value value = found == null ? plan.value() : found.value();
+            Value value = highestVote == null ? plan.value() : highestVote.value();
             if (value == null) {
                 finish(new Outcome.Undecided());
             } else {
@@ -159,7 +159,7 @@ public final class Proposal {
         }
         highestRound++;
         ballot = new Ballot(highestRound, plan.node(), plan.nonce());
-        found = null;
+        highestVote = null;
         proposed = null;
         begin(Phase.PREPARING, new Request.Prepare(plan.id(), ballot), nowMillis);
     }
@@ -175,7 +175,7 @@ public final class Proposal {
         votes.clear();
         refusals.clear();
         sendToAll(request);
-        wakeAt(nowMillis + patienceMillis);
+        wakeAt(nowMillis + timeoutMillis);
     }
 
     private void retryLater(long nowMillis) {

@@ -41,15 +41,15 @@ final class AcceptorShell {
         }
     }
 
-    /** Handles one request. {@code answer} runs on this loop once the state behind the reply is durable. */
-    void handle(Request request, boolean mayVote, Consumer<Reply> answer) {
+    /** Handles one request. {@code onReply} runs on this loop once the state behind the reply is durable. */
+    void handle(Request request, boolean mayVote, Consumer<Reply> onReply) {
         Acceptor.Step step = Acceptor.step(state, request, mayVote);
         state = step.state();
         for (AcceptorEffect effect : step.effects()) {
             if (effect instanceof AcceptorEffect.Persist persist) {
                 cell.write(AcceptorStateCodec.encode(persist.state()), () -> {});
             } else if (effect instanceof AcceptorEffect.Answer reply) {
-                cell.afterWrites(() -> answer.accept(reply.reply()));
+                cell.afterWrites(() -> onReply.accept(reply.reply()));
             }
         }
     }

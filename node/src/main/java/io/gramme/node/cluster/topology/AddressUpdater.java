@@ -20,7 +20,7 @@ public final class AddressUpdater {
     private final Timers timers;
     private final RingProposer changer;
     private final NodeId self;
-    private @Nullable Addresses own;
+    private @Nullable Addresses ownAddresses;
     private boolean busy;
     private boolean stopped;
 
@@ -32,24 +32,24 @@ public final class AddressUpdater {
 
     /** Sets the addresses that this node advertises. */
     public void listensAt(Addresses addresses) {
-        own = addresses;
+        ownAddresses = addresses;
     }
 
     /** Starts the checks. Call once a ring is known. */
     public void start() {
-        timers.schedule(PAUSE_MILLIS, this::look);
+        timers.schedule(PAUSE_MILLIS, this::check);
     }
 
     public void stop() {
         stopped = true;
     }
 
-    private void look() {
+    private void check() {
         if (stopped) {
             return;
         }
-        timers.schedule(PAUSE_MILLIS, this::look);
-        Addresses now = own;
+        timers.schedule(PAUSE_MILLIS, this::check);
+        Addresses now = ownAddresses;
         Ring ring = changer.ring();
         if (busy || now == null || ring == null) {
             return;

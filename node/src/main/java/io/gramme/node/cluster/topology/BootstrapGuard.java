@@ -18,11 +18,11 @@ public final class BootstrapGuard {
     /** Longer than the longest pause between a member's attempts to reconnect. */
     static final long LISTEN_MILLIS = 6_000;
 
-    private static final int MOST_CONTACTS = 48;
+    private static final int MAX_CONTACTS = 48;
 
     private final Settings settings;
     private final SeedList seeds;
-    private final PeerAddress own;
+    private final PeerAddress ownAddress;
     private final long listenUntilMillis;
     private final Set<PeerAddress> contacts = new LinkedHashSet<>();
     private String evidence = "";
@@ -55,7 +55,7 @@ public final class BootstrapGuard {
     BootstrapGuard(Settings settings, SeedList seeds, PeerAddress own, long nowMillis) {
         this.settings = settings;
         this.seeds = seeds;
-        this.own = own;
+        this.ownAddress = own;
         boolean listens = settings.exposed() || !settings.contacts().isEmpty();
         this.listenUntilMillis = nowMillis + (listens ? LISTEN_MILLIS : 0);
         settings.contacts().forEach(this::add);
@@ -67,8 +67,8 @@ public final class BootstrapGuard {
     }
 
     private void add(PeerAddress contact) {
-        if (contacts.size() < MOST_CONTACTS
-                && !contact.equals(own)
+        if (contacts.size() < MAX_CONTACTS
+                && !contact.equals(ownAddress)
                 && !seeds.seeds().contains(contact)) {
             contacts.add(contact);
         }
@@ -78,10 +78,10 @@ public final class BootstrapGuard {
     void onCalled(Caller caller) {
         // Another initial member with the first ring: it is a seed, so this node finds it anyway.
         boolean justBootstrapped = seeds.seeds().size() > 1 && !caller.epoch().isAfter(Epoch.FIRST);
-        if (justBootstrapped || caller.address().isEmpty() || !seeds.seeds().contains(own)) {
+        if (justBootstrapped || caller.address().isEmpty() || !seeds.seeds().contains(ownAddress)) {
             return;
         }
-        add(new PeerAddress(caller.address(), own.port()));
+        add(new PeerAddress(caller.address(), ownAddress.port()));
         if (evidence.isEmpty()) {
             evidence = "its data directory is empty, but a node of an existing cluster, at " + caller.address()
                     + ", expects a member at this address";

@@ -55,8 +55,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BootstrapService {
     private static final long POLL_MILLIS = 100;
-    private static final int ASK_MILLIS = 1_000;
-    private static final long HEARD_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 1_000;
+    private static final long PROFILE_TTL_MILLIS = 2_000;
     /** If some seeds are missing, bootstrap waits until the set of initial members is stable for this many polls. */
     private static final int SETTLED_POLLS = 10;
 
@@ -65,20 +65,20 @@ final class BootstrapService {
 
     private static final int BUDGET_MILLIS = 5_000;
 
-    private static final String WAY_OUT =
+    private static final String REMEDY =
             "if the cluster was never bootstrapped, empty the data directories of all initial members"
                     + " and restart them";
 
     private final Ports ports;
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final AcceptorShell acceptor;
-    private final SeenInitialMembers book;
-    private final CellWriter bookCell;
+    private final SeenInitialMembers seen;
+    private final CellWriter seenCell;
     private final NodeId self;
-    private final Map<PeerAddress, ReceivedProfile> heard =
+    private final Map<PeerAddress, ReceivedProfile> profiles =
             new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
-    private @Nullable InitialMemberProfile card;
-    private FeatureLevel speaks = FeatureLevel.FIRST;
+    private @Nullable InitialMemberProfile profile;
+    private FeatureLevel supportedLevel = FeatureLevel.FIRST;
     private @Nullable SeedList list;
     private @Nullable ProposalShell proposal;
     /** This node's configured cluster name. */
@@ -88,63 +88,63 @@ final class BootstrapService {
 
     private List<NodeId> lastInitialMembers = List.of();
     private String lastObstacle = "";
-    private String lastStranger = "";
+    private String lastForeignName = "";
     private @Nullable BootstrapGuard guard;
     private volatile BootstrapStatus status = BootstrapStatus.NOT_STARTED;
-    private int own = -1;
+    private int ownIndex = -1;
     private int unchangedPolls;
     private boolean stopped;
 
     /** The dependencies. */
     record Ports(ProposalShell.Ports proposals, Transport control, ClusterEvents events, ClusterViews views) {}
 
-    private record ReceivedProfile(InitialMemberProfile card, long atMillis) {}
+    private record ReceivedProfile(InitialMemberProfile profile, long atMillis) {}
 
     /**
      * The durable state of an unfinished bootstrap.
      *
-     * @param bookCell persists the seen initial members
+     * @param seenCell persists the seen initial members
      */
-    record Memory(AcceptorShell acceptor, SeenInitialMembers book, CellWriter bookCell) {}
+    record Memory(AcceptorShell acceptor, SeenInitialMembers seen, CellWriter seenCell) {}
 
-    BootstrapService(Ports ports, RingStore keeper, Memory memory, NodeId self) {
+    BootstrapService(Ports ports, RingStore ringStore, Memory memory, NodeId self) {
         this.ports = ports;
-        this.keeper = keeper;
+        this.ringStore = ringStore;
         this.acceptor = memory.acceptor();
-        this.book = memory.book();
-        this.bookCell = memory.bookCell();
+        this.seen = memory.seen();
+        this.seenCell = memory.seenCell();
         this.self = self;
-        ports.control().handle(ClusterNameRequest.class, this::onNameAsk);
+        ports.control().handle(ClusterNameRequest.class, this::onNameRequest);
     }
 
     /** Starts looking for a cluster to join or bootstrap. */
-    void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile node, BootstrapGuard.Settings settings) {
+    void start(SeedList seeds, RingStore.ConfiguredShape shape, NodeProfile node, BootstrapGuard.Settings settings) {
         list = seeds;
         guard = new BootstrapGuard(
                 settings, seeds, PeerAddress.parse(node.addresses().peer()), now());
         cluster = node.cluster();
-        own = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
+        ownIndex = seeds.seeds().indexOf(PeerAddress.parse(node.addresses().peer()));
         JoiningNode joiningNode =
                 new JoiningNode(self, node.name(), node.zone(), node.weight(), node.addresses(), node.region());
-        speaks = node.speaks();
-        card = own < 0
+        supportedLevel = node.supportedLevel();
+        profile = ownIndex < 0
                 ? null
                 : new InitialMemberProfile(
                         seeds.id(),
-                        wish,
+                        shape,
                         joiningNode,
-                        book,
+                        seen,
                         node.cluster(),
-                        node.speaks().number());
-        if (keeper.known() != null) {
+                        node.supportedLevel().number());
+        if (ringStore.known() != null) {
             return;
         }
-        if (own >= 0 && book.note(seeds.seeds().get(own), self)) {
-            bookCell.write(book.encode(), () -> {});
+        if (ownIndex >= 0 && seen.note(seeds.seeds().get(ownIndex), self)) {
+            seenCell.write(seen.encode(), () -> {});
         }
         ports.events()
-                .tell(
-                        own < 0
+                .report(
+                        ownIndex < 0
                                 ? "looking for a cluster at " + seeds.seeds() + "; "
                                         + node.addresses().peer()
                                         + " is not among these seeds, so this node will not bootstrap one"
@@ -167,37 +167,37 @@ final class BootstrapService {
 
     /** Lets this node bootstrap despite evidence of an earlier cluster. Returns whether it is an initial member. */
     boolean allow() {
-        if (guard != null && card != null) {
+        if (guard != null && profile != null) {
             guard.allow();
         }
-        return card != null;
+        return profile != null;
     }
 
     private boolean mayBootstrap(SeedList seeds) {
-        return guard != null && guard.hold().isEmpty() && guard.hasListened(now()) && isSelfSound(seeds);
+        return guard != null && guard.hold().isEmpty() && guard.hasListened(now()) && isSelfEligible(seeds);
     }
 
     /** The reply to a ring request while there is no ring: the profile of an initial member, otherwise empty. */
-    byte[] cardBytes() {
-        return card == null || guard == null || !guard.hold().isEmpty() ? new byte[0] : card.encode();
+    byte[] profileBytes() {
+        return profile == null || guard == null || !guard.hold().isEmpty() ? new byte[0] : profile.encode();
     }
 
     /** Whether a register request concerns this node's bootstrap. */
     boolean isBootstrapRequest(Request request) {
-        return card != null && request.id().equals(card.list().register());
+        return profile != null && request.id().equals(profile.list().register());
     }
 
     /** Handles an initial member's request. A node with a ring does not vote, but reports the register's decision. */
     void handle(Request request, Consumer<Reply> answer) {
         SeedList seeds = list;
-        acceptor.handle(request, keeper.known() == null && seeds != null && mayBootstrap(seeds), answer);
-        if (acceptor.newest() != null && keeper.known() == null) {
-            keeper.offer(acceptor.newest().value().bytes());
+        acceptor.handle(request, ringStore.known() == null && seeds != null && mayBootstrap(seeds), answer);
+        if (acceptor.newest() != null && ringStore.known() == null) {
+            ringStore.offer(acceptor.newest().value().bytes());
         }
     }
 
     private void poll(SeedList seeds) {
-        if (stopped || keeper.known() != null) {
+        if (stopped || ringStore.known() != null) {
             stop();
             return;
         }
@@ -207,14 +207,14 @@ final class BootstrapService {
             rules.onCalled(caller);
         }
         List<PeerAddress> others = new ArrayList<>(seeds.seeds());
-        if (own >= 0) {
-            others.remove(own);
+        if (ownIndex >= 0) {
+            others.remove(ownIndex);
         }
         Stream.concat(others.stream(), rules.contacts().stream())
                 .filter(address -> foreign.getOrDefault(address, Long.MIN_VALUE) <= now())
-                .forEach(this::ask);
+                .forEach(this::query);
         consider(seeds, true);
-        String hold = own < 0 ? "" : rules.hold();
+        String hold = ownIndex < 0 ? "" : rules.hold();
         if (!hold.isEmpty() && !status.held()) {
             ports.events().alarm("this node has no ring: " + hold);
         }
@@ -224,7 +224,7 @@ final class BootstrapService {
 
     private String progress(List<PeerAddress> otherSeeds) {
         String silent = otherSeeds.stream()
-                .filter(seed -> own < 0 || !heard.containsKey(seed))
+                .filter(seed -> ownIndex < 0 || !profiles.containsKey(seed))
                 .map(PeerAddress::toString)
                 .collect(Collectors.joining(", "));
         if (!lastObstacle.isEmpty()) {
@@ -232,12 +232,12 @@ final class BootstrapService {
         } else if (silent.isEmpty()) {
             return "it is bootstrapping or joining the cluster";
         }
-        return (own < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ") + silent
+        return (ownIndex < 0 ? "it has found no cluster at " : "it is waiting for the initial members at ") + silent
                 + "; start them, or check their logs, cluster.seeds and cluster.secret";
     }
 
-    private void ask(PeerAddress seed) {
-        ports.control().requestAt(seed, new RingPull(Epoch.NONE), ASK_MILLIS, outcome -> {
+    private void query(PeerAddress seed) {
+        ports.control().requestAt(seed, new RingPull(Epoch.NONE), TIMEOUT_MILLIS, outcome -> {
             if (!(outcome instanceof RingBody body) || stopped) {
                 return;
             }
@@ -246,7 +246,7 @@ final class BootstrapService {
             } else if (seedsOfList().contains(seed)) {
                 InitialMemberProfile theirs = InitialMemberProfile.decode(body.body());
                 if (theirs != null && !theirs.joiningNode().id().equals(self)) {
-                    hear(seed, theirs);
+                    onProfile(seed, theirs);
                 }
             }
         });
@@ -257,8 +257,8 @@ final class BootstrapService {
      * they never split existing members (docs/adr/0035).
      */
     private void join(PeerAddress seed, byte[] ring) {
-        ports.control().requestAt(seed, new ClusterNameRequest(cluster), ASK_MILLIS, outcome -> {
-            if (stopped || keeper.known() != null) {
+        ports.control().requestAt(seed, new ClusterNameRequest(cluster), TIMEOUT_MILLIS, outcome -> {
+            if (stopped || ringStore.known() != null) {
                 return;
             }
             if (outcome instanceof ClusterNameReply theirs && !theirs.name().equals(cluster)) {
@@ -268,8 +268,8 @@ final class BootstrapService {
                                 + ", but this node is configured with "
                                 + cluster + " and will not join; set cluster.name to " + theirs.name()
                                 + " if the node belongs to that cluster, otherwise correct cluster.seeds, and restart the node");
-            } else if (outcome instanceof ClusterNameReply || isUnknownThere(outcome)) {
-                if (!keeper.offer(ring)) {
+            } else if (outcome instanceof ClusterNameReply || isUnsupported(outcome)) {
+                if (!ringStore.offer(ring)) {
                     foreign.put(seed, now() + FOREIGN_MILLIS);
                 }
             }
@@ -277,35 +277,35 @@ final class BootstrapService {
     }
 
     /** Earlier releases do not understand the name request; they are joined without the check. */
-    private static boolean isUnknownThere(io.gramme.node.cluster.transport.Outcome outcome) {
+    private static boolean isUnsupported(io.gramme.node.cluster.transport.Outcome outcome) {
         return outcome instanceof Failure.Refused refused
                 && refused.refusal() instanceof NotServed answer
                 && (answer.reason() == Reason.MALFORMED || answer.reason() == Reason.UNSUPPORTED);
     }
 
     /** Returns the cluster name to a joining node, and raises an alarm if that node expects another name. */
-    private void onNameAsk(ClusterNameRequest ask, Responder responder) {
+    private void onNameRequest(ClusterNameRequest request, Responder responder) {
         if (cluster.isEmpty()) {
             responder.refuse(new NotServed(Reason.NOT_READY));
             return;
         }
-        if (!ask.name().equals(cluster) && !ask.name().equals(lastStranger)) {
-            lastStranger = ask.name();
+        if (!request.name().equals(cluster) && !request.name().equals(lastForeignName)) {
+            lastForeignName = request.name();
             ports.events()
-                    .alarm("a node whose cluster.name is " + ask.name()
+                    .alarm("a node whose cluster.name is " + request.name()
                             + " tried to join this cluster, " + cluster
                             + ", and was not admitted; check its cluster.name and cluster.seeds");
         }
         responder.reply(new ClusterNameReply(cluster));
     }
 
-    private void hear(PeerAddress seed, InitialMemberProfile theirs) {
-        boolean learnt = book.note(seed, theirs.joiningNode().id());
-        learnt |= book.note(theirs.book(), seedsOfList());
+    private void onProfile(PeerAddress seed, InitialMemberProfile theirs) {
+        boolean learnt = seen.note(seed, theirs.joiningNode().id());
+        learnt |= seen.note(theirs.seen(), seedsOfList());
         if (learnt) {
-            bookCell.write(book.encode(), () -> {});
+            seenCell.write(seen.encode(), () -> {});
         }
-        boolean first = heard.put(seed, new ReceivedProfile(theirs, now())) == null;
+        boolean first = profiles.put(seed, new ReceivedProfile(theirs, now())) == null;
         SeedList seeds = list;
         if (first && seeds != null) {
             consider(seeds, false);
@@ -321,19 +321,19 @@ final class BootstrapService {
      * Whether an initial member's vote counts: its profile arrived recently, and no profile lists another node at its
      * address. Each profile carries the nodes that its sender has seen, so one witness is enough to detect a change.
      */
-    private boolean isSound(PeerAddress seed) {
-        ReceivedProfile one = heard.get(seed);
-        return one != null && book.isSound(seed, one.card().joiningNode().id());
+    private boolean isEligible(PeerAddress seed) {
+        ReceivedProfile one = profiles.get(seed);
+        return one != null && seen.isEligible(seed, one.profile().joiningNode().id());
     }
 
-    private boolean isSelfSound(SeedList seeds) {
-        boolean sound = book.isSound(seeds.seeds().get(own), self);
-        if (!sound) {
+    private boolean isSelfEligible(SeedList seeds) {
+        boolean eligible = seen.isEligible(seeds.seeds().get(ownIndex), self);
+        if (!eligible) {
             obstacle("another initial member has seen a different node at this address: this data directory was"
                     + " emptied, and"
-                    + " the node will not bootstrap because it may have voted already; " + WAY_OUT);
+                    + " the node will not bootstrap because it may have voted already; " + REMEDY);
         }
-        return sound;
+        return eligible;
     }
 
     /**
@@ -342,8 +342,8 @@ final class BootstrapService {
      * @param polled whether a poll interval has passed since the last call
      */
     private void consider(SeedList seeds, boolean polled) {
-        InitialMemberProfile mine = card;
-        if (mine == null || proposal != null || keeper.known() != null || !mayBootstrap(seeds)) {
+        InitialMemberProfile mine = profile;
+        if (mine == null || proposal != null || ringStore.known() != null || !mayBootstrap(seeds)) {
             return;
         }
         List<JoiningNode> initialMembers = initialMembers(mine);
@@ -364,13 +364,13 @@ final class BootstrapService {
     private List<JoiningNode> initialMembers(InitialMemberProfile mine) {
         List<JoiningNode> initialMembers = new ArrayList<>();
         initialMembers.add(mine.joiningNode());
-        heard.values().removeIf(one -> now() - one.atMillis() > HEARD_MILLIS);
-        heard.forEach((seed, one) -> {
-            InitialMemberProfile theirs = one.card();
-            if (!isSound(seed)) {
+        profiles.values().removeIf(one -> now() - one.atMillis() > PROFILE_TTL_MILLIS);
+        profiles.forEach((seed, one) -> {
+            InitialMemberProfile theirs = one.profile();
+            if (!isEligible(seed)) {
                 obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
                         + " has a new identity: its data directory was emptied, and it may have voted already; "
-                        + WAY_OUT);
+                        + REMEDY);
             } else if (!theirs.list().equals(mine.list())) {
                 obstacle(
                         "initial member " + theirs.joiningNode().name() + " at " + seed
@@ -379,11 +379,12 @@ final class BootstrapService {
                 obstacle("initial member " + theirs.joiningNode().name() + " at " + seed + " has cluster.name "
                         + theirs.cluster() + ", but this node has " + mine.cluster()
                         + "; they will not bootstrap a cluster together");
-            } else if (!theirs.wish().equals(mine.wish())) {
+            } else if (!theirs.shape().equals(mine.shape())) {
                 obstacle("initial member " + theirs.joiningNode().name() + " at " + seed
                         + " has replication.partitions "
-                        + theirs.wish().partitions() + " and n " + theirs.wish().replicas() + ", but this node has "
-                        + mine.wish().partitions() + " and " + mine.wish().replicas());
+                        + theirs.shape().partitions() + " and n "
+                        + theirs.shape().replicas() + ", but this node has "
+                        + mine.shape().partitions() + " and " + mine.shape().replicas());
             } else {
                 initialMembers.add(theirs.joiningNode());
             }
@@ -396,8 +397,8 @@ final class BootstrapService {
                 ports.proposals().randomness().nextLong(),
                 ports.proposals().randomness().nextLong());
         RingShape shape =
-                RingShape.of(cluster, mine.wish().partitions(), mine.wish().replicas());
-        Change change = InitialRing.found(shape, initialMembers, level(initialMembers));
+                RingShape.of(cluster, mine.shape().partitions(), mine.shape().replicas());
+        Change change = InitialRing.create(shape, initialMembers, level(initialMembers));
         if (change instanceof Change.Refused refused) {
             obstacle("cannot bootstrap the ring: " + refused.refusal().text());
             return;
@@ -411,40 +412,40 @@ final class BootstrapService {
                 mine.list().register(),
                 acceptors,
                 Value.of(RingCodec.encode(ring)),
-                own,
+                ownIndex,
                 ports.proposals().randomness().nextLong(),
                 BUDGET_MILLIS,
                 RingRegister.phaseMillis(ring));
         ports.events()
-                .tell("bootstrapping the cluster with "
+                .report("bootstrapping the cluster with "
                         + initialMembers.stream()
                                 .map(JoiningNode::name)
                                 .sorted()
                                 .toList());
-        proposal = ProposalShell.start(plan, ports.proposals(), this::carry, this::onOutcome);
+        proposal = ProposalShell.start(plan, ports.proposals(), this::send, this::onOutcome);
     }
 
     /** The highest feature level that all initial members support. */
     private FeatureLevel level(List<JoiningNode> initialMembers) {
-        int lowest = heard.values().stream()
-                .map(ReceivedProfile::card)
+        int lowest = profiles.values().stream()
+                .map(ReceivedProfile::profile)
                 .filter(theirs -> initialMembers.contains(theirs.joiningNode()))
-                .mapToInt(InitialMemberProfile::speaks)
+                .mapToInt(InitialMemberProfile::supportedLevel)
                 .min()
-                .orElse(speaks.number());
-        return speaks.atMost(lowest);
+                .orElse(supportedLevel.number());
+        return supportedLevel.atMost(lowest);
     }
 
-    private void carry(int index, Request request, Consumer<Reply> onReply) {
+    private void send(int index, Request request, Consumer<Reply> onReply) {
         SeedList seeds = list;
         if (seeds == null || stopped) {
             return;
         }
-        if (index == own) {
+        if (index == ownIndex) {
             handle(request, onReply);
             return;
         }
-        if (!isSound(seeds.seeds().get(index))) {
+        if (!isEligible(seeds.seeds().get(index))) {
             return;
         }
         RegisterRequest message = new RegisterRequest(MessageCodec.encode(request));
@@ -458,9 +459,9 @@ final class BootstrapService {
     private void onOutcome(Outcome outcome) {
         proposal = null;
         if (outcome instanceof Outcome.Decided decided) {
-            keeper.offer(decided.value().bytes());
+            ringStore.offer(decided.value().bytes());
         } else if (outcome instanceof Outcome.Superseded superseded) {
-            keeper.offer(superseded.newest().value().bytes());
+            ringStore.offer(superseded.newest().value().bytes());
         }
     }
 

@@ -37,7 +37,7 @@ final class ClusterRecovery {
     private static final int WAITS = 20;
 
     private static final long WAIT_MILLIS = 250;
-    private static final int MOST_NAMED = 64;
+    private static final int MAX_NAMED = 64;
 
     private final RingProposer changer;
     private final Timers timers;
@@ -51,31 +51,31 @@ final class ClusterRecovery {
         this.voters = voters;
     }
 
-    void run(List<String> names, Consumer<PlanResult> onAnswer) {
+    void run(List<String> names, Consumer<PlanResult> onResult) {
         onNewestRing(
                 (ring, member) -> names.contains(member.name()),
-                ring -> resolve(ring, names, onAnswer),
-                onAnswer,
+                ring -> resolve(ring, names, onResult),
+                onResult,
                 WAITS);
     }
 
-    void loseRegion(String name, Consumer<PlanResult> onAnswer) {
+    void loseRegion(String name, Consumer<PlanResult> onResult) {
         onNewestRing(
                 (ring, member) -> ring.regions()
                         .byName(name)
                         .filter(region -> region.id() == member.region())
                         .isPresent(),
-                ring -> loseRegion(ring, name, onAnswer),
-                onAnswer,
+                ring -> loseRegion(ring, name, onResult),
+                onResult,
                 WAITS);
     }
 
     /** Starts from the newest ring of any survivor, because an older one may name owners that have missed writes. */
     private void onNewestRing(
-            BiPredicate<Ring, Member> isLost, Consumer<Ring> then, Consumer<PlanResult> onAnswer, int waitsLeft) {
+            BiPredicate<Ring, Member> isLost, Consumer<Ring> then, Consumer<PlanResult> onResult, int waitsLeft) {
         Ring ring = changer.ring();
         if (ring == null) {
-            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         RingHolder ahead = changer.membership().holdersAfter(ring.epoch()).stream()
@@ -89,64 +89,64 @@ final class ClusterRecovery {
         boolean unseen = ring.members().activeInRing().stream()
                 .anyMatch(member -> !isLost.test(ring, member) && changer.liveness(member) == Liveness.UNKNOWN);
         if ((ahead != null || unseen) && waitsLeft > 0) {
-            timers.schedule(WAIT_MILLIS, () -> onNewestRing(isLost, then, onAnswer, waitsLeft - 1));
+            timers.schedule(WAIT_MILLIS, () -> onNewestRing(isLost, then, onResult, waitsLeft - 1));
         } else if (ahead == null) {
             then.accept(ring);
         } else {
             String holder = ring.members().byId(ahead.node()).map(Member::name).orElse("node " + ahead.node());
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     "conflict",
                     holder + " has ring " + ahead.epoch() + ", and this node could not fetch it to replace ring "
                             + ring.epoch() + "; run the command on " + holder));
         }
     }
 
-    private void loseRegion(Ring ring, String name, Consumer<PlanResult> onAnswer) {
+    private void loseRegion(Ring ring, String name, Consumer<PlanResult> onResult) {
         Region region = ring.regions().byName(name).orElse(null);
         if (!ring.level().allows(FeatureLevel.REGIONS)) {
-            onAnswer.accept(EditResolver.olderMembers(ring));
+            onResult.accept(EditResolver.olderMembers(ring));
             return;
         }
         if (region == null) {
-            onAnswer.accept(EditResolver.unknownRegion(ring, name));
+            onResult.accept(EditResolver.unknownRegion(ring, name));
             return;
         }
         PlanResult.Refused running = RegionLoss.whileRunning(changer, ring, region);
         Change change = Recovery.loseRegion(ring, region.id(), changer.silent(ring), changer.unavailable(ring));
         if (running != null) {
-            onAnswer.accept(running);
+            onResult.accept(running);
         } else if (change instanceof Change.Changed changed) {
             Set<Integer> lost =
                     ring.members().in(region.id()).stream().map(Member::index).collect(Collectors.toSet());
-            Consumer<PlanResult> reporting = reporting(ring, lost, onAnswer);
+            Consumer<PlanResult> reporting = reporting(ring, lost, onResult);
             Epoch epoch = changed.next().epoch();
-            changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
-            changer.keeper().onceAt(epoch, () -> reporting.accept(new PlanResult.Decided(epoch)));
+            changer.membership().onRecovery(() -> changer.ringStore().offer(changed.next()));
+            changer.ringStore().whenAtEpoch(epoch, () -> reporting.accept(new PlanResult.Decided(epoch)));
         } else {
-            onAnswer.accept(PlanService.refused(((Change.Refused) change).refusal()));
+            onResult.accept(PlanService.refused(((Change.Refused) change).refusal()));
         }
     }
 
-    private void resolve(Ring ring, List<String> names, Consumer<PlanResult> onAnswer) {
+    private void resolve(Ring ring, List<String> names, Consumer<PlanResult> onResult) {
         Set<Integer> lost = new TreeSet<>();
         for (String name : names) {
             Member member = ring.members().byName(name).orElse(null);
             if (member == null) {
-                onAnswer.accept(new PlanResult.Refused("unknown-node", "no member is named " + name));
+                onResult.accept(new PlanResult.Refused("unknown-node", "no member is named " + name));
                 return;
             }
             if (member.id().equals(changer.membership().self())) {
-                onAnswer.accept(
+                onResult.accept(
                         new PlanResult.Refused("invalid-value", name + " is the node that received this request"));
                 return;
             }
             lost.add(member.index());
         }
-        Consumer<PlanResult> reporting = reporting(ring, lost, onAnswer);
+        Consumer<PlanResult> reporting = reporting(ring, lost, onResult);
         if (!lost.isEmpty()) {
             declareLost(ring, lost, reporting);
         } else if (changer.reporting(Condition.STRONG_NEEDS_RECOVERY).isEmpty()) {
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     Refusal.Reason.NOTHING_TO_DO.text(),
                     "no node reports that its strong keys wait for a recovery; gramme cluster status shows what they"
                             + " wait for, and --lost names members that will never return"));
@@ -155,15 +155,15 @@ final class ClusterRecovery {
         }
     }
 
-    private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onAnswer) {
+    private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
         Change change = Recovery.recover(ring, lost, changer.silent(ring), changer.unavailable(ring));
         if (change instanceof Change.Changed changed) {
             List<String> alive = names(ring, lost, liveness -> liveness == Liveness.ALIVE);
             if (alive.isEmpty()) {
-                changer.membership().onRecovery(() -> changer.keeper().offer(changed.next()));
-                onAnswer.accept(new PlanResult.Decided(changed.next().epoch()));
+                changer.membership().onRecovery(() -> changer.ringStore().offer(changed.next()));
+                onResult.accept(new PlanResult.Decided(changed.next().epoch()));
             } else {
-                onAnswer.accept(new PlanResult.Refused(
+                onResult.accept(new PlanResult.Refused(
                         Refusal.Reason.STILL_NEEDED.text(),
                         "these nodes are alive: " + String.join(", ", alive)
                                 + "; check the names, or wait until gramme cluster status shows them as dead"));
@@ -179,16 +179,16 @@ final class ClusterRecovery {
                 && !blocksRemoval
                 && changer.reporting(Condition.UNTRUSTED).isEmpty();
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
-            onAnswer.accept(PlanService.refused(refusal));
+            onResult.accept(PlanService.refused(refusal));
         } else if (running.isEmpty() && !changer.canDecideWithout(ring, lost)) {
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     "nodes-down",
                     "too few voters are up to decide this; start the other nodes that are down, or name them too if they"
                             + " will never return; if a whole region is lost, use --lost-region first"));
         } else if (running.isEmpty()) {
-            voters.accept(now -> Recovery.abandon(now, lost, changer.unreliable(now)), onAnswer);
+            voters.accept(now -> Recovery.abandon(now, lost, changer.unreliable(now)), onResult);
         } else {
-            onAnswer.accept(
+            onResult.accept(
                     new PlanResult.Refused(
                             refusal.reason().text(),
                             "the voters have a majority, and these nodes are not down: " + String.join(", ", running)
@@ -196,34 +196,33 @@ final class ClusterRecovery {
         }
     }
 
-    private List<String> names(Ring ring, Set<Integer> nodes, Predicate<Liveness> wanted) {
+    private List<String> names(Ring ring, Set<Integer> nodes, Predicate<Liveness> filter) {
         return ring.members().all().stream()
-                .filter(member -> nodes.contains(member.index()) && wanted.test(changer.liveness(member)))
+                .filter(member -> nodes.contains(member.index()) && filter.test(changer.liveness(member)))
                 .map(Member::name)
                 .sorted()
                 .toList();
     }
 
     /** Adds the partitions at risk to a successful result, and raises an alarm that names them. */
-    private Consumer<PlanResult> reporting(Ring ring, Set<Integer> lost, Consumer<PlanResult> onAnswer) {
+    private Consumer<PlanResult> reporting(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
         Set<Integer> without = new TreeSet<>(lost);
         without.addAll(changer.reporting(Condition.RESTORED));
         without.addAll(changer.reporting(Condition.STRONG_REJOINING));
         List<Integer> atRisk = Recovery.strongHistoryAtRisk(ring, without);
         return result -> {
             if (!(result instanceof PlanResult.Decided decided) || atRisk.isEmpty()) {
-                onAnswer.accept(result);
+                onResult.accept(result);
                 return;
             }
-            String named =
-                    atRisk.stream().limit(MOST_NAMED).map(String::valueOf).collect(Collectors.joining(", "));
-            changer.keeper()
+            String named = atRisk.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "));
+            changer.ringStore()
                     .events()
                     .alarm("after the recovery, the strong keys and locks of " + atRisk.size()
                             + " partitions may lack acknowledged changes, because a majority of their owners is lost or restored: "
-                            + named + (atRisk.size() > MOST_NAMED ? ", ..." : "")
+                            + named + (atRisk.size() > MAX_NAMED ? ", ..." : "")
                             + "; gramme locate shows the partition of a key");
-            onAnswer.accept(new PlanResult.Decided(decided.epoch(), atRisk));
+            onResult.accept(new PlanResult.Decided(decided.epoch(), atRisk));
         };
     }
 }

@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
  * The description of itself that an initial member sends to the others during bootstrap.
  *
  * @param list the id of its seed list
- * @param wish its configured partition count and N, which bootstrap fixes
+ * @param shape its configured partition count and N, which bootstrap fixes
  * @param joiningNode the node
- * @param book the node ids that it has seen at each seed address
+ * @param seen the node ids that it has seen at each seed address
  * @param cluster its configured {@code cluster.name}; empty from releases that do not send it
- * @param speaks the highest feature level that its release supports; 1 from releases that do not send it
+ * @param supportedLevel the highest feature level that its release supports; 1 from releases that do not send it
  */
 record InitialMemberProfile(
         SeedList.Id list,
-        RingStore.ConfiguredShape wish,
+        RingStore.ConfiguredShape shape,
         JoiningNode joiningNode,
-        SeenInitialMembers book,
+        SeenInitialMembers seen,
         String cluster,
-        int speaks) {
+        int supportedLevel) {
     private static final byte VERSION = 1;
 
     /**
@@ -40,8 +40,8 @@ record InitialMemberProfile(
             out.writeByte(VERSION);
             out.writeLong(list.high());
             out.writeLong(list.low());
-            out.writeInt(wish.partitions());
-            out.writeInt(wish.replicas());
+            out.writeInt(shape.partitions());
+            out.writeInt(shape.replicas());
             out.writeLong(joiningNode.id().high());
             out.writeLong(joiningNode.id().low());
             out.writeUTF(joiningNode.name());
@@ -50,10 +50,10 @@ record InitialMemberProfile(
             out.writeUTF(joiningNode.addresses().data());
             out.writeUTF(joiningNode.addresses().admin());
             out.writeUTF(joiningNode.addresses().peer());
-            book.writeTo(out);
+            seen.writeTo(out);
             // Earlier releases stop reading here.
             out.writeUTF(cluster);
-            out.writeInt(speaks);
+            out.writeInt(supportedLevel);
             out.writeUTF(joiningNode.region());
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
@@ -68,18 +68,18 @@ record InitialMemberProfile(
                 return null;
             }
             SeedList.Id list = new SeedList.Id(in.readLong(), in.readLong());
-            RingStore.ConfiguredShape wish = new RingStore.ConfiguredShape(in.readInt(), in.readInt());
+            RingStore.ConfiguredShape shape = new RingStore.ConfiguredShape(in.readInt(), in.readInt());
             NodeId node = new NodeId(in.readLong(), in.readLong());
             String name = in.readUTF();
             String zone = in.readUTF();
             int weight = in.readInt();
             Addresses addresses = new Addresses(in.readUTF(), in.readUTF(), in.readUTF());
-            SeenInitialMembers book = SeenInitialMembers.readFrom(in);
+            SeenInitialMembers seen = SeenInitialMembers.readFrom(in);
             String cluster = in.available() > 0 ? in.readUTF() : "";
-            int speaks = in.available() > 0 ? in.readInt() : 1;
+            int supportedLevel = in.available() > 0 ? in.readInt() : 1;
             String region = in.available() > 0 ? in.readUTF() : "";
             JoiningNode joiningNode = new JoiningNode(node, name, zone, weight, addresses, region);
-            return new InitialMemberProfile(list, wish, joiningNode, book, cluster, speaks);
+            return new InitialMemberProfile(list, shape, joiningNode, seen, cluster, supportedLevel);
         } catch (IOException | IllegalArgumentException malformed) {
             return null;
         }

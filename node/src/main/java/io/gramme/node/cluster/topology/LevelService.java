@@ -21,19 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LevelService {
     /** How long all members must be up and support the higher level before it rises automatically. */
-    public static final long PATIENCE_MILLIS = 600_000;
+    public static final long AUTO_RAISE_MILLIS = 600_000;
 
-    private static final long LOOK_MILLIS = 10_000;
+    private static final long CHECK_MILLIS = 10_000;
     private static final int TRIES = 30;
-    private static final long AGAIN_MILLIS = 300;
+    private static final long RETRY_MILLIS = 300;
     private static final long NEVER = Long.MIN_VALUE;
 
     private final Ports ports;
     private final RingProposer changer;
-    private final SupportedLevels spoken;
-    private final FeatureLevel speaks;
+    private final SupportedLevels levels;
+    private final FeatureLevel supportedLevel;
     private final boolean auto;
-    private long ableSinceMillis = NEVER;
+    private long readySinceMillis = NEVER;
     private boolean stopped;
 
     /** The dependencies. */
@@ -56,20 +56,20 @@ public final class LevelService {
     }
 
     /**
-     * @param speaks the highest level that this node's release supports
+     * @param supportedLevel the highest level that this node's release supports
      * @param auto whether the level may rise automatically
      */
-    public LevelService(Ports ports, RingProposer changer, FeatureLevel speaks, boolean auto) {
+    public LevelService(Ports ports, RingProposer changer, FeatureLevel supportedLevel, boolean auto) {
         this.ports = ports;
         this.changer = changer;
-        this.spoken = new SupportedLevels(changer.membership());
-        this.speaks = speaks;
+        this.levels = new SupportedLevels(changer.membership());
+        this.supportedLevel = supportedLevel;
         this.auto = auto;
     }
 
     /** Starts the checks. Call once a ring is known. */
     public void start() {
-        ports.timers().schedule(LOOK_MILLIS, this::look);
+        ports.timers().schedule(CHECK_MILLIS, this::check);
     }
 
     public void stop() {
@@ -77,47 +77,47 @@ public final class LevelService {
     }
 
     /** Returns the status, or {@code null} before a ring is known. */
-    public @Nullable FeatureLevelStatus standing() {
+    public @Nullable FeatureLevelStatus status() {
         Ring ring = changer.ring();
         if (ring == null) {
             return null;
         }
         List<NodeLevel> holders = new ArrayList<>();
-        int all = speaks.number();
-        for (NodeLevel one : spoken.all(ring)) {
-            if (one.speaks() < speaks.number()) {
+        int all = supportedLevel.number();
+        for (NodeLevel one : levels.all(ring)) {
+            if (one.supported() < supportedLevel.number()) {
                 holders.add(one);
-                all = Math.min(all, one.speaks());
+                all = Math.min(all, one.supported());
             }
         }
-        FeatureLevel possible = all > ring.level().number() ? speaks.atMost(all) : ring.level();
-        return new FeatureLevelStatus(ring.level(), possible, speaks, holders);
+        FeatureLevel possible = all > ring.level().number() ? supportedLevel.atMost(all) : ring.level();
+        return new FeatureLevelStatus(ring.level(), possible, supportedLevel, holders);
     }
 
-    private void look() {
+    private void check() {
         if (stopped) {
             return;
         }
-        ports.timers().schedule(LOOK_MILLIS, this::look);
+        ports.timers().schedule(CHECK_MILLIS, this::check);
         Ring ring = changer.ring();
-        FeatureLevelStatus now = standing();
+        FeatureLevelStatus now = status();
         if (ring == null || now == null) {
             return;
         }
         if (!now.mayRise()
-                || !spoken.all(ring).stream().allMatch(one -> one.liveness().isPresent())) {
-            ableSinceMillis = NEVER;
+                || !levels.all(ring).stream().allMatch(one -> one.liveness().isPresent())) {
+            readySinceMillis = NEVER;
             return;
         }
         long clock = ports.clock().monotonicMillis();
-        ableSinceMillis = ableSinceMillis == NEVER ? clock : ableSinceMillis;
-        if (auto && clock - ableSinceMillis >= PATIENCE_MILLIS + turnMillis(ring)) {
-            raise(answer -> {});
+        readySinceMillis = readySinceMillis == NEVER ? clock : readySinceMillis;
+        if (auto && clock - readySinceMillis >= AUTO_RAISE_MILLIS + staggerMillis(ring)) {
+            raise(result -> {});
         }
     }
 
     /** Staggers automatic proposals in member order, so that later members act only if earlier ones did not. */
-    private long turnMillis(Ring ring) {
+    private long staggerMillis(Ring ring) {
         int before = 0;
         for (Member member : ring.members().all()) {
             if (member.id().equals(changer.membership().self())) {
@@ -125,52 +125,52 @@ public final class LevelService {
             }
             before++;
         }
-        return before * LOOK_MILLIS;
+        return before * CHECK_MILLIS;
     }
 
     /**
      * Raises the level to the highest that all nodes support. Succeeds without a change if it is already the newest.
      *
-     * @param onAnswer called once on this loop, within about a minute
+     * @param onResult called once on this loop, within about a minute
      */
-    public void raise(Consumer<PlanResult> onAnswer) {
-        raise(onAnswer, TRIES);
+    public void raise(Consumer<PlanResult> onResult) {
+        raise(onResult, TRIES);
     }
 
-    private void raise(Consumer<PlanResult> onAnswer, int triesLeft) {
-        FeatureLevelStatus now = standing();
+    private void raise(Consumer<PlanResult> onResult, int triesLeft) {
+        FeatureLevelStatus now = status();
         Ring ring = changer.ring();
         if (now == null || ring == null) {
-            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         if (!now.mayRise()) {
-            onAnswer.accept(now.holders().isEmpty() ? new PlanResult.Decided(ring.epoch()) : refusal(now));
+            onResult.accept(now.holders().isEmpty() ? new PlanResult.Decided(ring.epoch()) : refusal(now));
             return;
         }
         changer.propose(newest -> RingChanges.raise(newest, now.possible(), changer.unreliable(newest)), proposed -> {
             if (proposed instanceof ProposalResult.Decided decided) {
                 Epoch epoch = decided.ring().epoch();
-                changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanResult.Decided(epoch)));
+                changer.ringStore().whenAtEpoch(epoch, () -> onResult.accept(new PlanResult.Decided(epoch)));
             } else if (proposed instanceof ProposalResult.Unknown unknown) {
-                onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
-            } else if (triesLeft > 0 && !changer.keeper().isDisputed()) {
-                ports.timers().schedule(AGAIN_MILLIS, () -> raise(onAnswer, triesLeft - 1));
+                onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
+            } else if (triesLeft > 0 && !changer.ringStore().isDisputed()) {
+                ports.timers().schedule(RETRY_MILLIS, () -> raise(onResult, triesLeft - 1));
             } else {
-                String why = proposed instanceof ProposalResult.NotPossible not
-                        ? not.why()
+                String reason = proposed instanceof ProposalResult.NotPossible not
+                        ? not.reason()
                         : "concurrent ring changes were committed first";
-                onAnswer.accept(new PlanResult.Refused("conflict", why));
+                onResult.accept(new PlanResult.Refused("conflict", reason));
             }
         });
     }
 
     private static PlanResult refusal(FeatureLevelStatus now) {
-        String who =
+        String blockers =
                 String.join("; ", now.holders().stream().map(NodeLevel::text).toList());
         return new PlanResult.Refused(
                 "older-members",
-                "the cluster stays at feature level " + now.level() + ": " + who
+                "the cluster stays at feature level " + now.level() + ": " + blockers
                         + ". Upgrade each listed node to this release, or remove it from the ring");
     }
 }

@@ -78,8 +78,8 @@ final class LivenessRules {
                     + down.stream().map(Member::name).collect(Collectors.joining(",")));
         }
         List<Member> receivers = down.stream()
-                .filter(member -> IntStream.range(0, plan.wanted().partitions())
-                        .anyMatch(p -> plan.wanted().row(p).contains(member.index())
+                .filter(member -> IntStream.range(0, plan.owners().partitions())
+                        .anyMatch(p -> plan.owners().row(p).contains(member.index())
                                 && !plan.before(p).contains(member.index())))
                 .toList();
         if (!receivers.isEmpty()) {

@@ -57,7 +57,7 @@ sealed interface PlanDraft {
                     : PlanCost.of(plan, sizes::bytesOf, Math.max(1.0, (double) bytesPerSecond));
             List<String> warnings = new ArrayList<>(RegionWarnings.of(plan));
             if (plan.addsRegion()) {
-                long oneCopy = IntStream.range(0, plan.wanted().partitions())
+                long oneCopy = IntStream.range(0, plan.owners().partitions())
                         .mapToLong(sizes::bytesOf)
                         .sum();
                 warnings.add("about " + oneCopy + " bytes cross the link to "
@@ -119,15 +119,15 @@ sealed interface PlanDraft {
             long there =
                     plan.activeMembers().stream().map(Member::zone).distinct().count();
             int rows = 0;
-            for (int p = 0; p < plan.wanted().partitions(); p++) {
+            for (int p = 0; p < plan.owners().partitions(); p++) {
                 Set<String> zones = new HashSet<>();
-                for (int node : plan.wanted().row(p).toArray()) {
+                for (int node : plan.owners().row(p).toArray()) {
                     Member member = plan.members().at(node);
                     zones.add(member == null ? "" : member.zone());
                 }
                 long possible = Math.min(
                         there,
-                        Math.min(plan.region().zones(), plan.wanted().row(p).size()));
+                        Math.min(plan.region().zones(), plan.owners().row(p).size()));
                 rows += zones.size() < possible ? 1 : 0;
             }
             return rows;

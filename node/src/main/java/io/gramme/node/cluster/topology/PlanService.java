@@ -19,7 +19,7 @@ import java.util.function.Function;
  */
 public final class PlanService {
     private static final int TRIES = 30;
-    private static final long AGAIN_MILLIS = 300;
+    private static final long RETRY_MILLIS = 300;
 
     private final RingProposer changer;
     private final Timers timers;
@@ -35,18 +35,18 @@ public final class PlanService {
      * Adds an edit to the staged plan. If the resulting plan is invalid, the previous one is kept. A duplicate edit
      * changes nothing and returns a warning.
      */
-    public void stage(PlanEdit edit, Consumer<PlanResult> onAnswer) {
-        stage(List.of(edit), onAnswer);
+    public void stage(PlanEdit edit, Consumer<PlanResult> onResult) {
+        stage(List.of(edit), onResult);
     }
 
     /** Adds either all of these edits to the staged plan or none. */
-    public void stage(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
-        staging.stage(List.copyOf(edits), onAnswer);
+    public void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
+        staging.stage(List.copyOf(edits), onResult);
     }
 
     /** Returns the staged plan, recomputed if the ring has changed. */
-    public void show(Consumer<PlanResult> onAnswer) {
-        staging.show(onAnswer);
+    public void show(Consumer<PlanResult> onResult) {
+        staging.show(onResult);
     }
 
     /** The staged edits as text. */
@@ -67,28 +67,28 @@ public final class PlanService {
      * Commits the staged plan.
      *
      * @param etag identifies the plan that the operator reviewed
-     * @param onAnswer called once on this loop, within about a minute
+     * @param onResult called once on this loop, within about a minute
      */
-    public void commit(String etag, boolean allowFewer, Consumer<PlanResult> onAnswer) {
-        staging.inTurn(() -> commitNow(etag, allowFewer, onAnswer), onAnswer);
+    public void commit(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
+        staging.enqueue(() -> commitNow(etag, allowFewer, onResult), onResult);
     }
 
-    private void commitNow(String etag, boolean allowFewer, Consumer<PlanResult> onAnswer) {
+    private void commitNow(String etag, boolean allowFewer, Consumer<PlanResult> onResult) {
         PlanDraft.Valid staged = staging.draft();
         if (staged == null) {
-            onAnswer.accept(new PlanResult.NothingStaged());
+            onResult.accept(new PlanResult.NothingStaged());
         } else if (!staged.etag().equals(etag)) {
-            onAnswer.accept(new PlanResult.OtherPlan(staged.etag()));
+            onResult.accept(new PlanResult.OtherPlan(staged.etag()));
         } else if (staged.needsAllowFewer() && !allowFewer) {
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     "too-few-nodes",
                     "replica sets would have fewer than N owners; commit with --allow-fewer if this is intended"));
         } else {
-            propose(new Commit(staged, onAnswer), TRIES);
+            propose(new Commit(staged, onResult), TRIES);
         }
     }
 
-    private record Commit(PlanDraft.Valid staged, Consumer<PlanResult> onAnswer) {}
+    private record Commit(PlanDraft.Valid staged, Consumer<PlanResult> onResult) {}
 
     /** Retries on the newer ring if the proposal lost only to partition switches; any other change voids it. */
     private void propose(Commit commit, int triesLeft) {
@@ -99,32 +99,32 @@ public final class PlanService {
         }
         PlanResult.Refused unsafe = LivenessRules.check(changer, commit.staged.plan());
         if (unsafe != null) {
-            commit.onAnswer.accept(unsafe);
+            commit.onResult.accept(unsafe);
             return;
         }
         changer.propose(ring -> RingChanges.commit(ring, commit.staged.plan(), changer.unreliable(ring)), proposed -> {
             if (proposed instanceof ProposalResult.Decided decided) {
                 forget(commit.staged);
-                answer(decided, commit.onAnswer);
+                respond(decided, commit.onResult);
             } else if (proposed instanceof ProposalResult.Unknown unknown) {
-                commit.onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
+                commit.onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else if (proposed instanceof ProposalResult.Lost lost
                     && !commit.staged.plan().fits(lost.to())) {
                 onLost(commit);
             } else {
-                retry(proposed, triesLeft, () -> propose(commit, triesLeft - 1), commit.onAnswer);
+                retry(proposed, triesLeft, () -> propose(commit, triesLeft - 1), commit.onResult);
             }
         });
     }
 
     /** Responds once this node uses the new ring, so that the operator's next edit applies to it. */
-    private void answer(ProposalResult.Decided decided, Consumer<PlanResult> onAnswer) {
+    private void respond(ProposalResult.Decided decided, Consumer<PlanResult> onResult) {
         Epoch epoch = decided.ring().epoch();
-        changer.keeper().onceAt(epoch, () -> onAnswer.accept(new PlanResult.Decided(epoch)));
+        changer.ringStore().whenAtEpoch(epoch, () -> onResult.accept(new PlanResult.Decided(epoch)));
     }
 
     private void onLost(Commit commit) {
-        commit.onAnswer.accept(new PlanResult.Lost(
+        commit.onResult.accept(new PlanResult.Lost(
                 "another ring change was committed first; the plan has been recomputed, so review it again"));
     }
 
@@ -136,66 +136,66 @@ public final class PlanService {
     }
 
     /** Drops the target replica sets of all regions, so partitions stay with their current owners. */
-    public void cancelMoves(Consumer<PlanResult> onAnswer) {
-        decide(ring -> RingChanges.cancel(ring, changer.unreliable(ring)), onAnswer, TRIES);
+    public void cancelMoves(Consumer<PlanResult> onResult) {
+        decide(ring -> RingChanges.cancel(ring, changer.unreliable(ring)), onResult, TRIES);
     }
 
     /**
      * Enables strong keys for good. Succeeds without a change if they are already enabled.
      *
-     * @param onAnswer called once on this loop, within about a minute
+     * @param onResult called once on this loop, within about a minute
      */
-    public void enableStrongKeys(Consumer<PlanResult> onAnswer) {
+    public void enableStrongKeys(Consumer<PlanResult> onResult) {
         Ring ring = changer.ring();
         if (ring == null) {
-            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
         } else if (!ring.level().allows(FeatureLevel.STRONG_KEYS)) {
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     "older-members",
                     "strong keys need feature level " + FeatureLevel.STRONG_KEYS + ", but the cluster is at level "
                             + ring.level() + "; upgrade all nodes, then run gramme cluster upgrade"));
         } else {
             Consumer<PlanResult> unlessEnabled = result -> {
                 Ring now = changer.ring();
-                onAnswer.accept(now != null && now.hasStrongKeys() ? new PlanResult.Decided(now.epoch()) : result);
+                onResult.accept(now != null && now.hasStrongKeys() ? new PlanResult.Decided(now.epoch()) : result);
             };
             decide(now -> RingChanges.enableStrongKeys(now, changer.unreliable(now)), unlessEnabled, TRIES);
         }
     }
 
     /** Proposes a change that applies to any ring version, and retries if other changes are decided first. */
-    private void decide(Function<Ring, Change> step, Consumer<PlanResult> onAnswer, int triesLeft) {
+    private void decide(Function<Ring, Change> step, Consumer<PlanResult> onResult, int triesLeft) {
         Ring ring = changer.ring();
         if (ring != null && step.apply(ring) instanceof Change.Refused refused) {
-            onAnswer.accept(refused(refused.refusal()));
+            onResult.accept(refused(refused.refusal()));
             return;
         }
         PlanResult.Refused unsafe = ring == null ? null : LivenessRules.check(changer, ring, step.apply(ring));
         if (unsafe != null) {
-            onAnswer.accept(unsafe);
+            onResult.accept(unsafe);
             return;
         }
         changer.propose(step, proposed -> {
             if (proposed instanceof ProposalResult.Decided decided) {
-                answer(decided, onAnswer);
+                respond(decided, onResult);
             } else if (proposed instanceof ProposalResult.Unknown unknown) {
-                onAnswer.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
+                onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
             } else {
-                retry(proposed, triesLeft, () -> decide(step, onAnswer, triesLeft - 1), onAnswer);
+                retry(proposed, triesLeft, () -> decide(step, onResult, triesLeft - 1), onResult);
             }
         });
     }
 
     /** Schedules another attempt, unless none is left or a disputed ring has suspended all changes. */
-    private void retry(ProposalResult failed, int triesLeft, Runnable again, Consumer<PlanResult> onAnswer) {
-        if (triesLeft > 0 && !changer.keeper().isDisputed()) {
-            timers.schedule(AGAIN_MILLIS, again);
+    private void retry(ProposalResult failed, int triesLeft, Runnable again, Consumer<PlanResult> onResult) {
+        if (triesLeft > 0 && !changer.ringStore().isDisputed()) {
+            timers.schedule(RETRY_MILLIS, again);
             return;
         }
-        String why = failed instanceof ProposalResult.NotPossible not
-                ? not.why()
+        String reason = failed instanceof ProposalResult.NotPossible not
+                ? not.reason()
                 : "concurrent ring changes were committed first";
-        onAnswer.accept(new PlanResult.Refused("conflict", why));
+        onResult.accept(new PlanResult.Refused("conflict", reason));
     }
 
     /**
@@ -204,13 +204,13 @@ public final class PlanService {
      *
      * @param names the lost members; may be empty if strong keys are enabled
      */
-    public void recover(List<String> names, Consumer<PlanResult> onAnswer) {
-        recovery().run(names, onAnswer);
+    public void recover(List<String> names, Consumer<PlanResult> onResult) {
+        recovery().run(names, onResult);
     }
 
     /** Drops a lost region without which the voters have no majority; see {@link ClusterRecovery}. */
-    public void recoverWithoutRegion(String region, Consumer<PlanResult> onAnswer) {
-        recovery().loseRegion(region, onAnswer);
+    public void recoverWithoutRegion(String region, Consumer<PlanResult> onResult) {
+        recovery().loseRegion(region, onResult);
     }
 
     private ClusterRecovery recovery() {

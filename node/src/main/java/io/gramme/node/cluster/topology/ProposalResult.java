@@ -18,5 +18,5 @@ public sealed interface ProposalResult {
     record Unknown(boolean mayTakeEffect) implements ProposalResult {}
 
     /** Nothing was proposed. */
-    record NotPossible(String why) implements ProposalResult {}
+    record NotPossible(String reason) implements ProposalResult {}
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs one {@link Proposal} with a timer and an {@link AcceptorClient}. Confined to the control loop. */
 final class ProposalShell {
     private final Proposal proposal;
-    private final AcceptorClient courier;
+    private final AcceptorClient client;
     private final Clock clock;
     private final Timers timers;
     private final Consumer<Outcome> onOutcome;
@@ -25,18 +25,18 @@ final class ProposalShell {
     /** The dependencies shared by all proposals of a node. */
     record Ports(Clock clock, Timers timers, Randomness randomness) {}
 
-    private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
+    private ProposalShell(ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<Outcome> onOutcome) {
         this.clock = ports.clock();
         this.timers = ports.timers();
-        this.courier = courier;
+        this.client = client;
         this.onOutcome = onOutcome;
         this.proposal = new Proposal(plan, ports.randomness()::nextDouble, clock.monotonicMillis());
     }
 
     /** Starts a proposal. {@code onOutcome} is called once, unless {@link #abandon} is called first. */
-    static ProposalShell start(ProposalPlan plan, Ports ports, AcceptorClient courier, Consumer<Outcome> onOutcome) {
-        ProposalShell shell = new ProposalShell(plan, ports, courier, onOutcome);
-        shell.carryOut(shell.proposal.start(ports.clock().monotonicMillis()));
+    static ProposalShell start(ProposalPlan plan, Ports ports, AcceptorClient client, Consumer<Outcome> onOutcome) {
+        ProposalShell shell = new ProposalShell(plan, ports, client, onOutcome);
+        shell.execute(shell.proposal.start(ports.clock().monotonicMillis()));
         return shell;
     }
 
@@ -48,12 +48,12 @@ final class ProposalShell {
         }
     }
 
-    private void carryOut(List<ProposalEffect> effects) {
+    private void execute(List<ProposalEffect> effects) {
         for (ProposalEffect effect : effects) {
             if (effect instanceof ProposalEffect.Send send) {
-                courier.send(send.acceptor(), send.request(), reply -> {
+                client.send(send.acceptor(), send.request(), reply -> {
                     if (!over) {
-                        carryOut(proposal.onReply(send.acceptor(), reply, clock.monotonicMillis()));
+                        execute(proposal.onReply(send.acceptor(), reply, clock.monotonicMillis()));
                     }
                 });
             } else if (effect instanceof ProposalEffect.Wake wake) {
@@ -77,7 +77,7 @@ final class ProposalShell {
             if (clock.monotonicMillis() < atMillis) {
                 wakeAt(atMillis);
             } else {
-                carryOut(proposal.onTimer(clock.monotonicMillis()));
+                execute(proposal.onTimer(clock.monotonicMillis()));
             }
         });
     }

@@ -36,12 +36,12 @@ final class RestoredCluster {
     /** The initial delay, long enough to contact a running cluster and learn its ring. */
     private static final long PAUSE_MILLIS = 5_000;
 
-    private static final long LONGEST_PAUSE_MILLIS = 60_000;
+    private static final long MAX_PAUSE_MILLIS = 60_000;
     /** The delay before reporting missing members, which allows for late starters. */
     private static final long COUNT_MILLIS = 15_000;
 
     private final Ports ports;
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final RingRegister register;
     private long pauseMillis = PAUSE_MILLIS;
     private Epoch silentAt = Epoch.NONE;
@@ -54,26 +54,26 @@ final class RestoredCluster {
     /** The dependencies. */
     record Ports(Timers timers, Membership membership, ClusterEvents events) {}
 
-    RestoredCluster(Ports ports, RingStore keeper, RingRegister register) {
+    RestoredCluster(Ports ports, RingStore ringStore, RingRegister register) {
         this.ports = ports;
-        this.keeper = keeper;
+        this.ringStore = ringStore;
         this.register = register;
-        keeper.onRing(this::onRing);
+        ringStore.onRing(this::onRing);
     }
 
     void start() {
-        ports.timers().schedule(pauseMillis, this::look);
+        ports.timers().schedule(pauseMillis, this::check);
     }
 
     void stop() {
         stopped = true;
     }
 
-    private void look() {
+    private void check() {
         if (stopped) {
             return;
         }
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         if (known == null || !register.isSilent(known.ring())) {
             pauseMillis = PAUSE_MILLIS;
             start();
@@ -90,7 +90,7 @@ final class RestoredCluster {
             start();
         } else if (Recovery.returned(ring, addresses(ring), missing(ring)) instanceof Change.Changed changed) {
             register.proposeTerm(changed.next(), proposed -> {
-                pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, pauseMillis * 3 / 2);
+                pauseMillis = Math.min(MAX_PAUSE_MILLIS, pauseMillis * 3 / 2);
                 start();
             });
         }
@@ -121,7 +121,7 @@ final class RestoredCluster {
         unreachableBefore = unreachable;
         if (!unreachable.isEmpty() && !unreachable.equals(before)) {
             ports.events()
-                    .tell("this node was restored, and begins no new term while these regions are unreachable: "
+                    .report("this node was restored, and begins no new term while these regions are unreachable: "
                             + String.join(", ", unreachable)
                             + "; if a region is lost for good, run gramme cluster recover --lost-region");
         }
@@ -158,7 +158,7 @@ final class RestoredCluster {
     private void onRing(KnownRing ring) {
         if (!silentAt.equals(Epoch.NONE) && ring.ring().epoch().term() > silentAt.term()) {
             ports.events()
-                    .tell("the restored members have agreed on the ring from their snapshots, as epoch "
+                    .report("the restored members have agreed on the ring from their snapshots, as epoch "
                             + ring.ring().epoch());
             ports.timers().schedule(COUNT_MILLIS, this::count);
         }
@@ -167,7 +167,7 @@ final class RestoredCluster {
 
     /** Raises an alarm that names the members that have not returned. */
     private void count() {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         Set<Integer> missing = known == null || stopped ? Set.of() : missing(known.ring());
         if (known == null || missing.isEmpty()) {
             return;

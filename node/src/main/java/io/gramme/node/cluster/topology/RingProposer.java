@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * to the control loop.
  */
 public final class RingProposer {
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final RingRegister register;
     private final Membership membership;
     private final ClusterViewPublisher publisher;
 
     public RingProposer(
-            RingStore keeper, RingRegister register, Membership membership, ClusterViewPublisher publisher) {
-        this.keeper = keeper;
+            RingStore ringStore, RingRegister register, Membership membership, ClusterViewPublisher publisher) {
+        this.ringStore = ringStore;
         this.register = register;
         this.membership = membership;
         this.publisher = publisher;
@@ -38,7 +38,7 @@ public final class RingProposer {
 
     @Nullable
     public Ring ring() {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         return known == null ? null : known.ring();
     }
 
@@ -51,8 +51,8 @@ public final class RingProposer {
         return member.id().equals(membership.self()) ? Liveness.ALIVE : membership.liveness(member.id());
     }
 
-    RingStore keeper() {
-        return keeper;
+    RingStore ringStore() {
+        return ringStore;
     }
 
     /** Returns the members that are dead, or restored and not named by a later ring version. */

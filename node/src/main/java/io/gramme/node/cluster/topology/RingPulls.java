@@ -26,7 +26,7 @@ final class RingPulls {
     private static final long TICK_MILLIS = 1_000;
 
     private final Transport control;
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final Membership membership;
     private final Randomness randomness;
     private final Timers timers;
@@ -36,11 +36,11 @@ final class RingPulls {
 
     private boolean stopped;
 
-    RingPulls(ProposalShell.Ports ports, Transport control, RingStore keeper, Membership membership) {
+    RingPulls(ProposalShell.Ports ports, Transport control, RingStore ringStore, Membership membership) {
         this.timers = ports.timers();
         this.randomness = ports.randomness();
         this.control = control;
-        this.keeper = keeper;
+        this.ringStore = ringStore;
         this.membership = membership;
     }
 
@@ -53,15 +53,15 @@ final class RingPulls {
     }
 
     /** Fetches the ring if a peer has reported a newer epoch. */
-    void want(Epoch epoch, NodeId from) {
-        if (!stopped && epoch.isAfter(keeper.epoch()) && !pulling.contains(isRemote(from))) {
-            pull(from, keeper.epoch());
+    void pullIfNewer(Epoch epoch, NodeId from) {
+        if (!stopped && epoch.isAfter(ringStore.epoch()) && !pulling.contains(isRemote(from))) {
+            pull(from, ringStore.epoch());
         }
     }
 
     /** A node that this ring does not list may belong to a region that has just been added. */
     private boolean isRemote(NodeId peer) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         return known != null
                 && known.ring()
                         .members()
@@ -72,8 +72,8 @@ final class RingPulls {
 
     /** Applies a delta that a peer sent in response to a stale epoch. */
     void offered(Epoch epoch, byte[] delta, NodeId from) {
-        if (epoch.isAfter(keeper.epoch()) && !keeper.offerDelta(delta)) {
-            want(epoch, from);
+        if (epoch.isAfter(ringStore.epoch()) && !ringStore.offerDelta(delta)) {
+            pullIfNewer(epoch, from);
         }
     }
 
@@ -83,33 +83,33 @@ final class RingPulls {
         pulling.add(remote);
         control.request(from, new RingPull(have), PULL_MILLIS, outcome -> {
             pulling.remove(remote);
-            if (!(outcome instanceof RingBody body) || body.body().length == 0 || keeper.offerDelta(body.body())) {
+            if (!(outcome instanceof RingBody body) || body.body().length == 0 || ringStore.offerDelta(body.body())) {
                 return;
             }
             if (RingCodec.decode(body.body()) instanceof Decoded.Valid<Ring> whole) {
-                keeper.offer(whole.value());
+                ringStore.offer(whole.value());
             } else if (!have.equals(Epoch.NONE) && !stopped) {
                 pull(from, Epoch.NONE);
             } else {
-                keeper.offer(body.body());
+                ringStore.offer(body.body());
             }
         });
     }
 
     /** Handles a member's announcement of its ring. */
-    void onRingHeard(NodeId member, Epoch epoch, long hash) {
-        keeper.onHash(epoch, hash);
-        want(epoch, member);
+    void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
+        ringStore.onHash(epoch, hash);
+        pullIfNewer(epoch, member);
     }
 
     private void tick() {
         if (stopped) {
             return;
         }
-        List<Membership.RingHolder> ahead = membership.holdersAfter(keeper.epoch());
+        List<Membership.RingHolder> ahead = membership.holdersAfter(ringStore.epoch());
         if (!ahead.isEmpty()) {
             Membership.RingHolder one = ahead.get(randomness.nextInt(ahead.size()));
-            want(one.epoch(), one.node());
+            pullIfNewer(one.epoch(), one.node());
         }
         timers.schedule(TICK_MILLIS, this::tick);
     }

@@ -43,7 +43,7 @@ public final class RingRegister {
     private static final int WIDE_AREA_PHASE_MILLIS = 1_500;
 
     private final Ports ports;
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final AcceptorShell acceptor;
     private boolean proposing;
 
@@ -55,11 +55,11 @@ public final class RingRegister {
     record Ports(
             ProposalShell.Ports proposals, Transport control, LocalIdentity identity, Predicate<NodeId> withoutVote) {}
 
-    RingRegister(Ports ports, RingStore keeper, AcceptorShell acceptor) {
+    RingRegister(Ports ports, RingStore ringStore, AcceptorShell acceptor) {
         this.ports = ports;
-        this.keeper = keeper;
+        this.ringStore = ringStore;
         this.acceptor = acceptor;
-        keeper.onRing(this::onRing);
+        ringStore.onRing(this::onRing);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class RingRegister {
      * @param onProposed called once on this loop, within about 5 s
      */
     public void propose(Ring next, Consumer<ProposalResult> onProposed) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         String obstacle = obstacle(known, next);
         if (known == null || obstacle != null) {
             onProposed.accept(new ProposalResult.NotPossible(obstacle == null ? "no ring is known" : obstacle));
@@ -83,7 +83,7 @@ public final class RingRegister {
      * majority of all members, because a minority might have been left behind by a running cluster.
      */
     void proposeTerm(Ring next, Consumer<ProposalResult> onProposed) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         if (known == null
                 || proposing
                 || !isSilent(known.ring())
@@ -119,7 +119,7 @@ public final class RingRegister {
                 ports.proposals().randomness().nextLong(),
                 budgetMillis,
                 phaseMillis(known.ring()));
-        ProposalShell.start(plan, ports.proposals(), courier(known.ring()), outcome -> {
+        ProposalShell.start(plan, ports.proposals(), acceptorClient(known.ring()), outcome -> {
             proposing = false;
             if (outcome instanceof Outcome.Decided decided) {
                 notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
@@ -149,7 +149,7 @@ public final class RingRegister {
         if (known == null) {
             return "no ring is known yet";
         }
-        if (keeper.isDisputed()) {
+        if (ringStore.isDisputed()) {
             return "two different rings have the same epoch, so ring changes are suspended";
         }
         if (proposing) {
@@ -174,7 +174,7 @@ public final class RingRegister {
     private ProposalResult settled(Ring next, Value value) {
         Decoded<Ring> decoded = RingCodec.decode(value.bytes());
         if (decoded instanceof Decoded.Valid<Ring> valid) {
-            keeper.offer(valid.value());
+            ringStore.offer(valid.value());
             return valid.value().equals(next.atHome())
                     ? new ProposalResult.Decided(next)
                     : new ProposalResult.Lost(valid.value());
@@ -182,7 +182,7 @@ public final class RingRegister {
         return new ProposalResult.Unknown(false);
     }
 
-    private AcceptorClient courier(Ring ring) {
+    private AcceptorClient acceptorClient(Ring ring) {
         return (node, request, onReply) -> {
             Member member = ring.member(node);
             if (member == null) {
@@ -215,21 +215,21 @@ public final class RingRegister {
     }
 
     /** Passes a proposer's request to this node's acceptor. A decided ring is adopted before its register closes. */
-    void handle(Request request, Consumer<Reply> answer) {
+    void handle(Request request, Consumer<Reply> reply) {
         if (request instanceof Request.Learn learn) {
-            keeper.offer(learn.decision().value().bytes());
+            ringStore.offer(learn.decision().value().bytes());
         }
         Decision before = acceptor.newest();
-        acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), answer);
+        acceptor.handle(request, mayVote(request.id()) || mayVoteForTerm(request.id()), reply);
         Decision after = acceptor.newest();
         if (after != null && !after.equals(before)) {
-            keeper.offer(after.value().bytes());
+            ringStore.offer(after.value().bytes());
         }
     }
 
     /** Whether the register belongs to this cluster. */
     boolean isOfCluster(RegisterId id) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         return known != null && idOf(known.ring(), known.ring().epoch()).sameCluster(id);
     }
 
@@ -238,8 +238,8 @@ public final class RingRegister {
      * restore, because the node's earlier promises are lost.
      */
     private boolean mayVote(RegisterId id) {
-        KnownRing known = keeper.known();
-        if (known == null || keeper.isDisputed()) {
+        KnownRing known = ringStore.known();
+        if (known == null || ringStore.isDisputed()) {
             return false;
         }
         Ring ring = known.ring();
@@ -253,9 +253,9 @@ public final class RingRegister {
      * have lost theirs to form a majority. No acceptor can have earlier promises in a new term.
      */
     private boolean mayVoteForTerm(RegisterId id) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         return known != null
-                && !keeper.isDisputed()
+                && !ringStore.isDisputed()
                 && id.equals(idOf(known.ring(), known.ring().epoch().nextTerm()))
                 && (isSilent(known.ring()) || !known.ring().group().outlives(silent(known.ring())));
     }
@@ -289,7 +289,7 @@ public final class RingRegister {
     /** Whether this member's disk was restored and no later ring version has named it. */
     boolean isSilent(Ring ring) {
         long votesAfter = ports.identity().current().votesAfter();
-        return !keeper.isDisputed()
+        return !ringStore.isDisputed()
                 && votesAfter != DiskIdentity.VOTES_OPEN
                 && ports.identity().current().isSilentAfter(ring.epoch().packed())
                 && ownIndexIn(ring) != ClusterView.NOT_JOINED;

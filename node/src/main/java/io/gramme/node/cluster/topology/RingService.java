@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles a node's ring components: storage, bootstrap, consensus and fetching. Confined to the control loop. */
 public final class RingService {
-    private final RingStore keeper;
+    private final RingStore ringStore;
     private final RingRegister register;
-    private final BootstrapService founding;
+    private final BootstrapService bootstrap;
     private final RingPulls pulls;
     private final RestoredCluster returned;
 
@@ -45,7 +45,7 @@ public final class RingService {
 
     /** The collaborating components. The writers belong to the cells from which {@link Stored} was read. */
     public record Parts(
-            RingStore keeper,
+            RingStore ringStore,
             LocalIdentity identity,
             Membership membership,
             ClusterEvents events,
@@ -57,43 +57,43 @@ public final class RingService {
      * The register state on disk.
      *
      * @param acceptor this node's acceptor state for ring changes
-     * @param founding its acceptor state for bootstrap
+     * @param bootstrap its acceptor state for bootstrap
      * @param initialMembers the node ids seen at each seed address
      */
-    public record Stored(AcceptorState acceptor, AcceptorState founding, SeenInitialMembers initialMembers) {
+    public record Stored(AcceptorState acceptor, AcceptorState bootstrap, SeenInitialMembers initialMembers) {
         /**
          * Reads the cells. Blocks.
          *
          * @throws IOException if the disk fails or a cell is unreadable
          */
-        public static Stored read(DurableCell acceptor, DurableCell founding, DurableCell initialMembers)
+        public static Stored read(DurableCell acceptor, DurableCell bootstrap, DurableCell initialMembers)
                 throws IOException {
             Optional<byte[]> kept = initialMembers.read();
-            SeenInitialMembers book =
+            SeenInitialMembers seen =
                     kept.isPresent() ? SeenInitialMembers.decode(kept.get()) : new SeenInitialMembers();
-            return new Stored(AcceptorShell.read(acceptor), AcceptorShell.read(founding), book);
+            return new Stored(AcceptorShell.read(acceptor), AcceptorShell.read(bootstrap), seen);
         }
     }
 
     public RingService(Ports ports, Parts parts, Stored stored) {
         ProposalShell.Ports proposals = new ProposalShell.Ports(
                 ports.clock(), ports.timers(), ports.randomness().fork("register"));
-        this.keeper = parts.keeper();
+        this.ringStore = parts.ringStore();
         this.register = new RingRegister(
                 new RingRegister.Ports(proposals, ports.control(), parts.identity(), parts.membership()::isWithoutVote),
-                keeper,
+                ringStore,
                 new AcceptorShell(stored.acceptor(), parts.acceptor()));
-        this.founding = new BootstrapService(
+        this.bootstrap = new BootstrapService(
                 new BootstrapService.Ports(proposals, ports.control(), parts.events(), ports.views()),
-                keeper,
+                ringStore,
                 new BootstrapService.Memory(
-                        new AcceptorShell(stored.founding(), parts.bootstrapAcceptor()),
+                        new AcceptorShell(stored.bootstrap(), parts.bootstrapAcceptor()),
                         stored.initialMembers(),
                         parts.initialMembers()),
                 parts.identity().current().node());
-        this.pulls = new RingPulls(proposals, ports.control(), keeper, parts.membership());
+        this.pulls = new RingPulls(proposals, ports.control(), ringStore, parts.membership());
         this.returned = new RestoredCluster(
-                new RestoredCluster.Ports(ports.timers(), parts.membership(), parts.events()), keeper, register);
+                new RestoredCluster.Ports(ports.timers(), parts.membership(), parts.events()), ringStore, register);
         ports.control().handle(RingPull.class, this::onPull);
         ports.control().handle(RegisterRequest.class, this::onRegister);
     }
@@ -106,12 +106,12 @@ public final class RingService {
     /**
      * Reads the stored ring. Blocks.
      *
-     * @param speaks the highest feature level that the node supports
+     * @param supportedLevel the highest feature level that the node supports
      * @return {@code null} if no ring was ever stored
      * @throws IOException if the disk fails or the ring is unreadable; the message names the required release if the
      *     ring is too new
      */
-    public static @Nullable Ring readRing(DurableCell cell, int speaks) throws IOException {
+    public static @Nullable Ring readRing(DurableCell cell, int supportedLevel) throws IOException {
         Optional<byte[]> bytes = cell.read();
         if (bytes.isEmpty()) {
             return null;
@@ -120,10 +120,10 @@ public final class RingService {
         String problem;
         if (decoded instanceof Decoded.Valid<Ring> valid) {
             FeatureLevel level = valid.value().level();
-            if (level.number() <= speaks) {
+            if (level.number() <= supportedLevel) {
                 return valid.value();
             }
-            problem = level.refusal(speaks);
+            problem = level.refusal(supportedLevel);
         } else {
             problem = ((Decoded.Invalid<Ring>) decoded).problem();
         }
@@ -132,31 +132,31 @@ public final class RingService {
     }
 
     /** Joins or bootstraps a cluster unless a ring is already known, then keeps the ring up to date. */
-    public void start(SeedList seeds, RingStore.ConfiguredShape wish, NodeProfile own, BootstrapGuard.Settings guard) {
-        founding.start(seeds, wish, own, guard);
+    public void start(SeedList seeds, RingStore.ConfiguredShape shape, NodeProfile own, BootstrapGuard.Settings guard) {
+        bootstrap.start(seeds, shape, own, guard);
         pulls.start();
         returned.start();
     }
 
     /** Explains why there is no ring yet. Thread-safe. */
     public BootstrapStatus bootstrapStatus() {
-        return founding.status();
+        return bootstrap.status();
     }
 
     /** Lets this node bootstrap despite evidence of an earlier cluster. Returns whether it is an initial member. */
     public boolean allowBootstrap() {
-        return founding.allow();
+        return bootstrap.allow();
     }
 
     public void stop() {
-        founding.stop();
+        bootstrap.stop();
         pulls.stop();
         returned.stop();
     }
 
     /** The store of the newest ring and its listeners. */
-    public RingStore keeper() {
-        return keeper;
+    public RingStore ringStore() {
+        return ringStore;
     }
 
     /** The register in which the next ring version is proposed. */
@@ -165,8 +165,8 @@ public final class RingService {
     }
 
     /** Fetches the ring if a peer has reported a newer epoch. */
-    public void want(Epoch epoch, NodeId from) {
-        pulls.want(epoch, from);
+    public void pullIfNewer(Epoch epoch, NodeId from) {
+        pulls.pullIfNewer(epoch, from);
     }
 
     /** Applies a delta that a peer sent in response to a stale epoch. */
@@ -175,17 +175,18 @@ public final class RingService {
     }
 
     /** Handles a member's gossip announcement of its ring. */
-    public void onRingHeard(NodeId member, Epoch epoch, long hash) {
-        pulls.onRingHeard(member, epoch, hash);
+    public void onRingAnnounced(NodeId member, Epoch epoch, long hash) {
+        pulls.onRingAnnounced(member, epoch, hash);
     }
 
     private void onPull(RingPull pull, Responder responder) {
-        KnownRing known = keeper.known();
+        KnownRing known = ringStore.known();
         if (known == null) {
-            responder.reply(new RingBody(Epoch.NONE, founding.cardBytes()));
+            responder.reply(new RingBody(Epoch.NONE, bootstrap.profileBytes()));
         } else {
-            boolean newer = known.ring().epoch().isAfter(pull.have());
-            responder.reply(new RingBody(known.ring().epoch(), newer ? keeper.since(pull.have()) : new byte[0]));
+            boolean newer = known.ring().epoch().isAfter(pull.knownEpoch());
+            responder.reply(
+                    new RingBody(known.ring().epoch(), newer ? ringStore.since(pull.knownEpoch()) : new byte[0]));
         }
     }
 
@@ -197,8 +198,8 @@ public final class RingService {
             responder.refuse(new NotServed(Reason.MALFORMED));
             return;
         }
-        if (founding.isBootstrapRequest(request)) {
-            founding.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
+        if (bootstrap.isBootstrapRequest(request)) {
+            bootstrap.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
         } else if (register.isOfCluster(request.id())) {
             register.handle(request, reply -> responder.reply(new RegisterReply(MessageCodec.encode(reply))));
         } else {

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RingStore {
     private final CellWriter cell;
-    private final ConfiguredShape wish;
+    private final ConfiguredShape configuredShape;
     private final Viewpoint viewpoint;
-    private final int speaks;
+    private final int supportedLevel;
     private final ClusterEvents events;
     private final FatalHandler fatal;
     private final List<Consumer<KnownRing>> listeners = new ArrayList<>();
@@ -62,23 +62,23 @@ public final class RingStore {
     /**
      * The dependencies.
      *
-     * @param wish the settings to check against the first ring
-     * @param speaks the highest feature level that this release supports
+     * @param configuredShape the settings to check against the first ring
+     * @param supportedLevel the highest feature level that this release supports
      */
     public record Ports(
             CellWriter cell,
-            ConfiguredShape wish,
+            ConfiguredShape configuredShape,
             Viewpoint viewpoint,
-            FeatureLevel speaks,
+            FeatureLevel supportedLevel,
             ClusterEvents events,
             FatalHandler fatal) {}
 
     /** @param stored the ring found on disk at startup, or {@code null} */
     public RingStore(Ports ports, @Nullable Ring stored) {
         this.cell = ports.cell();
-        this.wish = ports.wish();
+        this.configuredShape = ports.configuredShape();
         this.viewpoint = ports.viewpoint();
-        this.speaks = ports.speaks().number();
+        this.supportedLevel = ports.supportedLevel().number();
         this.events = ports.events();
         this.fatal = ports.fatal();
         if (stored != null) {
@@ -110,7 +110,7 @@ public final class RingStore {
     }
 
     /** Runs a task once a previously offered ring of that epoch, or a newer one, is in effect on this node. */
-    void onceAt(Epoch epoch, Runnable task) {
+    void whenAtEpoch(Epoch epoch, Runnable task) {
         awaiting.add(new Awaiting(epoch, task));
         runAwaiting();
     }
@@ -162,7 +162,7 @@ public final class RingStore {
         }
         Ring ring = ((Decoded.Valid<Ring>) decoded).value();
         offer(ring);
-        return ring.level().number() <= speaks;
+        return ring.level().number() <= supportedLevel;
     }
 
     /** Reports each problem only once, because the ring is fetched repeatedly. */
@@ -176,8 +176,8 @@ public final class RingStore {
     /** Adopts a decided ring. Older rings are ignored. */
     public void offer(Ring ring) {
         KnownRing before = newest;
-        if (ring.level().number() > speaks) {
-            unreadable(ring.level().refusal(speaks));
+        if (ring.level().number() > supportedLevel) {
+            unreadable(ring.level().refusal(supportedLevel));
             return;
         }
         if (before == null && isRefused(ring)) {
@@ -214,7 +214,7 @@ public final class RingStore {
     }
 
     private boolean isRefused(Ring first) {
-        String difference = wish.differenceFrom(first);
+        String difference = configuredShape.differenceFrom(first);
         if (difference != null) {
             fatal.onFatal(
                     difference + "; correct the configuration and restart the node",
@@ -236,16 +236,17 @@ public final class RingStore {
         cell.write(RingCodec.encode(next.ring()), () -> {
             known = next;
             deltas.add(next.ring());
-            events.tell("ring " + next.ring().epoch() + " is in force: "
+            events.report("ring " + next.ring().epoch() + " is in force: "
                     + next.ring().members().activeInRing().size() + " nodes, "
                     + next.ring().ownership().pending() + " partitions to move");
             if (before != null
                     && next.ring().level().number() > before.ring().level().number()) {
-                events.tell("the cluster is now at feature level " + next.ring().level() + ", which requires release "
-                        + next.ring().level().release() + " or later; older releases can no longer take part");
+                events.report(
+                        "the cluster is now at feature level " + next.ring().level() + ", which requires release "
+                                + next.ring().level().release() + " or later; older releases can no longer take part");
             }
             if (before != null && next.ring().hasStrongKeys() && !before.ring().hasStrongKeys()) {
-                events.tell("strong keys and locks are now enabled");
+                events.report("strong keys and locks are now enabled");
             }
             listeners.forEach(listener -> listener.accept(next));
             runAwaiting();

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 final class SeenInitialMembers {
     private static final byte VERSION = 1;
     /** Two ids disqualify a seed, so further ones are not stored. */
-    private static final int MOST = 2;
+    private static final int MAX_IDS_PER_SEED = 2;
 
     private final TreeMap<PeerAddress, TreeSet<NodeId>> known =
             new TreeMap<>(Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port));
@@ -32,7 +32,7 @@ final class SeenInitialMembers {
     /** Records a node and returns whether it was new. */
     boolean note(PeerAddress seed, NodeId node) {
         TreeSet<NodeId> nodes = known.computeIfAbsent(seed, none -> new TreeSet<>());
-        return nodes.size() < MOST && nodes.add(node);
+        return nodes.size() < MAX_IDS_PER_SEED && nodes.add(node);
     }
 
     /** Merges another initial member's records for these seeds, and returns whether any were new. */
@@ -47,7 +47,7 @@ final class SeenInitialMembers {
     }
 
     /** Whether no other node has ever been seen at this seed address. */
-    boolean isSound(PeerAddress seed, NodeId node) {
+    boolean isEligible(PeerAddress seed, NodeId node) {
         TreeSet<NodeId> nodes = known.get(seed);
         return nodes == null || (nodes.size() == 1 && nodes.contains(node));
     }
@@ -91,16 +91,16 @@ final class SeenInitialMembers {
             if (in.readByte() != VERSION) {
                 throw new IOException("the list of initial members has an unknown version");
             }
-            SeenInitialMembers book = new SeenInitialMembers();
+            SeenInitialMembers seen = new SeenInitialMembers();
             int count = in.readUnsignedShort();
             for (int i = 0; i < count; i++) {
                 PeerAddress seed = new PeerAddress(in.readUTF(), in.readInt());
                 int nodes = in.readUnsignedByte();
                 for (int j = 0; j < nodes; j++) {
-                    book.note(seed, new NodeId(in.readLong(), in.readLong()));
+                    seen.note(seed, new NodeId(in.readLong(), in.readLong()));
                 }
             }
-            return book;
+            return seen;
         } catch (IllegalArgumentException damaged) {
             throw new IOException("the list of initial members cannot be read", damaged);
         }

@@ -50,12 +50,12 @@ public final class StagedPlan {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    void stage(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
-        inTurn(() -> stageNow(edits, onAnswer), onAnswer);
+    void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
+        enqueue(() -> stageNow(edits, onResult), onResult);
     }
 
-    void show(Consumer<PlanResult> onAnswer) {
-        inTurn(() -> showNow(onAnswer), onAnswer);
+    void show(Consumer<PlanResult> onResult) {
+        enqueue(() -> showNow(onResult), onResult);
     }
 
     List<String> edits() {
@@ -76,9 +76,9 @@ public final class StagedPlan {
     }
 
     /** Runs a request once the earlier ones have been applied. */
-    void inTurn(Runnable request, Consumer<PlanResult> onAnswer) {
+    void enqueue(Runnable request, Consumer<PlanResult> onResult) {
         if (waiting.size() >= MAX_WAITING) {
-            onAnswer.accept(new PlanResult.Refused(
+            onResult.accept(new PlanResult.Refused(
                     "conflict",
                     MAX_WAITING + " plan requests are waiting on this node; retry when they have finished"));
             return;
@@ -88,7 +88,7 @@ public final class StagedPlan {
             if (since == clearings) {
                 request.run();
             } else {
-                onAnswer.accept(cleared());
+                onResult.accept(cleared());
             }
         });
         serveWaiting();
@@ -105,18 +105,18 @@ public final class StagedPlan {
                 "conflict", "the staged plan was cleared or committed during this request; repeat the request");
     }
 
-    private void stageNow(List<PlanEdit> edits, Consumer<PlanResult> onAnswer) {
+    private void stageNow(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
         List<PlanEdit> fresh = edits.stream().filter(edit -> !isStaged(edit)).toList();
         if (fresh.isEmpty()) {
             String text = edits.stream().map(PlanEdit::text).collect(Collectors.joining(", "));
-            showNow(answer -> onAnswer.accept(
-                    answer instanceof PlanResult.Staged shown
-                            ? new PlanResult.Staged(shown.plan().withWarnings(List.of(text + " was already staged")))
+            showNow(answer -> onResult.accept(
+                    answer instanceof PlanResult.Staged result
+                            ? new PlanResult.Staged(result.plan().withWarnings(List.of(text + " was already staged")))
                             : answer));
         } else {
             List<PlanEdit> more = new ArrayList<>(staged);
             more.addAll(fresh);
-            plan(more, onAnswer);
+            plan(more, onResult);
         }
     }
 
@@ -129,31 +129,31 @@ public final class StagedPlan {
         return edit.equals(last);
     }
 
-    private void showNow(Consumer<PlanResult> onAnswer) {
+    private void showNow(Consumer<PlanResult> onResult) {
         PlanDraft.Valid current = draft;
         Ring ring = rings.ring();
         if (current == null || ring == null) {
-            onAnswer.accept(new PlanResult.NothingStaged());
+            onResult.accept(new PlanResult.NothingStaged());
         } else if (current.plan().fits(ring)) {
-            describe(current, onAnswer);
+            describe(current, onResult);
         } else {
             draft = null;
-            plan(staged, onAnswer);
+            plan(staged, onResult);
         }
     }
 
     /** Plans the edits for the newest ring, and stages them if they are valid. */
-    private void plan(List<PlanEdit> wanted, Consumer<PlanResult> onAnswer) {
+    private void plan(List<PlanEdit> requested, Consumer<PlanResult> onResult) {
         Ring ring = rings.ring();
         if (ring == null) {
-            onAnswer.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
+            onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
             return;
         }
         EditResolver resolver = new EditResolver(ring, joinCandidates);
-        for (PlanEdit each : wanted) {
+        for (PlanEdit each : requested) {
             PlanResult.Refused refused = resolver.add(each);
             if (refused != null) {
-                onAnswer.accept(refused);
+                onResult.accept(refused);
                 return;
             }
         }
@@ -163,45 +163,45 @@ public final class StagedPlan {
         worker.run(() -> PlanDraft.of(ring, edits), outcome -> {
             planning = false;
             if (since == clearings) {
-                unlessFailed(outcome, planned -> onPlanned(wanted, planned, onAnswer), onAnswer);
+                unlessFailed(outcome, planned -> onPlanned(requested, planned, onResult), onResult);
             } else {
-                onAnswer.accept(cleared());
+                onResult.accept(cleared());
             }
             serveWaiting();
         });
     }
 
-    private void onPlanned(List<PlanEdit> wanted, PlanDraft planned, Consumer<PlanResult> onAnswer) {
+    private void onPlanned(List<PlanEdit> requested, PlanDraft planned, Consumer<PlanResult> onResult) {
         if (!(planned instanceof PlanDraft.Valid valid)) {
-            onAnswer.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
+            onResult.accept(PlanService.refused(((PlanDraft.Invalid) planned).refusal()));
             return;
         }
         PlanResult.Refused refused = LivenessRules.check(rings, valid.plan());
         if (refused != null) {
-            onAnswer.accept(refused);
+            onResult.accept(refused);
             return;
         }
-        staged = wanted;
+        staged = requested;
         draft = valid;
-        describe(valid, onAnswer);
+        describe(valid, onResult);
     }
 
-    private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onAnswer) {
+    private void describe(PlanDraft.Valid valid, Consumer<PlanResult> onResult) {
         List<String> edits = edits();
         List<String> waits = LivenessRules.warnings(rings, valid.plan());
         long rate = bytesPerSecond.getAsLong();
         survey.accept(sizes -> worker.<PlanResult>run(
                 () -> new PlanResult.Staged(valid.view(edits, sizes, rate).withWarnings(waits)),
-                outcome -> unlessFailed(outcome, onAnswer, onAnswer)));
+                outcome -> unlessFailed(outcome, onResult, onResult)));
     }
 
     /** A fault in the planner fails its request but must not stop the node. */
-    private static <T> void unlessFailed(Supplier<T> outcome, Consumer<T> then, Consumer<PlanResult> onAnswer) {
+    private static <T> void unlessFailed(Supplier<T> outcome, Consumer<T> then, Consumer<PlanResult> onResult) {
         T result;
         try {
             result = outcome.get();
         } catch (RuntimeException fault) {
-            onAnswer.accept(new PlanResult.Failed(fault));
+            onResult.accept(new PlanResult.Failed(fault));
             return;
         }
         then.accept(result);

@@ -16,7 +16,7 @@ public sealed interface AntiEntropyMessage extends Message {
     /** The maximum number of keys in one list. Keys that share a hash are always listed together. */
     int MAX_KEYS = 1024 + 16;
     /** The maximum number of key hashes in one request for records. */
-    int MAX_WANTED = 256;
+    int MAX_REQUESTED = 256;
     /** A reply ends after this many bytes of records. A single record may be larger. */
     int MAX_RECORD_BYTES = 256 * 1024;
 
@@ -119,7 +119,7 @@ public sealed interface AntiEntropyMessage extends Message {
     record RecordsRequest(int partition, Epoch epoch, long[] keyHashes) implements AntiEntropyRequest {
         public RecordsRequest {
             WireLimits.partition(partition);
-            if (keyHashes.length == 0 || keyHashes.length > MAX_WANTED) {
+            if (keyHashes.length == 0 || keyHashes.length > MAX_REQUESTED) {
                 throw new IllegalArgumentException("invalid request for the records of " + keyHashes.length + " keys");
             }
         }
@@ -128,14 +128,14 @@ public sealed interface AntiEntropyMessage extends Message {
     /**
      * The existing, readable records for a prefix of the requested key hashes.
      *
-     * @param answered the number of hashes covered, at least one
+     * @param covered the number of hashes covered, at least one
      * @param unreadable the number of covered keys whose records this node cannot read
      */
-    record RecordList(List<Keyed> records, int answered, int unreadable) implements AntiEntropyMessage, Reply {
+    record RecordList(List<Keyed> records, int covered, int unreadable) implements AntiEntropyMessage, Reply {
         public RecordList {
             records = List.copyOf(records);
-            if (answered < 1 || answered > MAX_WANTED || unreadable < 0 || records.size() > MAX_KEYS) {
-                throw new IllegalArgumentException(records.size() + " records for " + answered + " keys");
+            if (covered < 1 || covered > MAX_REQUESTED || unreadable < 0 || records.size() > MAX_KEYS) {
+                throw new IllegalArgumentException(records.size() + " records for " + covered + " keys");
             }
         }
     }
@@ -151,12 +151,12 @@ public sealed interface AntiEntropyMessage extends Message {
         if (leaves.length == 0 || leaves.length > MAX_LEAVES) {
             throw new IllegalArgumentException(leaves.length + " leaves");
         }
-        int least = 0;
+        int min = 0;
         for (int leaf : leaves) {
-            if (leaf < least || leaf >= MAX_LEAVES) {
-                throw new IllegalArgumentException("leaf " + leaf + " after " + (least - 1));
+            if (leaf < min || leaf >= MAX_LEAVES) {
+                throw new IllegalArgumentException("leaf " + leaf + " after " + (min - 1));
             }
-            least = leaf + 1;
+            min = leaf + 1;
         }
     }
 }

@@ -36,8 +36,8 @@ public final class EncryptedDatagrams implements Datagrams {
     private final Supplier<byte[]> randomBytes;
     private final byte[] nonce = new byte[NONCE_BYTES];
     private final Cipher cipher;
-    private boolean seals;
-    private boolean counting;
+    private boolean encrypts;
+    private boolean nonceInitialized;
 
     /** @param randomBytes supplies at least 12 unpredictable bytes per call */
     public EncryptedDatagrams(Datagrams sockets, ClusterSecret secret, Supplier<byte[]> randomBytes) {
@@ -55,12 +55,12 @@ public final class EncryptedDatagrams implements Datagrams {
 
     /** Encrypts every packet from now on. Call once all members can decrypt them. */
     public void seal() {
-        seals = !keys.isEmpty();
+        encrypts = !keys.isEmpty();
     }
 
     @Override
     public void send(PeerAddress to, byte[] packet) {
-        sockets.send(to, seals ? sealed(packet) : packet);
+        sockets.send(to, encrypts ? sealed(packet) : packet);
     }
 
     private byte[] sealed(byte[] packet) {
@@ -78,9 +78,9 @@ public final class EncryptedDatagrams implements Datagrams {
 
     /** Increments the nonce as a big-endian number, modulo 2^96. */
     private byte[] nextNonce() {
-        if (!counting) {
+        if (!nonceInitialized) {
             System.arraycopy(randomBytes.get(), 0, nonce, 0, NONCE_BYTES);
-            counting = true;
+            nonceInitialized = true;
         }
         for (int at = NONCE_BYTES - 1; at >= 0; at--) {
             nonce[at]++;
@@ -99,7 +99,7 @@ public final class EncryptedDatagrams implements Datagrams {
     @Override
     public void onDatagram(Receiver receiver) {
         sockets.onDatagram((from, packet) -> {
-            byte[] plain = packet.length > 0 && packet[0] == SEALED ? opened(packet) : packet;
+            byte[] plain = packet.length > 0 && packet[0] == SEALED ? decrypt(packet) : packet;
             if (plain.length > 0) {
                 receiver.onDatagram(from, plain);
             }
@@ -107,7 +107,7 @@ public final class EncryptedDatagrams implements Datagrams {
     }
 
     /** Decrypts a packet, or returns an empty array if this cluster did not encrypt it. */
-    private byte[] opened(byte[] packet) {
+    private byte[] decrypt(byte[] packet) {
         if (packet.length > OVERHEAD_BYTES) {
             for (SecretKeySpec key : keys) {
                 try {

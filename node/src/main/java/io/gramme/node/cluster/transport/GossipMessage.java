@@ -30,5 +30,5 @@ public sealed interface GossipMessage extends Message {
     }
 
     /** The reply to a {@link TcpPing}: its sequence number and the responding process. */
-    record TcpPong(long sequence, Hello.ProcessId answered) implements GossipMessage, Reply {}
+    record TcpPong(long sequence, Hello.ProcessId responder) implements GossipMessage, Reply {}
 }

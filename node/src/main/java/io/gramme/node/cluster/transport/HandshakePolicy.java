@@ -6,7 +6,7 @@ package io.gramme.node.cluster.transport;
  */
 @FunctionalInterface
 public interface HandshakePolicy {
-    Verdict judge(Hello peer);
+    Verdict check(Hello peer);
 
     /** Whether a connection may be used. The codes are sent to the rejected side and must never change. */
     enum Verdict {

@@ -10,8 +10,8 @@ public record NamedQuorum(@Nullable Integer count, @Nullable Integer owners) {
     public static final NamedQuorum DEFAULT = new NamedQuorum(null, null);
 
     public NamedQuorum {
-        boolean validCount = count == null || (count >= 1 && count <= WireLimits.MAX_KEPT_FOR);
-        boolean validOwners = owners == null || (owners >= 0 && owners <= WireLimits.MAX_KEPT_FOR);
+        boolean validCount = count == null || (count >= 1 && count <= WireLimits.MAX_HINTED_FOR);
+        boolean validOwners = owners == null || (owners >= 0 && owners <= WireLimits.MAX_HINTED_FOR);
         if (!validCount || !validOwners) {
             throw new IllegalArgumentException("invalid quorum: " + count + " replicas, " + owners + " owners");
         }

@@ -8,7 +8,7 @@ public sealed interface ReplicaMessage extends Message {
      * Merges a record into the replica's own and stores the result. The reply is {@link WriteAck}.
      *
      * @param rows the version of the replica sets that the sender uses
-     * @param keptFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
+     * @param hintedFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
      * @param needed the W of the client write that the hint counts towards, or 0 if there is none
      * @param targetMissed the write could not reach the target replica set during a ring change
      * @param record the encoded record, opaque to the transport
@@ -17,7 +17,7 @@ public sealed interface ReplicaMessage extends Message {
             int partition,
             ReplicaSetVersion rows,
             WriteKind kind,
-            int[] keptFor,
+            int[] hintedFor,
             int needed,
             boolean targetMissed,
             Key key,
@@ -26,15 +26,15 @@ public sealed interface ReplicaMessage extends Message {
         public ReplicaWrite {
             WireLimits.partition(partition);
             WireLimits.body(record);
-            WireLimits.keptFor(keptFor);
-            if (needed < 0 || needed > WireLimits.MAX_KEPT_FOR) {
+            WireLimits.hintedFor(hintedFor);
+            if (needed < 0 || needed > WireLimits.MAX_HINTED_FOR) {
                 throw new IllegalArgumentException("invalid write quorum: " + needed);
             }
         }
 
         /** Whether the receiver stores the record as a hint rather than as an owner. */
         public boolean isHint() {
-            return keptFor.length > 0;
+            return hintedFor.length > 0;
         }
     }
 
@@ -165,31 +165,31 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * The full record.
      *
-     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
+     * @param hintedFor node indices of the owners for which it is a hint; empty if the responder is an owner
      */
-    record ReadRecord(int[] keptFor, byte[] record) implements ReadReply {
+    record ReadRecord(int[] hintedFor, byte[] record) implements ReadReply {
         public ReadRecord {
-            WireLimits.keptFor(keptFor);
+            WireLimits.hintedFor(hintedFor);
             WireLimits.body(record);
         }
 
         @Override
         public boolean fromHint() {
-            return keptFor.length > 0;
+            return hintedFor.length > 0;
         }
     }
 
     /**
      * The record's digest.
      *
-     * @param keptFor node indices of the owners for which it is a hint; empty if the responder is an owner
+     * @param hintedFor node indices of the owners for which it is a hint; empty if the responder is an owner
      * @param versionHash the 64-bit keyed hash of the record's causal state
      * @param recordBytes the length of the encoded record
      * @param hlc the highest timestamp among its versions
      */
-    record ReadDigest(int[] keptFor, long versionHash, int recordBytes, long hlc) implements ReadReply {
+    record ReadDigest(int[] hintedFor, long versionHash, int recordBytes, long hlc) implements ReadReply {
         public ReadDigest {
-            WireLimits.keptFor(keptFor);
+            WireLimits.hintedFor(hintedFor);
             if (recordBytes < 0) {
                 throw new IllegalArgumentException("negative record length: " + recordBytes + " bytes");
             }
@@ -197,7 +197,7 @@ public sealed interface ReplicaMessage extends Message {
 
         @Override
         public boolean fromHint() {
-            return keptFor.length > 0;
+            return hintedFor.length > 0;
         }
     }
 

@@ -7,9 +7,9 @@ public sealed interface RingMessage extends Message {
     /**
      * Requests the receiver's ring. The reply is {@link RingBody}.
      *
-     * @param have the sender's newest epoch, or {@link Epoch#NONE} if it has no ring
+     * @param knownEpoch the sender's newest epoch, or {@link Epoch#NONE} if it has no ring
      */
-    record RingPull(Epoch have) implements RingMessage, Request {
+    record RingPull(Epoch knownEpoch) implements RingMessage, Request {
         @Override
         public boolean allowedWithoutClusterId() {
             return true;

@@ -29,21 +29,21 @@ public sealed interface RoundMessage extends Message {
      * Compares Merkle tree nodes or lists keys, with the replies of anti-entropy. If the roots are equal, the gateway
      * treats the request as a {@link RoundEnd}.
      */
-    record RoundCompare(AntiEntropyRequest question) implements RoundRequest {
+    record RoundCompare(AntiEntropyRequest request) implements RoundRequest {
         public RoundCompare {
-            if (question instanceof RecordsRequest) {
+            if (request instanceof RecordsRequest) {
                 throw new IllegalArgumentException("a push round cannot request records");
             }
         }
 
         @Override
         public int partition() {
-            return question.partition();
+            return request.partition();
         }
 
         @Override
         public Epoch epoch() {
-            return question.epoch();
+            return request.epoch();
         }
     }
 

@@ -32,8 +32,8 @@ public sealed interface TransferMessage extends Message {
         public MovesState {
             checked = List.copyOf(checked);
             owned = List.copyOf(owned);
-            atMost(checked.size(), Partitions.MAX, "checked partitions");
-            atMost(owned.size(), Partitions.MAX, "owned partitions");
+            checkLimit(checked.size(), Partitions.MAX, "checked partitions");
+            checkLimit(owned.size(), Partitions.MAX, "owned partitions");
         }
     }
 
@@ -42,7 +42,7 @@ public sealed interface TransferMessage extends Message {
         public Checked {
             WireLimits.partition(partition);
             proofs = List.copyOf(proofs);
-            atMost(proofs.size(), WireLimits.MAX_KEPT_FOR, "proofs");
+            checkLimit(proofs.size(), WireLimits.MAX_HINTED_FOR, "proofs");
         }
     }
 
@@ -74,10 +74,10 @@ public sealed interface TransferMessage extends Message {
      * Asks an owner to seal partitions: to confirm that it accepted no more missed writes than stated, and to reject
      * further ones until the replica sets change. The reply is {@link Sealed}.
      */
-    record SealRequest(List<Owned> wanted) implements TransferMessage, Request {
+    record SealRequest(List<Owned> requested) implements TransferMessage, Request {
         public SealRequest {
-            wanted = List.copyOf(wanted);
-            atMost(wanted.size(), Partitions.MAX, "partitions to seal");
+            requested = List.copyOf(requested);
+            checkLimit(requested.size(), Partitions.MAX, "partitions to seal");
         }
     }
 
@@ -85,7 +85,7 @@ public sealed interface TransferMessage extends Message {
     record Sealed(List<Integer> partitions) implements TransferMessage, Reply {
         public Sealed {
             partitions = List.copyOf(partitions);
-            atMost(partitions.size(), Partitions.MAX, "sealed partitions");
+            checkLimit(partitions.size(), Partitions.MAX, "sealed partitions");
             partitions.forEach(WireLimits::partition);
         }
     }
@@ -170,7 +170,7 @@ public sealed interface TransferMessage extends Message {
             if (leaf < ALL_LEAVES || leaf >= 1 << 16) {
                 throw new IllegalArgumentException("invalid leaf " + leaf);
             }
-            atMost(maxBytes, WireLimits.MAX_BODY_BYTES, "bytes of a page");
+            checkLimit(maxBytes, WireLimits.MAX_BODY_BYTES, "bytes of a page");
         }
     }
 
@@ -178,7 +178,7 @@ public sealed interface TransferMessage extends Message {
     record Page(List<Item> items, boolean last) implements TransferMessage, Reply {
         public Page {
             items = List.copyOf(items);
-            atMost(items.size(), MAX_ITEMS, "items");
+            checkLimit(items.size(), MAX_ITEMS, "items");
         }
     }
 
@@ -196,7 +196,7 @@ public sealed interface TransferMessage extends Message {
         public Offer {
             WireLimits.partition(partition);
             items = List.copyOf(items);
-            atMost(items.size(), MAX_ITEMS, "items");
+            checkLimit(items.size(), MAX_ITEMS, "items");
         }
     }
 
@@ -204,13 +204,13 @@ public sealed interface TransferMessage extends Message {
     record Wanted(List<Integer> positions) implements TransferMessage, Reply {
         public Wanted {
             positions = List.copyOf(positions);
-            atMost(positions.size(), MAX_ITEMS, "positions");
+            checkLimit(positions.size(), MAX_ITEMS, "positions");
         }
     }
 
-    private static void atMost(int count, int limit, String what) {
+    private static void checkLimit(int count, int limit, String description) {
         if (count < 0 || count > limit) {
-            throw new IllegalArgumentException(count + " " + what + ", allowed up to " + limit);
+            throw new IllegalArgumentException(count + " " + description + ", allowed up to " + limit);
         }
     }
 

@@ -17,7 +17,7 @@ public final class WireLimits {
      */
     public static final int MAX_DATAGRAM_BYTES = 1200 + EncryptedDatagrams.OVERHEAD_BYTES;
     /** The maximum number of owners for one hint: a partition's current and target replica sets. */
-    public static final int MAX_KEPT_FOR = 64;
+    public static final int MAX_HINTED_FOR = 64;
     /** The largest time budget of a request. */
     public static final int MAX_BUDGET_MILLIS = 10 * 60 * 1000;
 
@@ -30,8 +30,8 @@ public final class WireLimits {
         return partition;
     }
 
-    static void keptFor(int[] owners) {
-        if (owners.length > MAX_KEPT_FOR) {
+    static void hintedFor(int[] owners) {
+        if (owners.length > MAX_HINTED_FOR) {
             throw new IllegalArgumentException("hint for too many owners: " + owners.length);
         }
         for (int owner : owners) {

@@ -24,8 +24,8 @@ public record AchievedQuorum(
         Epoch epoch,
         @Nullable AchievedRegions regions) {
     /** Creates the counts of a cluster with one region. */
-    public AchievedQuorum(int replies, int asked, int owners, int durable, int hinted, Epoch epoch) {
-        this(replies, asked, owners, durable, hinted, epoch, null);
+    public AchievedQuorum(int replies, int contacted, int owners, int durable, int hinted, Epoch epoch) {
+        this(replies, contacted, owners, durable, hinted, epoch, null);
     }
 
     public AchievedQuorum in(AchievedRegions reached) {

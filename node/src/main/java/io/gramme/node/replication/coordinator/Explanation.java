@@ -38,9 +38,9 @@ public record Explanation(Epoch epoch, int partition, List<Replica> replicas, in
      * One node's response.
      *
      * @param region the name of its region; empty if the cluster has only one
-     * @param account its stored state, or {@code null} if the query failed
+     * @param state its stored state, or {@code null} if the query failed
      * @param failure a short reason for the failure; empty on success
      */
     public record Replica(
-            int node, String region, Role role, @Nullable KeyReplicaState account, String failure) {}
+            int node, String region, Role role, @Nullable KeyReplicaState state, String failure) {}
 }

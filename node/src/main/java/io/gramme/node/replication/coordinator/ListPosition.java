@@ -39,7 +39,7 @@ public record ListPosition(Order order, long hash, byte[] name) {
     }
 
     /** The part of the selected names that remains to be listed. */
-    public NameRange restOf(NameRange selected) {
+    public NameRange remainderOf(NameRange selected) {
         return name.length == 0 ? selected : selected.rest(selected.expand(name));
     }
 }

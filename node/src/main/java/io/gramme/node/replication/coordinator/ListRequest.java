@@ -52,9 +52,9 @@ public record ListRequest(
     }
 
     /** Returns a request for another page of the same selection, whose timings are discarded. */
-    public ListRequest part(ListPosition position, int itsLimit, int itsBudgetMillis) {
+    public ListRequest part(ListPosition position, int newLimit, int newBudgetMillis) {
         return new ListRequest(
-                selection, position, itsLimit, detail, r, itsBudgetMillis, requestId, new Phases(), clearing);
+                selection, position, newLimit, detail, r, newBudgetMillis, requestId, new Phases(), clearing);
     }
 
     public boolean needsMajority() {

@@ -80,7 +80,7 @@ public record ReadRequest(
     }
 
     /** Returns a copy of this read that records its timings separately. */
-    public ReadRequest again(Phases itsPhases) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, itsPhases, regions);
+    public ReadRequest withPhases(Phases newPhases) {
+        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, newPhases, regions);
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason the kind of failure
  * @param needed responses or acknowledgements required, 0 if not applicable
- * @param got responses or acknowledgements counted, 0 if not applicable
+ * @param received responses or acknowledgements counted, 0 if not applicable
  * @param failed the nodes that failed, with reasons, in the order in which they were contacted
  * @param outcome whether a write may have taken effect
  * @param detail a human-readable sentence
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record RequestFailure(
         Reason reason,
         int needed,
-        int got,
+        int received,
         List<FailedNode> failed,
         Outcome outcome,
         String detail,
@@ -41,7 +41,8 @@ public record RequestFailure(
     }
 
     public RequestFailure withOutcome(Outcome known) {
-        return new RequestFailure(reason, needed, got, failed, known, detail, context, etag, retryAfterMillis, epoch);
+        return new RequestFailure(
+                reason, needed, received, failed, known, detail, context, etag, retryAfterMillis, epoch);
     }
 
     /** Whether a read requires versions that no node has any more. Its {@link #context} for a retry is then empty. */

@@ -44,7 +44,7 @@ public sealed interface StrongResult
      *
      * @param current the key's value, without its bytes unless it is a lease; {@code null} if the key is absent
      */
-    record Refused(Refusal why, @Nullable Sibling current) implements StrongResult {}
+    record Refused(Refusal reason, @Nullable Sibling current) implements StrongResult {}
 
     /**
      * The key's receipts do not reach back to the attempt's {@code since}, or that is far in the future.

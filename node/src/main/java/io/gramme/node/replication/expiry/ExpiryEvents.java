@@ -29,7 +29,7 @@ public final class ExpiryEvents {
 
     private final ExpiryService.Ports ports;
     private final Supplier<List<byte[]>> buckets;
-    private final int[] own;
+    private final int[] shardPartitions;
     private Map<byte[], ExpiryWindow> windows = new TreeMap<>(Arrays::compareUnsigned);
     private Iterator<Map.Entry<byte[], ExpiryWindow>> remaining =
             windows.entrySet().iterator();
@@ -37,18 +37,18 @@ public final class ExpiryEvents {
     /** No window's limit is later, so that most writes need no look-up of their bucket. */
     private long latestLimitMillis;
 
-    private long roundBeganMillis;
+    private long roundStartMillis;
     private @Nullable RecordStore records;
     private boolean stopped;
 
     /**
      * @param buckets supplies the names of the buckets that have the setting
-     * @param own this shard's partitions
+     * @param shardPartitions this shard's partitions
      */
-    public ExpiryEvents(ExpiryService.Ports ports, Supplier<List<byte[]>> buckets, int[] own) {
+    public ExpiryEvents(ExpiryService.Ports ports, Supplier<List<byte[]>> buckets, int[] shardPartitions) {
         this.ports = ports;
         this.buckets = buckets;
-        this.own = own.clone();
+        this.shardPartitions = shardPartitions.clone();
     }
 
     /** Sets or replaces the shard's records. The first call starts the service. */
@@ -93,7 +93,7 @@ public final class ExpiryEvents {
     private void beginRound() {
         Names names = records().storage().names();
         // Shortly after an upgrade, older keys may have no names yet.
-        if (!Arrays.stream(own).allMatch(names::hasPlainKeys)) {
+        if (!Arrays.stream(shardPartitions).allMatch(names::hasPlainKeys)) {
             later(PERIOD_MILLIS, this::beginRound);
             return;
         }
@@ -103,21 +103,21 @@ public final class ExpiryEvents {
             windows.put(bucket, before.getOrDefault(bucket, new ExpiryWindow()));
         }
         remaining = windows.entrySet().iterator();
-        roundBeganMillis = ports.clock().monotonicMillis();
+        roundStartMillis = ports.clock().monotonicMillis();
         sweepNextBucket();
     }
 
     private void sweepNextBucket() {
         long monotonicMillis = ports.clock().monotonicMillis();
         if (!remaining.hasNext()) {
-            endRound(monotonicMillis - roundBeganMillis);
+            endRound(monotonicMillis - roundStartMillis);
             return;
         }
         Map.Entry<byte[], ExpiryWindow> bucket = remaining.next();
         ExpiryWindow window = bucket.getValue();
         window.advance(ports.clock().wallMillis(), monotonicMillis);
         latestLimitMillis = Math.max(latestLimitMillis, window.limitMillis());
-        step(new ExpirySweep(bucket.getKey(), own, window));
+        step(new ExpirySweep(bucket.getKey(), shardPartitions, window));
     }
 
     private void endRound(long tookMillis) {
@@ -130,16 +130,16 @@ public final class ExpiryEvents {
     private void step(ExpirySweep sweep) {
         Runnable again = () -> step(sweep);
         switch (sweep.step(records(), ports.background().stepBytes())) {
-            case BUDGET -> pay(sweep.takeCostBytes(), again);
-            case DISK -> sweep.whenCached(records().storage(), unlessStopped(again));
-            case NO_ROOM -> later(RETRY_MILLIS, () -> pay(sweep.takeCostBytes(), again));
-            case DONE -> pay(sweep.takeCostBytes(), this::sweepNextBucket);
+            case BUDGET -> chargeBudget(sweep.takeCostBytes(), again);
+            case DISK -> sweep.afterPrefetch(records().storage(), unlessStopped(again));
+            case NO_ROOM -> later(RETRY_MILLIS, () -> chargeBudget(sweep.takeCostBytes(), again));
+            case DONE -> chargeBudget(sweep.takeCostBytes(), this::sweepNextBucket);
         }
     }
 
-    private void pay(long bytes, Runnable then) {
+    private void chargeBudget(long bytes, Runnable then) {
         if (!ports.background().request(Task.COMPACTION, bytes, unlessStopped(then))) {
-            later(RETRY_MILLIS, () -> pay(bytes, then));
+            later(RETRY_MILLIS, () -> chargeBudget(bytes, then));
         }
     }
 }

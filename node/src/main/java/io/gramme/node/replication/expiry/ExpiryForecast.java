@@ -43,7 +43,7 @@ final class ExpiryForecast {
         earliestMillis[range] = Math.min(earliestMillis[range], dueMillis);
     }
 
-    boolean isWorthAScan(long nowMillis) {
+    boolean shouldScan(long nowMillis) {
         long due = 0;
         for (int range = 0; range < RANGES; range++) {
             due += earliestMillis[range] <= nowMillis ? bytes[range] : 0;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiryScan {
     /** Emptying a smaller record would write about as much as it frees. */
-    private static final int LEAST_RECORD_BYTES = 256;
+    private static final int MIN_RECORD_BYTES = 256;
 
     private static final int STEP_HEADERS = 1_024;
     private static final int STEP_RECORDS = 32;
@@ -49,9 +49,9 @@ final class ExpiryScan {
     /** The time from which a record may have a value to empty, estimated without reading it. */
     static long dueMillis(SteadyTime time, Key key, Header header, int payloadBytes) {
         // The value of a strong key ends only by an agreed write.
-        boolean worthIt =
-                !key.isStrong() && payloadBytes >= LEAST_RECORD_BYTES && (header.flags() & Header.EMPTIED) == 0;
-        return worthIt ? time.dueMillis(HybridClock.millis(header.hlc()), header.expiryMillis()) : SteadyTime.NEVER;
+        boolean eligible =
+                !key.isStrong() && payloadBytes >= MIN_RECORD_BYTES && (header.flags() & Header.EMPTIED) == 0;
+        return eligible ? time.dueMillis(HybridClock.millis(header.hlc()), header.expiryMillis()) : SteadyTime.NEVER;
     }
 
     /** Visits the next index entries, without reading any record. */
@@ -96,11 +96,11 @@ final class ExpiryScan {
         }
         Storage.Entry entry = records.entryOf(new StoredRecord(held.stored().marker(), emptied));
         int now = entry.payload().length;
-        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, now) instanceof Storage.Reserved room)) {
+        if (!(records.storage().reserve(Storage.WriteKind.RELIEF, now) instanceof Storage.Reserved reserved)) {
             forecast.add(time.nowMillis(), before);
             return 0;
         }
-        records.store(room.reservation(), Cause.EXPIRY, key, entry, durability -> {});
+        records.store(reserved.reservation(), Cause.EXPIRY, key, entry, durability -> {});
         return before - now;
     }
 

@@ -25,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExpiryService {
     private static final long PASS_MILLIS = 5_000;
-    private static final long TURN_MILLIS = 1;
+    private static final long YIELD_MILLIS = 1;
     /** The charges to the budget. Values are not charged, so that emptying keeps up with writes of any size. */
     private static final long HEADER_BYTES = 16;
 
     private static final long RECORD_BYTES = 256;
 
-    private static final long TIDY_MILLIS = 60_000;
-    private static final long TIDY_BYTES = 1 << 20;
-    private static final int TIDY_SLOWDOWN = 16;
+    private static final long RECLAIM_MILLIS = 60_000;
+    private static final long RECLAIM_BYTES = 1 << 20;
+    private static final int RECLAIM_SLOWDOWN = 16;
 
     private final Ports ports;
     private final Partitions partitions;
-    private final int[] own;
+    private final int[] shardPartitions;
     private final SteadyTime time = new SteadyTime();
     private final Map<Integer, ExpiryForecast> forecasts = new HashMap<>();
     private @Nullable RecordStore records;
-    private long freedSinceTidy;
+    private long freedSinceReclaim;
     private long freedRecently;
     private boolean stopped;
 
@@ -58,25 +58,25 @@ public final class ExpiryService {
             Background background,
             PurgeMetrics metrics) {}
 
-    /** @param own this shard's partitions */
-    public ExpiryService(Ports ports, Partitions partitions, int[] own) {
+    /** @param shardPartitions this shard's partitions */
+    public ExpiryService(Ports ports, Partitions partitions, int[] shardPartitions) {
         this.ports = ports;
         this.partitions = partitions;
-        this.own = own.clone();
+        this.shardPartitions = shardPartitions.clone();
     }
 
     /**
      * Sets or replaces the shard's records. The first call starts the service.
      *
-     * @param tidy makes the store compact its newest segments now
+     * @param reclaim makes the store compact its newest segments now
      */
-    public void open(RecordStore opened, Runnable tidy) {
+    public void open(RecordStore opened, Runnable reclaim) {
         boolean first = records == null;
         records = opened;
         opened.onExpiring(this::onExpiring);
         if (first) {
             later(PASS_MILLIS, () -> pass(0));
-            later(TIDY_MILLIS, () -> tidyIfQuiet(tidy));
+            later(RECLAIM_MILLIS, () -> reclaimIfQuiet(reclaim));
         }
     }
 
@@ -113,12 +113,12 @@ public final class ExpiryService {
 
     /** Scans the next partition that needs it, from the given position on, or pauses if there is none. */
     private void pass(int from) {
-        for (int place = mayProceed() ? from : own.length; place < own.length; place++) {
-            ExpiryForecast last = forecasts.get(own[place]);
-            if (last == null || last.isWorthAScan(time.nowMillis())) {
+        for (int place = mayProceed() ? from : shardPartitions.length; place < shardPartitions.length; place++) {
+            ExpiryForecast last = forecasts.get(shardPartitions[place]);
+            if (last == null || last.shouldScan(time.nowMillis())) {
                 ExpiryForecast next = new ExpiryForecast(time.nowMillis());
-                forecasts.put(own[place], next);
-                step(new ExpiryScan(own[place], time, next), place);
+                forecasts.put(shardPartitions[place], next);
+                step(new ExpiryScan(shardPartitions[place], time, next), place);
                 return;
             }
         }
@@ -146,7 +146,7 @@ public final class ExpiryService {
             freedRecently += freedBytes;
             ports.metrics().emptied(freedBytes);
         }
-        Runnable next = () -> later(TURN_MILLIS, step.last() ? () -> pass(place + 1) : () -> step(scan, place));
+        Runnable next = () -> later(YIELD_MILLIS, step.last() ? () -> pass(place + 1) : () -> step(scan, place));
         long cost = step.headers() * HEADER_BYTES + step.due().size() * RECORD_BYTES;
         if (cost == 0) {
             next.run();
@@ -159,13 +159,13 @@ public final class ExpiryService {
      * Compacts the newest segments once emptying has slowed down, because an idle store would keep them indefinitely.
      * Doing so after every pass would leave many small segments.
      */
-    private void tidyIfQuiet(Runnable tidy) {
-        freedSinceTidy += freedRecently;
-        if (freedSinceTidy >= TIDY_BYTES && freedRecently <= freedSinceTidy / TIDY_SLOWDOWN) {
-            freedSinceTidy = 0;
-            tidy.run();
+    private void reclaimIfQuiet(Runnable reclaim) {
+        freedSinceReclaim += freedRecently;
+        if (freedSinceReclaim >= RECLAIM_BYTES && freedRecently <= freedSinceReclaim / RECLAIM_SLOWDOWN) {
+            freedSinceReclaim = 0;
+            reclaim.run();
         }
         freedRecently = 0;
-        later(TIDY_MILLIS, () -> tidyIfQuiet(tidy));
+        later(RECLAIM_MILLIS, () -> reclaimIfQuiet(reclaim));
     }
 }

@@ -43,7 +43,7 @@ final class ExpirySweep {
     enum Pause {
         /** The step has done its share of work. */
         BUDGET,
-        /** The next key is not cached; continue with {@link #whenCached}. */
+        /** The next key is not cached; continue with {@link #afterPrefetch}. */
         DISK,
         /** The store rejected a write; the next step tries it again. */
         NO_ROOM,
@@ -60,10 +60,10 @@ final class ExpirySweep {
         }
     }
 
-    /** Continues until the {@linkplain #takeCostBytes cost} has reached {@code mostBytes}, or the sweep has to wait. */
-    Pause step(RecordStore records, int mostBytes) {
+    /** Continues until the {@linkplain #takeCostBytes cost} has reached {@code maxBytes}, or the sweep has to wait. */
+    Pause step(RecordStore records, int maxBytes) {
         Storage storage = records.storage();
-        while (costBytes < mostBytes) {
+        while (costBytes < maxBytes) {
             Key key = keys.peek();
             if (key == null && ranges.isEmpty()) {
                 return Pause.DONE;
@@ -79,7 +79,7 @@ final class ExpirySweep {
     }
 
     /** Runs a task once the key for which the last step paused is cached. */
-    void whenCached(Storage storage, Runnable task) {
+    void afterPrefetch(Storage storage, Runnable task) {
         prefetched = true;
         storage.prefetcher().whenCached(keys.element(), part, 0, task);
     }
@@ -141,13 +141,13 @@ final class ExpirySweep {
             return true;
         }
         Storage.ReserveOutcome outcome = records.storage().reserve(Storage.WriteKind.ORDINARY, bytes);
-        if (!(outcome instanceof Storage.Reserved room)) {
+        if (!(outcome instanceof Storage.Reserved reserved)) {
             // A record from before the volume shrank never fits, and must not hold up the others.
             return ((Storage.Refused) outcome).reason() == Storage.RefusalReason.TOO_LARGE;
         }
         costBytes += bytes;
         // The same entry keeps the actor marker, and the version hash that repair and purge rounds compare.
-        records.store(room.reservation(), Cause.EXPIRY, key, held.entry(), durability -> {});
+        records.store(reserved.reservation(), Cause.EXPIRY, key, held.entry(), durability -> {});
         return true;
     }
 }

@@ -20,8 +20,8 @@ final class ExpiryWindow {
     /** How far back the first sweep begins. It covers a restart, and repeats the events of this period. */
     static final long FIRST_MILLIS = 3_600_000;
 
-    private boolean begun;
-    private long begunMonotonicMillis;
+    private boolean started;
+    private long startMonotonicMillis;
     private long fromMillis;
     private long limitMillis;
     private long nextHiddenMillis;
@@ -30,16 +30,16 @@ final class ExpiryWindow {
     /** Moves the window for the next sweep. The previous one must be complete. */
     void advance(long wallMillis, long monotonicMillis) {
         // If the clock was set back, values written since the previous sweep can have an expiry before its limit.
-        long previousSweepMillis = wallMillis - (monotonicMillis - begunMonotonicMillis);
-        boolean continues = begun && previousSweepMillis >= limitMillis;
-        fromMillis = continues ? limitMillis : begun ? previousSweepMillis : wallMillis - FIRST_MILLIS;
+        long previousSweepMillis = wallMillis - (monotonicMillis - startMonotonicMillis);
+        boolean continues = started && previousSweepMillis >= limitMillis;
+        fromMillis = continues ? limitMillis : started ? previousSweepMillis : wallMillis - FIRST_MILLIS;
         limitMillis = wallMillis - MARGIN_MILLIS;
         readsExpired = !continues || nextHiddenMillis <= limitMillis;
         if (readsExpired) {
             nextHiddenMillis = SteadyTime.NEVER;
         }
-        begun = true;
-        begunMonotonicMillis = monotonicMillis;
+        started = true;
+        startMonotonicMillis = monotonicMillis;
     }
 
     long limitMillis() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * their differences as notices. If an owner cannot be compared, its log is read from the beginning instead.
  */
 final class CopyCheck {
-    private static final int AT_ONCE = 8;
+    private static final int MAX_CONCURRENT = 8;
     /** Rereading a log is costly, so a member that still responds to polls gets a few seconds to recover. */
     private static final int MAX_FAILURES = 10;
 
@@ -37,7 +37,7 @@ final class CopyCheck {
     private final Runnable onChecked;
     private final Set<Key> listed;
     private final Deque<Section> sections = new ArrayDeque<>();
-    private int lanes = AT_ONCE;
+    private int lanes = MAX_CONCURRENT;
 
     private record Section(int partition, NameRange names) {}
 
@@ -58,11 +58,11 @@ final class CopyCheck {
             NameRange all = section % 2 == 0
                     ? NameRange.ofKeys(keys.bucket(), keys.prefix())
                     : NameRange.ofItems(keys.bucket(), keys.prefix());
-            byte[] lower = section == first ? from.restOf(all).from() : all.from();
-            byte[] upper = section == last && to != null ? to.restOf(all).from() : all.to();
+            byte[] lower = section == first ? from.remainderOf(all).from() : all.from();
+            byte[] upper = section == last && to != null ? to.remainderOf(all).from() : all.to();
             sections.add(new Section(section / 2, new NameRange(lower, upper, false)));
         }
-        for (int i = 0; i < AT_ONCE; i++) {
+        for (int i = 0; i < MAX_CONCURRENT; i++) {
             next();
         }
     }
@@ -102,7 +102,8 @@ final class CopyCheck {
             Gather.<Map.Entry<Integer, List<Notice>>, Boolean>each(
                     result.versions().entrySet(),
                     (held, onEnd) -> new Delivery(held.getKey(), () -> onEnd.accept(true)).start(held.getValue()),
-                    all -> feed.reads().copy(omitted, () -> compare(new Section(section.partition, result.rest()), 0)));
+                    all -> feed.reads()
+                            .copy(omitted, () -> compare(new Section(section.partition, result.remainder()), 0)));
             return;
         }
         for (int owner : result == null ? Set.<Integer>of() : result.failed()) {

@@ -228,7 +228,7 @@ public final class Feed {
         return !closed && ring().members().byId(member).isPresent();
     }
 
-    boolean wantsChanges() {
+    boolean acceptsChanges() {
         return !closed && !sink.isFull();
     }
 
@@ -253,7 +253,7 @@ public final class Feed {
     }
 
     /** Finds out which other disks were replaced along with a member's, and continues unless delivered data may be lost. */
-    void checkRestores(Member restored, Place itsPlace, Runnable then) {
+    void checkRestores(Member restored, Place restoredPlace, Runnable then) {
         List<Member> members = ring().localMembers();
         Gather.<Member, Place>each(
                 members,
@@ -263,7 +263,7 @@ public final class Feed {
                     for (int i = 0; i < members.size(); i++) {
                         int index = members.get(i).index();
                         LogFollower log = logs.get(index);
-                        if (log != null && log.isReplacedBy(index == restored.index() ? itsPlace : ends.get(i))) {
+                        if (log != null && log.isReplacedBy(index == restored.index() ? restoredPlace : ends.get(i))) {
                             replaced.add(index);
                         }
                     }

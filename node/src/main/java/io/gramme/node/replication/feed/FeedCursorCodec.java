@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeedCursorCodec {
     private static final int VERSION = 1;
     private static final int REGION_VERSION = 2;
-    private static final int SMALLEST_PLACE = 5;
+    private static final int MIN_PLACE_BYTES = 5;
 
     private FeedCursorCodec() {}
 
@@ -70,7 +70,7 @@ public final class FeedCursorCodec {
         long completeMillis = in.varint();
         long horizonMillis = in.varint();
         SortedMap<Integer, Place> places = new TreeMap<>();
-        for (int left = in.count(Member.MAX_INDICES, SMALLEST_PLACE); left > 0; left--) {
+        for (int left = in.count(Member.MAX_INDICES, MIN_PLACE_BYTES); left > 0; left--) {
             int member = in.upTo(Member.MAX_INDICES - 1);
             int generation = in.upTo(Integer.MAX_VALUE);
             long position = LogPosition.of(in.upTo(Integer.MAX_VALUE), in.upTo(Integer.MAX_VALUE));

@@ -51,16 +51,16 @@ final class FeedProgress {
     }
 
     /** Takes the state of a member's purge ledger, reported after it has read its log. */
-    void onLedger(long itsHorizonMillis, long itsKeepMillis, long nowNanos, long wallMillis) {
-        keepMillis = Math.min(keepMillis, itsKeepMillis);
+    void onLedger(long ledgerHorizonMillis, long ledgerKeepMillis, long nowNanos, long wallMillis) {
+        keepMillis = Math.min(keepMillis, ledgerKeepMillis);
         long behindMillis = behindMillis(nowNanos);
         if (behindMillis >= keepMillis) {
             loss = "the cursor is " + behindMillis / 1_000 + " s behind, and deletes are remembered for "
                     + keepMillis / 1_000 + " s (repair.ledgerKeep)";
-        } else if (itsHorizonMillis > Math.max(horizonMillis, wallMillis - behindMillis)) {
+        } else if (ledgerHorizonMillis > Math.max(horizonMillis, wallMillis - behindMillis)) {
             loss = "the cluster has forgotten deletes that are newer than the cursor, because its clock has jumped";
         }
-        horizonMillis = Math.max(horizonMillis, itsHorizonMillis);
+        horizonMillis = Math.max(horizonMillis, ledgerHorizonMillis);
     }
 
     void onRing(Ring ring) {

@@ -24,7 +24,7 @@ final class FreshStart {
     private final SortedMap<Integer, Place> places = new TreeMap<>();
     private final Consumer<FeedCursor> onCursor;
     private final boolean copies;
-    private final long beganMillis;
+    private final long startMillis;
     private long horizonMillis;
 
     FreshStart(FeedPorts ports, Feed feed, FeedStart.Fresh start, Consumer<FeedCursor> onCursor) {
@@ -33,7 +33,7 @@ final class FreshStart {
         this.ring = feed.ring();
         this.onCursor = onCursor;
         this.copies = start == FeedStart.Fresh.COPY;
-        this.beganMillis = ports.wallMillis();
+        this.startMillis = ports.wallMillis();
     }
 
     void start() {
@@ -62,7 +62,7 @@ final class FreshStart {
             rereadNewOwners(ring.current(partition), ring.target(partition));
         }
         ListPosition copy = copies ? ListPosition.atHash(partitions.firstHash(first)) : null;
-        onCursor.accept(new FeedCursor(ring.epoch(), ring.region().id(), beganMillis, horizonMillis, places, copy));
+        onCursor.accept(new FeedCursor(ring.epoch(), ring.region().id(), startMillis, horizonMillis, places, copy));
     }
 
     /** Neither the listing nor its {@link CopyCheck} sees what the new owners of a move have already stored. */

@@ -29,7 +29,7 @@ final class KeyReads {
     private final FeedPorts ports;
     private final Feed feed;
     private final RecentStates states = new RecentStates();
-    private final Map<Key, Wanted> wanted = new HashMap<>();
+    private final Map<Key, Wanted> pendingReads = new HashMap<>();
     private final Deque<Wanted> queue = new ArrayDeque<>();
     private int reads;
     private long readBytes;
@@ -61,7 +61,7 @@ final class KeyReads {
     private record Claim(
             Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
         /** A read that shows none of the noticed changes would report a new key as deleted. */
-        boolean wantsEvent(KeyState state) {
+        boolean needsEvent(KeyState state) {
             return notice == null || state.covers(notice) || (overwritten && !state.equals(KeyState.ABSENT));
         }
     }
@@ -110,10 +110,10 @@ final class KeyReads {
             claim.batch.passOne();
             return;
         }
-        Wanted entry = wanted.get(key);
+        Wanted entry = pendingReads.get(key);
         if (entry == null) {
             entry = new Wanted(key);
-            wanted.put(key, entry);
+            pendingReads.put(key, entry);
             queue.add(entry);
         }
         entry.bytes = Math.max(entry.bytes, bytes);
@@ -139,7 +139,7 @@ final class KeyReads {
             return;
         }
         starting = true;
-        while (!queue.isEmpty() && feed.wantsChanges() && ports.allowance().allowsRead(reads, readBytes)) {
+        while (!queue.isEmpty() && feed.acceptsChanges() && ports.allowance().allowsRead(reads, readBytes)) {
             read(queue.remove());
         }
         starting = false;
@@ -168,9 +168,9 @@ final class KeyReads {
 
     /** @param earlierClaims the number of claims that were made before the read began */
     private void onRead(Wanted entry, int earlierClaims, StateRead.Read read) {
-        wanted.remove(entry.key);
+        pendingReads.remove(entry.key);
         KeyState state = read.state();
-        if (entry.claims.stream().anyMatch(claim -> claim.wantsEvent(state))) {
+        if (entry.claims.stream().anyMatch(claim -> claim.needsEvent(state))) {
             KeyState earlier = states.put(entry.key, state, ports.allowance().stateBytes());
             if (earlier == null || state.differsFrom(earlier)) {
                 feed.onChange(read.change());

@@ -25,7 +25,7 @@ final class LogFollower {
     /** An end of the log that has not been reached yet. A feed that never catches up still reaches these. */
     private @Nullable Goal goal;
 
-    private boolean answered;
+    private boolean hasReplied;
     private boolean reachedAnEnd;
     private boolean passing;
     private int failures;
@@ -79,7 +79,7 @@ final class LogFollower {
     void poll() {
         if (!stopped) {
             long sentNanos = ports.nowNanos();
-            ports.logs().poll(member.id(), feed.noticeRequest(place, answered), reply -> onReply(reply, sentNanos));
+            ports.logs().poll(member.id(), feed.noticeRequest(place, hasReplied), reply -> onReply(reply, sentNanos));
         }
     }
 
@@ -102,7 +102,7 @@ final class LogFollower {
     private void pass(Notices reply, long sentNanos) {
         if (!stopped && feed.accepts(reply)) {
             failures = 0;
-            answered = true;
+            hasReplied = true;
             ports.metrics().noticed(reply.notices().size());
             Map<Subject, Notice> newest = new LinkedHashMap<>();
             // Compaction can move a ledger entry behind a later value, whose notice it must not replace.

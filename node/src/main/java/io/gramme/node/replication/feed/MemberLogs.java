@@ -32,11 +32,11 @@ final class MemberLogs {
 
     private final NodeFeeds.Parts node;
     private final Shard shard;
-    private final LogTrust ownLog;
+    private final LogTrust localLog;
     private final SerialExecutor loop;
 
-    MemberLogs(NodeFeeds.Parts node, int number, LogTrust ownLog) {
-        this.ownLog = ownLog;
+    MemberLogs(NodeFeeds.Parts node, int number, LogTrust localLog) {
+        this.localLog = localLog;
         this.node = node;
         this.shard = node.shards().get(number).shard();
         this.loop = node.loops().get(number);
@@ -51,7 +51,7 @@ final class MemberLogs {
     }
 
     private void onNoticeRequest(NoticeRequest request, Transport.Responder responder) {
-        ownLog.serve(request, reply -> {
+        localLog.serve(request, reply -> {
             if (reply == null) {
                 responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
             } else {
@@ -87,7 +87,7 @@ final class MemberLogs {
         if (isSelf(member)) {
             node.loops()
                     .get(0)
-                    .execute(() -> ownLog.serve(request, reply -> loop.execute(() -> onReply.accept(reply))));
+                    .execute(() -> localLog.serve(request, reply -> loop.execute(() -> onReply.accept(reply))));
         } else {
             shard.ports
                     .transport()
@@ -95,8 +95,8 @@ final class MemberLogs {
                             member,
                             request,
                             request.waitMillis() + BUDGET_MILLIS,
-                            outcome ->
-                                    onReply.accept(outcome instanceof Notices notices ? ownLog.screen(notices) : null));
+                            outcome -> onReply.accept(
+                                    outcome instanceof Notices notices ? localLog.screen(notices) : null));
         }
     }
 

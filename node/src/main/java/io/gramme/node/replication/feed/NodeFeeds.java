@@ -39,7 +39,7 @@ public final class NodeFeeds {
      */
     public NodeFeeds(Parts parts, int limit) {
         FeedAllowance allowance = new FeedAllowance(limit);
-        LogTrust ownLog = new LogTrust(parts);
+        LogTrust localLog = new LogTrust(parts);
         for (int number = 0; number < parts.shards().size(); number++) {
             ShardCoordinator coordinator = parts.shards().get(number);
             coordinator.register(
@@ -48,7 +48,7 @@ public final class NodeFeeds {
                     coordinator.shard().ports,
                     parts.loops().get(number),
                     parts.coordinators().get(number),
-                    new MemberLogs(parts, number, ownLog),
+                    new MemberLogs(parts, number, localLog),
                     allowance)));
         }
     }

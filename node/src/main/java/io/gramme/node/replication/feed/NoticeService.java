@@ -87,7 +87,7 @@ public final class NoticeService {
                     : LogPlace.BEGINNING;
         }
 
-        boolean wants(Notice notice) {
+        boolean matches(Notice notice) {
             Key key = notice.key();
             int partition = partitions.of(key);
             int length = request.prefix().length;
@@ -149,7 +149,7 @@ public final class NoticeService {
         polls++;
         poll.timer = ports.timers().schedule(request.waitMillis(), () -> onDue(poll));
         enqueue(poll);
-        turn();
+        advance();
     }
 
     /** An initial copy skips the frames before the end, so its listing must find them in the index. */
@@ -205,7 +205,7 @@ public final class NoticeService {
     }
 
     /** Starts a read for the first place that is behind, or waits for the log to grow. */
-    private void turn() {
+    private void advance() {
         if (reading || waiting.isEmpty()) {
             return;
         }
@@ -216,18 +216,18 @@ public final class NoticeService {
                 return;
             }
         }
-        log().end().whenPast(end, () -> ports.loop().execute(this::turn));
+        log().end().whenPast(end, () -> ports.loop().execute(this::advance));
     }
 
     private void read(LogPlace place, List<Poll> group) {
         reading = true;
         Set<ByteBuffer> buckets = new HashSet<>();
         group.forEach(poll -> buckets.add(ByteBuffer.wrap(poll.request.bucket())));
-        long beganNanos = ports.clock().monotonicNanos();
+        long startNanos = ports.clock().monotonicNanos();
         log().read(
                         place,
                         frame -> buckets.contains(ByteBuffer.wrap(frame.key().bucket())) ? noticeOf(frame) : null,
-                        step -> ports.loop().execute(() -> onRead(group, step, beganNanos)));
+                        step -> ports.loop().execute(() -> onRead(group, step, startNanos)));
     }
 
     /** Removals need no notice: a purge leaves a ledger entry, and a partition that moves is in its new owners' logs. */
@@ -246,7 +246,7 @@ public final class NoticeService {
         }
     }
 
-    private void onRead(List<Poll> group, ChangeLog.@Nullable Step<Notice> step, long beganNanos) {
+    private void onRead(List<Poll> group, ChangeLog.@Nullable Step<Notice> step, long startNanos) {
         reading = false;
         for (Poll poll : group) {
             if (step == null) {
@@ -254,21 +254,21 @@ public final class NoticeService {
                 continue;
             }
             poll.place = step.next();
-            List<Notice> notices = step.changes().stream().filter(poll::wants).toList();
+            List<Notice> notices = step.changes().stream().filter(poll::matches).toList();
             if (notices.isEmpty() && !poll.due) {
                 enqueue(poll);
             } else {
-                poll.finish(poll.replyWith(notices, step.end(), beganNanos));
+                poll.finish(poll.replyWith(notices, step.end(), startNanos));
             }
         }
         boolean idle = step != null && step.changes().isEmpty() && step.next().position() == step.end();
         if (!idle || waiting.size() > 1) {
-            turn();
+            advance();
         } else if (!pausing) {
             pausing = true;
             ports.timers().schedule(IDLE_MILLIS, () -> {
                 pausing = false;
-                turn();
+                advance();
             });
         }
     }

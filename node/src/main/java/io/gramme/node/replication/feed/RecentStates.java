@@ -24,16 +24,16 @@ final class RecentStates {
      * @return the key's earlier state, or {@code null}
      */
     @Nullable
-    KeyState put(Key key, KeyState state, long mostBytes) {
+    KeyState put(Key key, KeyState state, long maxBytes) {
         KeyState earlier = states.remove(key);
         states.put(key, state);
         bytes += bytesOf(key, state) - (earlier == null ? 0 : bytesOf(key, earlier));
-        shrinkTo(mostBytes);
+        shrinkTo(maxBytes);
         return earlier;
     }
 
-    void shrinkTo(long mostBytes) {
-        while (bytes > mostBytes) {
+    void shrinkTo(long maxBytes) {
+        while (bytes > maxBytes) {
             Map.Entry<Key, KeyState> oldest = states.entrySet().iterator().next();
             bytes -= bytesOf(oldest.getKey(), oldest.getValue());
             states.remove(oldest.getKey());

@@ -73,13 +73,14 @@ record StateRead(Key key, int budgetMillis, Phases phases) implements KeyRequest
         }
         long nowMillis = shard.ports.clock().wallMillis();
         LiveView view = shard.view(record, shard.ports.buckets().settings(key.bucket()));
-        Change change =
-                view.isNotFound() ? new Change(key, null, whyGone(record)) : new Change(key, view, Change.Kind.VALUE);
+        Change change = view.isNotFound()
+                ? new Change(key, null, removalKind(record))
+                : new Change(key, view, Change.Kind.VALUE);
         return new Read(change, KeyState.of(store.records().versionHash(record), record, view, nowMillis));
     }
 
     /** The newest version decides. The receipts and resets of a live document are tombstones too. */
-    private static Change.Kind whyGone(KeyRecord record) {
+    private static Change.Kind removalKind(KeyRecord record) {
         return record.siblings().stream()
                 .filter(version -> !record.isDocument() || !version.content().tombstone())
                 .max(Sibling::byStamp)

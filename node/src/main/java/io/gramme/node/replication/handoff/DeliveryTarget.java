@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The progress of hint delivery to one node. Confined to the shard's event loop. */
 final class DeliveryTarget {
-    private static final long LEAST_SWEEP_MILLIS = 60_000;
+    private static final long MIN_SWEEP_MILLIS = 60_000;
 
     final int node;
 
     /** Whether hints are currently being delivered to this node. */
     boolean active;
     /** Whether the next turn starts a new pass, rather than resuming one that a failure interrupted. */
-    boolean passOver = true;
+    boolean passComplete = true;
     /** The last key visited in the current partition. */
     @Nullable
     Key after;
@@ -27,22 +27,22 @@ final class DeliveryTarget {
 
     private final Sweep forAge = new Sweep();
     private final Sweep forSpace = new Sweep();
-    private boolean wellSeen;
-    private long wellSinceNanos;
-    private boolean resting;
-    private long restUntilNanos;
+    private boolean wasHealthy;
+    private long healthySinceNanos;
+    private boolean backingOff;
+    private long backoffUntilNanos;
 
     /** A recurring search for droppable hints, which runs even if the node is unreachable. */
     private static final class Sweep {
         private boolean active;
         private boolean ranOnce;
-        private long beganNanos;
+        private long startNanos;
 
-        void plan(boolean wanted, long intervalMillis, long nowNanos) {
-            active = wanted && (!ranOnce || (nowNanos - beganNanos) / 1_000_000 >= intervalMillis);
+        void plan(boolean needed, long intervalMillis, long nowNanos) {
+            active = needed && (!ranOnce || (nowNanos - startNanos) / 1_000_000 >= intervalMillis);
             if (active) {
                 ranOnce = true;
-                beganNanos = nowNanos;
+                startNanos = nowNanos;
             }
         }
     }
@@ -52,27 +52,27 @@ final class DeliveryTarget {
     }
 
     /** Records the node's current health according to membership. */
-    void seen(boolean well, long nowNanos) {
-        if (well && !wellSeen) {
-            wellSinceNanos = nowNanos;
+    void recordHealth(boolean well, long nowNanos) {
+        if (well && !wasHealthy) {
+            healthySinceNanos = nowNanos;
         }
-        wellSeen = well;
+        wasHealthy = well;
     }
 
-    boolean isWellFor(long nanos, long nowNanos) {
-        return wellSeen && nowNanos - wellSinceNanos >= nanos;
+    boolean isHealthyFor(long nanos, long nowNanos) {
+        return wasHealthy && nowNanos - healthySinceNanos >= nanos;
     }
 
     /** Ends the node's turn and delays the next one until at least the given time. */
-    void rest(long untilNanos) {
+    void backOff(long untilNanos) {
         active = false;
-        restUntilNanos = resting && restUntilNanos - untilNanos > 0 ? restUntilNanos : untilNanos;
-        resting = true;
+        backoffUntilNanos = backingOff && backoffUntilNanos - untilNanos > 0 ? backoffUntilNanos : untilNanos;
+        backingOff = true;
     }
 
-    boolean isResting(long nowNanos) {
-        resting = resting && restUntilNanos - nowNanos > 0;
-        return resting;
+    boolean isBackingOff(long nowNanos) {
+        backingOff = backingOff && backoffUntilNanos - nowNanos > 0;
+        return backingOff;
     }
 
     /** Starts a pass over the given partitions, in order. */
@@ -86,15 +86,15 @@ final class DeliveryTarget {
      * Decides whether the new pass is a sweep. A sweep for age reads all of the node's hints, so it runs at most ten
      * times per maximum age. A sweep for space is repeated without delay for as long as it frees some.
      */
-    void planSweep(boolean pastAge, boolean crowded, HandoffSettings settings, long nowNanos) {
-        forAge.plan(pastAge, Math.max(LEAST_SWEEP_MILLIS, settings.maxAgeMillis() / 10), nowNanos);
-        forSpace.plan(crowded, freedSpace ? 0 : LEAST_SWEEP_MILLIS, nowNanos);
+    void planSweep(boolean pastAge, boolean nearlyFull, HandoffSettings settings, long nowNanos) {
+        forAge.plan(pastAge, Math.max(MIN_SWEEP_MILLIS, settings.maxAgeMillis() / 10), nowNanos);
+        forSpace.plan(nearlyFull, freedSpace ? 0 : MIN_SWEEP_MILLIS, nowNanos);
         freedSpace &= !forSpace.active;
     }
 
     /** Whether the pass still looks for droppable hints. */
-    boolean sweeps(boolean crowded) {
-        return forAge.active || (forSpace.active && crowded);
+    boolean sweeps(boolean nearlyFull) {
+        return forAge.active || (forSpace.active && nearlyFull);
     }
 
     /** Returns the current partition, or -1 at the end of the pass. */

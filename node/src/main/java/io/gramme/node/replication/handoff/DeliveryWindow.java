@@ -15,22 +15,22 @@ final class DeliveryWindow {
     private static final long STEP_BYTES = 64 * 1024;
 
     private final Background background;
-    private final Runnable onRoom;
+    private final Runnable onGranted;
     private final Set<InFlight> inFlight = new HashSet<>();
     private long bytesInFlight;
     private long allowance;
-    private boolean asking;
+    private boolean requesting;
 
     private record InFlight(int node, Key key) {}
 
-    /** @param onRoom called when the budget grants a request */
-    DeliveryWindow(Background background, Runnable onRoom) {
+    /** @param onGranted called when the budget grants a request */
+    DeliveryWindow(Background background, Runnable onGranted) {
         this.background = background;
-        this.onRoom = onRoom;
+        this.onGranted = onGranted;
     }
 
     /** Whether a hint of this size may be sent now. */
-    boolean hasRoom(long bytes) {
+    boolean hasCapacity(long bytes) {
         return hasAllowance()
                 && (inFlight.isEmpty()
                         || (inFlight.size() < MAX_IN_FLIGHT && bytesInFlight + bytes <= MAX_IN_FLIGHT_BYTES));
@@ -38,11 +38,11 @@ final class DeliveryWindow {
 
     /** Whether any granted bytes remain. If not, requests more. */
     private boolean hasAllowance() {
-        if (allowance <= 0 && !asking) {
-            asking = background.request(Task.HINTS, STEP_BYTES, () -> {
-                asking = false;
+        if (allowance <= 0 && !requesting) {
+            requesting = background.request(Task.HINTS, STEP_BYTES, () -> {
+                requesting = false;
                 allowance += STEP_BYTES;
-                onRoom.run();
+                onGranted.run();
             });
         }
         return allowance > 0;

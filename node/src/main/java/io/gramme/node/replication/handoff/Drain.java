@@ -25,9 +25,9 @@ public final class Drain {
     /** Long enough for a load balancer that polls every second and acts on the second failure. */
     private static final long NOTICE_MILLIS = 3_000;
 
-    private static final long LOOK_MILLIS = 500;
+    private static final long POLL_MILLIS = 500;
     /** Checks without progress after which the drain stops waiting: one minute. */
-    private static final int PATIENT_LOOKS = 120;
+    private static final int MAX_STALLED_POLLS = 120;
 
     private final Ports ports;
     private boolean drained;
@@ -35,8 +35,8 @@ public final class Drain {
     private @Nullable Timer notice;
 
     private @Nullable Task handingOver;
-    private long fewest;
-    private int looksInVain;
+    private long minPending;
+    private int stalledPolls;
 
     /**
      * The dependencies of a drain.
@@ -70,9 +70,9 @@ public final class Drain {
         Task task = ports.tasks().begin(new Task.Start("drain", name(), this::giveUp));
         if (task != null) {
             handingOver = task;
-            fewest = Long.MAX_VALUE;
-            turnAway(true);
-            look(task, 0);
+            minPending = Long.MAX_VALUE;
+            rejectClients(true);
+            poll(task, 0);
         }
         return task;
     }
@@ -82,7 +82,7 @@ public final class Drain {
         Task task = ports.tasks().begin(new Task.Start("undrain", name(), () -> {}));
         if (task != null) {
             giveUp();
-            turnAway(false);
+            rejectClients(false);
             task.done("serving clients again");
         }
         return task;
@@ -99,7 +99,7 @@ public final class Drain {
                 : view.name(view.selfIndex());
     }
 
-    private void turnAway(boolean clients) {
+    private void rejectClients(boolean clients) {
         drained = clients;
         ports.publisher().setWriteBlock(WriteBlock.DRAINING, clients);
         Timer running = notice;
@@ -131,30 +131,33 @@ public final class Drain {
     }
 
     /** Polls until two consecutive checks find nothing to deliver, because other shards' counts lag by one check. */
-    private void look(Task task, int settled) {
-        if (task.state().isOver()) {
+    private void poll(Task task, int settled) {
+        if (task.state().isFinished()) {
             return;
         }
         List<HintTarget> kept = ports.hints().get().stream()
                 .filter(target -> target.pending() > 0)
                 .toList();
         long pending = pending(kept);
-        long most = Math.max(task.total(), pending);
-        task.progress("hints", most - pending, most);
-        looksInVain = pending < fewest ? 0 : looksInVain + 1;
-        fewest = Math.min(fewest, pending);
+        long total = Math.max(task.total(), pending);
+        task.progress("hints", total - pending, total);
+        stalledPolls = pending < minPending ? 0 : stalledPolls + 1;
+        minPending = Math.min(minPending, pending);
         List<String> gone = names(kept, true);
         List<String> awaited = names(kept, false);
-        boolean over = awaited.isEmpty() || looksInVain >= PATIENT_LOOKS;
+        boolean over = awaited.isEmpty() || stalledPolls >= MAX_STALLED_POLLS;
         if (over && settled > 0 && notice == null) {
             handingOver = null;
-            task.done(kept.isEmpty() ? "not serving clients; no hints remain" : left(pending, gone, awaited));
+            task.done(
+                    kept.isEmpty()
+                            ? "not serving clients; no hints remain"
+                            : describeRemaining(pending, gone, awaited));
             return;
         }
         if (!awaited.isEmpty()) {
             task.waitsFor("not serving clients; delivering hints to " + String.join(", ", awaited));
         }
-        ports.timers().schedule(LOOK_MILLIS, () -> look(task, over ? settled + 1 : 0));
+        ports.timers().schedule(POLL_MILLIS, () -> poll(task, over ? settled + 1 : 0));
     }
 
     /** Returns the names of the nodes with pending hints: either those that are down, or the others. */
@@ -176,15 +179,15 @@ public final class Drain {
         return liveness == Liveness.DEAD || liveness == Liveness.LEFT || liveness == Liveness.UNKNOWN;
     }
 
-    private static String left(long pending, List<String> gone, List<String> silent) {
-        StringJoiner why = new StringJoiner("; ");
+    private static String describeRemaining(long pending, List<String> gone, List<String> silent) {
+        StringJoiner reason = new StringJoiner("; ");
         if (!gone.isEmpty()) {
-            why.add(String.join(", ", gone) + (gone.size() == 1 ? " is" : " are") + " down");
+            reason.add(String.join(", ", gone) + (gone.size() == 1 ? " is" : " are") + " down");
         }
         if (!silent.isEmpty()) {
-            why.add(String.join(", ", silent) + (silent.size() == 1 ? " accepts" : " accept") + " no hints");
+            reason.add(String.join(", ", silent) + (silent.size() == 1 ? " accepts" : " accept") + " no hints");
         }
         return "not serving clients; " + pending + (pending == 1 ? " hint stays" : " hints stay")
-                + " here until they can be delivered: " + why;
+                + " here until they can be delivered: " + reason;
     }
 }

@@ -98,13 +98,13 @@ final class HintCounts {
         return Math.max(byPartition, target.minutes.firstEntry().getValue().firstMillis);
     }
 
-    void add(int partition, HintDeliveryState terms, int payloadBytes) {
+    void add(int partition, HintDeliveryState state, int payloadBytes) {
         pending++;
         bytes += payloadBytes;
-        long created = terms.createdMillis();
+        long created = state.createdMillis();
         Part added = new Part(1, payloadBytes, created);
         totals.merge(partition, added, Part::and);
-        for (int node : terms.owners().toArray()) {
+        for (int node : state.owners().toArray()) {
             Target target = targets.computeIfAbsent(node, ignored -> new Target());
             target.pending++;
             target.bytes += payloadBytes;
@@ -116,14 +116,14 @@ final class HintCounts {
         }
     }
 
-    void remove(int partition, HintDeliveryState terms, int payloadBytes) {
+    void remove(int partition, HintDeliveryState state, int payloadBytes) {
         if (!totals.containsKey(partition)) {
             return;
         }
         totals.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
         pending--;
         bytes -= payloadBytes;
-        for (int node : terms.owners().toArray()) {
+        for (int node : state.owners().toArray()) {
             Target target = targets.get(node);
             if (target == null || !target.partitions.containsKey(partition)) {
                 continue;
@@ -132,7 +132,7 @@ final class HintCounts {
             target.bytes -= payloadBytes;
             target.partitions.computeIfPresent(partition, (ignored, part) -> part.without(payloadBytes));
             target.minutes.computeIfPresent(
-                    terms.createdMillis() / MINUTE_MILLIS,
+                    state.createdMillis() / MINUTE_MILLIS,
                     (ignored, minute) -> minute.hints == 1 ? null : new Minute(minute.hints - 1, minute.firstMillis));
             if (target.pending == 0) {
                 targets.remove(node);

@@ -52,16 +52,16 @@ import org.jspecify.annotations.Nullable;
 public final class HintDelivery {
     static final long TICK_MILLIS = 200;
     private static final int MAX_TURNS = 2;
-    private static final int MAX_LOOKED_AT = 256;
+    private static final int MAX_EXAMINED = 256;
 
     /** Hints are read on the event loop, so delivery pauses when one task has waited this long for the disk. */
     private static final long MAX_TASK_NANOS = 20_000_000;
 
     private static final int BUDGET_MILLIS = 5_000;
-    private static final long WELL_NANOS = 1_000_000_000L;
-    private static final long REST_NANOS = 1_000_000_000L;
+    private static final long HEALTHY_NANOS = 1_000_000_000L;
+    private static final long BACKOFF_NANOS = 1_000_000_000L;
     /** The back-off for a node that acknowledges without an fsync although this node requires one. */
-    private static final long LONG_REST_NANOS = 10_000_000_000L;
+    private static final long LONG_BACKOFF_NANOS = 10_000_000_000L;
 
     private static final int[] OWNER = {};
 
@@ -71,8 +71,8 @@ public final class HintDelivery {
     private final TreeMap<Integer, DeliveryTarget> targets = new TreeMap<>();
     private final DeliveryWindow window;
     private boolean stopped;
-    private int lastTurn = -1;
-    private long taskBeganNanos;
+    private int lastTarget = -1;
+    private long taskStartNanos;
     private boolean paused;
     private Timers.@Nullable Timer timer;
 
@@ -131,11 +131,11 @@ public final class HintDelivery {
     /** Updates which target nodes are reachable. */
     void onView(ClusterView view) {
         for (DeliveryTarget target : targets.values()) {
-            target.seen(isWell(view, target.node), now());
+            target.recordHealth(isHealthy(view, target.node), now());
         }
     }
 
-    private static boolean isWell(ClusterView view, int node) {
+    private static boolean isHealthy(ClusterView view, int node) {
         PeerView peer = view.peer(node);
         return node == view.selfIndex() || (peer.liveness() == Liveness.ALIVE && peer.reachable());
     }
@@ -150,17 +150,17 @@ public final class HintDelivery {
                         .filter(target -> target.active)
                         .count();
         List<DeliveryTarget> order =
-                new ArrayList<>(targets.tailMap(lastTurn, false).values());
-        order.addAll(targets.headMap(lastTurn, true).values());
+                new ArrayList<>(targets.tailMap(lastTarget, false).values());
+        order.addAll(targets.headMap(lastTarget, true).values());
         for (DeliveryTarget target : order) {
-            if (free > 0 && !target.active && !target.isResting(now())) {
+            if (free > 0 && !target.active && !target.isBackingOff(now())) {
                 target.active = true;
-                if (target.passOver) {
-                    target.passOver = false;
+                if (target.passComplete) {
+                    target.passComplete = false;
                     target.begin(hints.counts().oldestFirst(target.node));
-                    target.planSweep(hints.hasPastAge(target.node), hints.isCrowded(), settings, now());
+                    target.planSweep(hints.hasPastAge(target.node), hints.isNearlyFull(), settings, now());
                 }
-                lastTurn = target.node;
+                lastTarget = target.node;
                 free--;
             }
         }
@@ -172,11 +172,11 @@ public final class HintDelivery {
         if (stopped || ring == null || view.selfIndex() == ClusterView.NOT_JOINED) {
             return;
         }
-        taskBeganNanos = now();
+        taskStartNanos = now();
         for (DeliveryTarget target : List.copyOf(targets.values())) {
-            int looked = 0;
-            while (!paused && target.active && looked < MAX_LOOKED_AT && window.hasRoom(1)) {
-                looked += 1 + deliverNext(ring, target);
+            int examined = 0;
+            while (!paused && target.active && examined < MAX_EXAMINED && window.hasCapacity(1)) {
+                examined += 1 + deliverNext(ring, target);
             }
         }
     }
@@ -185,8 +185,8 @@ public final class HintDelivery {
     private int deliverNext(Ring ring, DeliveryTarget target) {
         int partition = target.partition();
         if (partition < 0) {
-            target.passOver = true;
-            target.rest(now() + REST_NANOS);
+            target.passComplete = true;
+            target.backOff(now() + BACKOFF_NANOS);
             return 0;
         }
         if (!hints.counts().keeps(target.node, partition)
@@ -195,7 +195,7 @@ public final class HintDelivery {
             return 0;
         }
         boolean owns = ring.isOwnerOrTarget(partition, target.node);
-        if (owns && !target.sweeps(hints.isCrowded()) && !target.isWellFor(WELL_NANOS, now())) {
+        if (owns && !target.sweeps(hints.isNearlyFull()) && !target.isHealthyFor(HEALTHY_NANOS, now())) {
             target.nextPartition();
             return 0;
         }
@@ -204,7 +204,7 @@ public final class HintDelivery {
             target.nextPartition();
         }
         for (Key key : keys) {
-            if (paused || !target.active || !window.hasRoom(sizeOf(key))) {
+            if (paused || !target.active || !window.hasCapacity(sizeOf(key))) {
                 return keys.size();
             }
             target.after = key;
@@ -216,7 +216,7 @@ public final class HintDelivery {
 
     /** Leaves the event loop to others for as long as this task has taken. */
     private void pauseIfSlow() {
-        long tookNanos = now() - taskBeganNanos;
+        long tookNanos = now() - taskStartNanos;
         if (tookNanos > MAX_TASK_NANOS && !paused) {
             paused = true;
             ports.timers().schedule(tookNanos / 1_000_000, () -> {
@@ -246,27 +246,27 @@ public final class HintDelivery {
             hints.dropIfCorrupt(target.partition(), key);
             return;
         }
-        if (!hint.hint().terms().owners().contains(target.node)) {
+        if (!hint.hint().state().owners().contains(target.node)) {
             return;
         }
         int partition = target.partition();
-        HintDeliveryState terms = hint.hint().terms();
-        if (dropIfCovered(ring, target, key, hint, terms)) {
+        HintDeliveryState state = hint.hint().state();
+        if (dropIfCovered(ring, target, key, hint, state)) {
             return;
         }
-        if (!ring.isOwnerOrTarget(partition, target.node) || target.isWellFor(WELL_NANOS, now())) {
+        if (!ring.isOwnerOrTarget(partition, target.node) || target.isHealthyFor(HEALTHY_NANOS, now())) {
             deliver(ring, target, key, hint);
-        } else if (hints.wouldDrop(terms) != null) {
+        } else if (hints.wouldDrop(state) != null) {
             offerToOtherOwners(ring, target, key, hint);
         }
     }
 
-    /** @param terms the hint's terms, including an acknowledgement that is not stored yet */
+    /** @param state the hint's terms, including an acknowledgement that is not stored yet */
     private boolean dropIfCovered(
-            Ring ring, DeliveryTarget target, Key key, Hints.Current hint, HintDeliveryState terms) {
+            Ring ring, DeliveryTarget target, Key key, Hints.Current hint, HintDeliveryState state) {
         int partition = ring.partition(key);
-        Drop drop = hints.wouldDrop(terms);
-        if (drop == null || !HintRecipients.isCovered(ring, partition, terms)) {
+        Drop drop = hints.wouldDrop(state);
+        if (drop == null || !HintRecipients.isCovered(ring, partition, state)) {
             return false;
         }
         hints.drop(drop, key, partition, hint);
@@ -278,7 +278,7 @@ public final class HintDelivery {
         int partition = target.partition();
         ClusterView view = ports.views().current();
         NodeSet owners = HintRecipients.toCover(
-                ring, partition, hint.hint().terms(), node -> node != target.node && isWell(view, node));
+                ring, partition, hint.hint().state(), node -> node != target.node && isHealthy(view, node));
         for (int owner : owners.toArray()) {
             send(ring, target, new HintTransfer(owner, partition, key, encode(hint)));
         }
@@ -286,13 +286,13 @@ public final class HintDelivery {
 
     private void deliver(Ring ring, DeliveryTarget target, Key key, Hints.Current hint) {
         int partition = target.partition();
-        HintDeliveryState terms = hint.hint().terms();
-        NodeSet recipients = HintRecipients.of(ring, partition, terms);
+        HintDeliveryState state = hint.hint().state();
+        NodeSet recipients = HintRecipients.of(ring, partition, state);
         if (recipients.isEmpty()) {
             hints.removeDelivered(key, partition, hint);
-        } else if (!recipients.equals(terms.owners())
-                && !hints.amend(key, partition, hint, terms.keptFor(recipients))) {
-            target.rest(now() + REST_NANOS);
+        } else if (!recipients.equals(state.owners())
+                && !hints.amend(key, partition, hint, state.withOwners(recipients))) {
+            target.backOff(now() + BACKOFF_NANOS);
         } else if (recipients.contains(target.node)) {
             send(ring, target, new HintTransfer(target.node, partition, key, encode(hint)));
         }
@@ -308,7 +308,7 @@ public final class HintDelivery {
             return;
         }
         if (transfer.node() == ports.views().current().selfIndex()) {
-            deliverHere(target, transfer);
+            deliverLocally(target, transfer);
             return;
         }
         ReplicaWrite write = new ReplicaWrite(
@@ -328,7 +328,7 @@ public final class HintDelivery {
     }
 
     /** Merges a hint into the local record, because this node now owns the partition. */
-    private void deliverHere(DeliveryTarget target, HintTransfer transfer) {
+    private void deliverLocally(DeliveryTarget target, HintTransfer transfer) {
         try {
             RecordStore.Received received = hints.records()
                     .receive(
@@ -337,26 +337,26 @@ public final class HintDelivery {
                             transfer.key(),
                             RecordCodec.decode(transfer.record()),
                             durability -> {
-                                onStoredHere(target, transfer, durability);
+                                onStoredLocally(target, transfer, durability);
                                 deliverMore();
                             });
             if (received instanceof RecordStore.AlreadyHeld held) {
                 Durability reached = held.durability();
                 if (reached != null) {
-                    onStoredHere(target, transfer, reached);
+                    onStoredLocally(target, transfer, reached);
                 }
             } else if (received instanceof RecordStore.Dead) {
-                onStoredHere(target, transfer, Durability.DURABLE);
+                onStoredLocally(target, transfer, Durability.DURABLE);
             } else if (!(received instanceof RecordStore.Merged)) {
                 window.complete(transfer);
-                target.rest(now() + REST_NANOS);
+                target.backOff(now() + BACKOFF_NANOS);
             }
         } catch (MalformedRecordException malformed) {
             throw new IllegalStateException("cannot decode a record that was just encoded", malformed);
         }
     }
 
-    private void onStoredHere(DeliveryTarget target, HintTransfer transfer, Durability durability) {
+    private void onStoredLocally(DeliveryTarget target, HintTransfer transfer, Durability durability) {
         window.complete(transfer);
         onAck(target, transfer, new WriteAck(WriteStatus.STORED, durability.isDurable()));
     }
@@ -370,12 +370,12 @@ public final class HintDelivery {
         if (outcome instanceof Failure.Refused refused) {
             ports.views().peerOutcome(member.id(), true);
             if (refused.refusal() instanceof Refusal.StaleRing stale) {
-                ports.views().wantRing(stale.epoch(), member.id());
+                ports.views().requestRing(stale.epoch(), member.id());
             }
         } else if (!(outcome instanceof Failure.Overloaded)) {
             ports.views().peerOutcome(member.id(), false);
         }
-        target.rest(now() + REST_NANOS);
+        target.backOff(now() + BACKOFF_NANOS);
     }
 
     private void onAck(DeliveryTarget target, HintTransfer transfer, WriteAck ack) {
@@ -383,7 +383,7 @@ public final class HintDelivery {
             if (ack.durable() || !settings.needsDurable()) {
                 recordAck(target, transfer);
             } else {
-                target.rest(now() + LONG_REST_NANOS);
+                target.backOff(now() + LONG_BACKOFF_NANOS);
             }
             return;
         }
@@ -391,26 +391,26 @@ public final class HintDelivery {
             case UNREADABLE, TOO_LARGE, MARK_REFUSED -> {
                 // The failure affects only this record; the next pass retries it.
             }
-            default -> target.rest(now() + REST_NANOS);
+            default -> target.backOff(now() + BACKOFF_NANOS);
         }
     }
 
     /** Records that a node has the hint's record, unless the record has changed since it was sent. */
     private void recordAck(DeliveryTarget target, HintTransfer transfer) {
         Hints.Current hint = hints.current(transfer.key());
-        if (hint == null || hint.hint().terms().acknowledged().contains(transfer.node())) {
+        if (hint == null || hint.hint().state().acknowledged().contains(transfer.node())) {
             return;
         }
         if (!Arrays.equals(encode(hint), transfer.record())) {
             return;
         }
-        HintDeliveryState terms = hint.hint().terms();
-        NodeSet left = terms.owners().without(NodeSet.of(transfer.node()));
+        HintDeliveryState state = hint.hint().state();
+        NodeSet left = state.owners().without(NodeSet.of(transfer.node()));
         if (left.isEmpty()) {
             hints.removeDelivered(transfer.key(), transfer.partition(), hint);
             return;
         }
-        HintDeliveryState next = terms.acknowledgedBy(transfer.node());
+        HintDeliveryState next = state.acknowledgedBy(transfer.node());
         Ring ring = ports.views().current().ring();
         if (ring == null || !dropIfCovered(ring, target, transfer.key(), hint, next)) {
             hints.amend(transfer.key(), transfer.partition(), hint, next);

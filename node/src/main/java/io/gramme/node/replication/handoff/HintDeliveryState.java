@@ -50,7 +50,7 @@ record HintDeliveryState(NodeSet owners, NodeSet acknowledged, int needed, long 
         return new HintDeliveryState(joined.owners, NodeSet.EMPTY, joined.needed, createdMillis);
     }
 
-    HintDeliveryState keptFor(NodeSet newOwners) {
+    HintDeliveryState withOwners(NodeSet newOwners) {
         return new HintDeliveryState(newOwners, acknowledged.without(newOwners), needed, createdMillis);
     }
 

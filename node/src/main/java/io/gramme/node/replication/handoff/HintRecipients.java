@@ -13,36 +13,36 @@ final class HintRecipients {
      * longer owns it, all current owners are added too. Nodes that have acknowledged the record are excluded. The
      * result is empty once the hint is no longer needed.
      */
-    static NodeSet of(Ring ring, int partition, HintDeliveryState terms) {
+    static NodeSet of(Ring ring, int partition, HintDeliveryState state) {
         ReplicaSet current = ring.current(partition);
         ReplicaSet target = ring.target(partition);
-        NodeSet staying = terms.owners().where(node -> ring.isOwnerOrTarget(partition, node));
+        NodeSet staying = state.owners().filter(node -> ring.isOwnerOrTarget(partition, node));
         NodeSet more = NodeSet.EMPTY;
-        if (staying.size() < terms.owners().size()) {
+        if (staying.size() < state.owners().size()) {
             more = NodeSet.of(current.toArray()).with(target.toArray());
         } else if (!target.isEmpty()) {
-            more = NodeSet.of(target.toArray()).where(node -> !current.contains(node));
+            more = NodeSet.of(target.toArray()).filter(node -> !current.contains(node));
         }
-        return staying.with(more.without(terms.acknowledged()));
+        return staying.with(more.without(state.acknowledged()));
     }
 
     /** Whether the owners that acknowledged satisfy the hint's W and form a majority of the replica set. */
-    static boolean isCovered(Ring ring, int partition, HintDeliveryState terms) {
-        return isEnough(ring.current(partition), terms.acknowledged(), terms.needed());
+    static boolean isCovered(Ring ring, int partition, HintDeliveryState state) {
+        return isEnough(ring.current(partition), state.acknowledged(), state.needed());
     }
 
     /**
      * Returns the reachable owners whose acknowledgements would make a hint {@linkplain #isCovered covered}, or none if
      * there are too few.
      */
-    static NodeSet toCover(Ring ring, int partition, HintDeliveryState terms, IntPredicate reachable) {
+    static NodeSet toCover(Ring ring, int partition, HintDeliveryState state, IntPredicate reachable) {
         ReplicaSet current = ring.current(partition);
-        NodeSet more = NodeSet.of(current.toArray()).where(reachable).without(terms.acknowledged());
-        return isEnough(current, terms.acknowledged().with(more), terms.needed()) ? more : NodeSet.EMPTY;
+        NodeSet more = NodeSet.of(current.toArray()).filter(reachable).without(state.acknowledged());
+        return isEnough(current, state.acknowledged().with(more), state.needed()) ? more : NodeSet.EMPTY;
     }
 
     private static boolean isEnough(ReplicaSet current, NodeSet holders, int needed) {
-        return holders.where(current::contains).size()
+        return holders.filter(current::contains).size()
                 >= Math.max(Math.min(needed, current.size()), current.size() / 2 + 1);
     }
 }

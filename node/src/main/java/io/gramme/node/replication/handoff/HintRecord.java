@@ -17,13 +17,13 @@ import io.gramme.node.store.causality.StoredRecord;
  *
  * @param stored the record's stored form; must not be modified
  */
-record HintRecord(HintDeliveryState terms, byte[] stored) {
+record HintRecord(HintDeliveryState state, byte[] stored) {
     private static final int VERSION = 1;
 
     byte[] encode() {
         ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES + stored.length);
         sink.raw(VERSION);
-        terms.write(sink);
+        state.write(sink);
         sink.slice(stored, 0, stored.length);
         return sink.toByteArray();
     }
@@ -34,12 +34,12 @@ record HintRecord(HintDeliveryState terms, byte[] stored) {
      */
     static HintRecord decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = begin(payload);
-        HintDeliveryState terms = HintDeliveryState.read(source);
-        return new HintRecord(terms, source.slice(source.remaining()).toByteArray());
+        HintDeliveryState state = HintDeliveryState.read(source);
+        return new HintRecord(state, source.slice(source.remaining()).toByteArray());
     }
 
     /** Decodes only the terms, which is all that a scan needs. */
-    static HintDeliveryState termsOf(byte[] payload) throws MalformedRecordException {
+    static HintDeliveryState stateOf(byte[] payload) throws MalformedRecordException {
         return HintDeliveryState.read(begin(payload));
     }
 
@@ -56,7 +56,7 @@ record HintRecord(HintDeliveryState terms, byte[] stored) {
         return RecordCodec.decodeStored(stored);
     }
 
-    HintRecord with(HintDeliveryState newTerms) {
-        return new HintRecord(newTerms, stored);
+    HintRecord with(HintDeliveryState newState) {
+        return new HintRecord(newState, stored);
     }
 }

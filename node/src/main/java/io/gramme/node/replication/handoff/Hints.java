@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hints implements HintStore {
     private static final long RECOUNT_MILLIS = 60_000;
-    private static final OnDurable NOBODY_WAITS = durability -> {};
+    private static final OnDurable IGNORE_DURABILITY = durability -> {};
 
     private final Ports ports;
     private final HandoffSettings settings;
@@ -79,7 +79,7 @@ public final class Hints implements HintStore {
     }
 
     /** Whether a partition has a hint for one of the selected nodes. */
-    public boolean keepsFor(int partition, IntPredicate nodes) {
+    public boolean hasHintFor(int partition, IntPredicate nodes) {
         ensureCounted(partition);
         return counts.targets().stream().anyMatch(node -> nodes.test(node) && counts.keeps(node, partition));
     }
@@ -163,7 +163,7 @@ public final class Hints implements HintStore {
         }
         try {
             byte[] payload = found.entry().payload();
-            counts.add(partition, HintRecord.termsOf(payload), payload.length);
+            counts.add(partition, HintRecord.stateOf(payload), payload.length);
             return true;
         } catch (MalformedRecordException malformed) {
             return false;
@@ -175,7 +175,7 @@ public final class Hints implements HintStore {
         int removed = 0;
         for (Key key : keys) {
             if (storage().reserve(WriteKind.RELIEF, 0) instanceof Storage.Reserved reserved) {
-                storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
+                storage().remove(reserved.reservation(), Space.HINT, key, IGNORE_DURABILITY);
                 removed++;
             }
         }
@@ -200,7 +200,7 @@ public final class Hints implements HintStore {
 
     private record NotThere(@Nullable String damage) implements Look {}
 
-    private Look look(Key key) {
+    private Look find(Key key) {
         ReadOutcome outcome = storage().read(Space.HINT, key);
         if (outcome instanceof Unreadable unreadable) {
             return new NotThere(unreadable.reason());
@@ -219,17 +219,18 @@ public final class Hints implements HintStore {
     /** Returns a key's hint, or {@code null} if it is missing or unreadable. */
     @Nullable
     Current current(Key key) {
-        return look(key) instanceof There there ? there.current : null;
+        return find(key) instanceof There present ? present.current : null;
     }
 
     @Override
     public Lookup lookup(Key key) {
-        Look look = look(key);
-        if (look instanceof There there) {
+        Look lookup = find(key);
+        if (lookup instanceof There present) {
             return new Held(
-                    there.current.stored, there.current.hint.terms().owners().toArray());
+                    present.current.stored,
+                    present.current.hint.state().owners().toArray());
         }
-        String damage = ((NotThere) look).damage;
+        String damage = ((NotThere) lookup).damage;
         return damage == null ? Missing.MISSING : new Broken(damage);
     }
 
@@ -237,51 +238,51 @@ public final class Hints implements HintStore {
     @SuppressWarnings("ReferenceEquality") // receive returns the same instance if nothing changed
     public Outcome keep(Key key, KeyRecord incoming, Obligation obligation, OnDurable onDurable) {
         ensureCounted(obligation.partition());
-        Look look = look(key);
-        if (look instanceof NotThere missing && missing.damage != null) {
+        Look lookup = find(key);
+        if (lookup instanceof NotThere missing && missing.damage != null) {
             return new NotReadable(missing.damage);
         }
-        Current before = look instanceof There there ? there.current : null;
+        Current before = lookup instanceof There present ? present.current : null;
         if (before == null) {
-            HintDeliveryState terms =
+            HintDeliveryState state =
                     HintDeliveryState.of(obligation, ports.clock().wallMillis());
-            return put(key, obligation, new Next(null, terms, StoredRecord.unmarked(incoming)), onDurable);
+            return put(key, obligation, new Next(null, state, StoredRecord.unmarked(incoming)), onDurable);
         }
         if (records.mustAwaitCheck(key, before.stored.record(), incoming)) {
             return new NotReadable("the restored hint has not been checked yet");
         }
-        HintDeliveryState terms = before.hint.terms();
-        if (tooMany(terms, obligation)) {
+        HintDeliveryState state = before.hint.state();
+        if (exceedsMaxOwners(state, obligation)) {
             return full(obligation.partition());
         }
         StoredRecord merged = before.stored.receive(incoming, records.identity());
         boolean sameRecord = merged == before.stored;
-        HintDeliveryState next = sameRecord ? terms.joined(obligation) : terms.changed(obligation);
-        if (sameRecord && next.equals(terms)) {
+        HintDeliveryState next = sameRecord ? state.joined(obligation) : state.changed(obligation);
+        if (sameRecord && next.equals(state)) {
             return new Kept(storage().settled(Space.HINT, key, onDurable));
         }
         return put(key, obligation, new Next(before, next, merged), onDurable);
     }
 
-    private static boolean tooMany(HintDeliveryState terms, Obligation obligation) {
-        return terms.owners().with(obligation.owners()).size() > MAX_OWNERS;
+    private static boolean exceedsMaxOwners(HintDeliveryState state, Obligation obligation) {
+        return state.owners().with(obligation.owners()).size() > MAX_OWNERS;
     }
 
-    private record Next(@Nullable Current before, HintDeliveryState terms, StoredRecord stored) {}
+    private record Next(@Nullable Current before, HintDeliveryState state, StoredRecord stored) {}
 
     private Outcome put(Key key, Obligation obligation, Next next, OnDurable onDurable) {
-        Entry entry = entryOf(next.terms, next.stored);
+        Entry entry = entryOf(next.state, next.stored);
         int growth = entry.payload().length - (next.before == null ? 0 : next.before.bytes());
         if (growth > 0 && counts.bytes() + growth > settings.maxBytes()) {
             return full(obligation.partition());
         }
         WriteKind kind = next.stored.record().holdsOnlyTombstones() ? WriteKind.RELIEF : WriteKind.ORDINARY;
-        ReserveOutcome room = storage().reserve(kind, entry.payload().length);
-        if (room instanceof Storage.Refused refused) {
+        ReserveOutcome reserveOutcome = storage().reserve(kind, entry.payload().length);
+        if (reserveOutcome instanceof Storage.Refused refused) {
             return new NoRoom(refused.reason());
         }
-        Reservation granted = ((Storage.Reserved) room).reservation();
-        write(granted, key, obligation.partition(), new Change(next.before, next.terms, entry), onDurable);
+        Reservation granted = ((Storage.Reserved) reserveOutcome).reservation();
+        write(granted, key, obligation.partition(), new Change(next.before, next.state, entry), onDurable);
         return new Kept(null);
     }
 
@@ -291,24 +292,24 @@ public final class Hints implements HintStore {
         return Full.FULL;
     }
 
-    private Entry entryOf(HintDeliveryState terms, StoredRecord stored) {
+    private Entry entryOf(HintDeliveryState state, StoredRecord stored) {
         Entry entry = records.entryOf(stored);
-        return new Entry(entry.header(), new HintRecord(terms, entry.payload()).encode());
+        return new Entry(entry.header(), new HintRecord(state, entry.payload()).encode());
     }
 
-    private record Change(@Nullable Current before, HintDeliveryState terms, Entry entry) {}
+    private record Change(@Nullable Current before, HintDeliveryState state, Entry entry) {}
 
-    private void write(Reservation room, Key key, int partition, Change change, OnDurable onDurable) {
+    private void write(Reservation reserveOutcome, Key key, int partition, Change change, OnDurable onDurable) {
         int bytes = change.entry.payload().length;
         Current before = change.before;
         if (before == null) {
             ports.metrics().stored(1, bytes);
         } else {
-            counts.remove(partition, before.hint.terms(), before.bytes());
+            counts.remove(partition, before.hint.state(), before.bytes());
             ports.metrics().stored(0, bytes - before.bytes());
         }
-        counts.add(partition, change.terms, bytes);
-        storage().write(room, Space.HINT, key, change.entry, onDurable);
+        counts.add(partition, change.state, bytes);
+        storage().write(reserveOutcome, Space.HINT, key, change.entry, onDurable);
         onWork.run();
     }
 
@@ -319,32 +320,36 @@ public final class Hints implements HintStore {
             return Full.FULL;
         }
         int bytes = (int) Math.min(Integer.MAX_VALUE, (long) recordBytes + HintDeliveryState.MAX_BYTES);
-        ReserveOutcome room = storage().reserve(WriteKind.ORDINARY, bytes);
-        return room instanceof Storage.Reserved reserved
+        ReserveOutcome reserveOutcome = storage().reserve(WriteKind.ORDINARY, bytes);
+        return reserveOutcome instanceof Storage.Reserved reserved
                 ? new Reserved(reserved.reservation())
-                : new NoRoom(((Storage.Refused) room).reason());
+                : new NoRoom(((Storage.Refused) reserveOutcome).reason());
     }
 
     @Override
-    public void release(Reservation room) {
-        storage().release(room);
+    public void release(Reservation reserveOutcome) {
+        storage().release(reserveOutcome);
     }
 
     @Override
-    public void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
+    public void store(
+            Reservation reserveOutcome, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable) {
         ensureCounted(obligation.partition());
         Current before = current(key);
-        HintDeliveryState terms;
+        HintDeliveryState state;
         if (before == null) {
-            terms = HintDeliveryState.of(obligation, ports.clock().wallMillis());
-        } else if (tooMany(before.hint.terms(), obligation)) {
+            state = HintDeliveryState.of(obligation, ports.clock().wallMillis());
+        } else if (exceedsMaxOwners(before.hint.state(), obligation)) {
             // Drop the owners of old rings: a fallback coordinates for all current owners, which replace them.
-            terms = before.hint.terms().keptFor(NodeSet.of(obligation.owners())).changed(obligation);
+            state = before.hint
+                    .state()
+                    .withOwners(NodeSet.of(obligation.owners()))
+                    .changed(obligation);
         } else {
-            terms = before.hint.terms().changed(obligation);
+            state = before.hint.state().changed(obligation);
         }
-        Entry entry = entryOf(terms, coordinated);
-        write(room, key, obligation.partition(), new Change(before, terms, entry), onDurable);
+        Entry entry = entryOf(state, coordinated);
+        write(reserveOutcome, key, obligation.partition(), new Change(before, state, entry), onDurable);
     }
 
     /** Sets the listener that is called whenever there are new hints to deliver. Call once. */
@@ -368,14 +373,14 @@ public final class Hints implements HintStore {
      * Replaces the terms of a hint that {@link #current} returned in the same event loop task. Returns {@code false} if
      * the disk has no space.
      */
-    boolean amend(Key key, int partition, Current before, HintDeliveryState terms) {
-        byte[] payload = before.hint.with(terms).encode();
-        ReserveOutcome room = storage().reserve(WriteKind.RELIEF, payload.length);
-        if (!(room instanceof Storage.Reserved reserved)) {
+    boolean amend(Key key, int partition, Current before, HintDeliveryState state) {
+        byte[] payload = before.hint.with(state).encode();
+        ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RELIEF, payload.length);
+        if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
             return false;
         }
         Entry entry = new Entry(before.entry.header(), payload);
-        write(reserved.reservation(), key, partition, new Change(before, terms, entry), NOBODY_WAITS);
+        write(reserved.reservation(), key, partition, new Change(before, state, entry), IGNORE_DURABILITY);
         return true;
     }
 
@@ -395,29 +400,29 @@ public final class Hints implements HintStore {
     }
 
     /** Removes a hint that was quarantined. Returns {@code false} if the disk currently has no space. */
-    public boolean putAside(int partition, Key key) {
+    public boolean removeQuarantined(int partition, Key key) {
         Current now = current(key);
         ensureCounted(partition);
         return now == null || remove(key, partition, now);
     }
 
     private boolean remove(Key key, int partition, Current before) {
-        ReserveOutcome room = storage().reserve(WriteKind.RELIEF, 0);
-        if (!(room instanceof Storage.Reserved reserved)) {
+        ReserveOutcome reserveOutcome = storage().reserve(WriteKind.RELIEF, 0);
+        if (!(reserveOutcome instanceof Storage.Reserved reserved)) {
             return false;
         }
-        counts.remove(partition, before.hint.terms(), before.bytes());
-        storage().remove(reserved.reservation(), Space.HINT, key, NOBODY_WAITS);
+        counts.remove(partition, before.hint.state(), before.bytes());
+        storage().remove(reserved.reservation(), Space.HINT, key, IGNORE_DURABILITY);
         return true;
     }
 
     /** Returns the reason to drop a hint once its record is on W owners, or {@code null} if there is none. */
     @Nullable
-    Drop wouldDrop(HintDeliveryState terms) {
-        if (isPastAge(terms.createdMillis())) {
+    Drop wouldDrop(HintDeliveryState state) {
+        if (isPastAge(state.createdMillis())) {
             return Drop.AGE;
         }
-        return isCrowded() ? Drop.ROOM : null;
+        return isNearlyFull() ? Drop.ROOM : null;
     }
 
     /** Whether a node's oldest hint has exceeded the maximum age. */
@@ -430,7 +435,7 @@ public final class Hints implements HintStore {
     }
 
     /** Whether the store is 90% full, so that space is freed before hints have to be rejected. */
-    boolean isCrowded() {
+    boolean isNearlyFull() {
         return counts.bytes() > settings.maxBytes() - settings.maxBytes() / 10;
     }
 }

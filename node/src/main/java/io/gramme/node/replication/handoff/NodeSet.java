@@ -45,10 +45,10 @@ final class NodeSet {
     }
 
     NodeSet without(NodeSet others) {
-        return where(node -> !others.contains(node));
+        return filter(node -> !others.contains(node));
     }
 
-    NodeSet where(IntPredicate kept) {
+    NodeSet filter(IntPredicate kept) {
         return of(Arrays.stream(nodes).filter(kept).toArray());
     }
 
@@ -60,22 +60,22 @@ final class NodeSet {
     /** Encodes the count, the first index, and then each gap minus one. */
     void write(ByteSink sink) {
         sink.varint(nodes.length);
-        int least = 0;
+        int min = 0;
         for (int node : nodes) {
-            sink.varint(node - least);
-            least = node + 1;
+            sink.varint(node - min);
+            min = node + 1;
         }
     }
 
-    static NodeSet read(ByteSource source, int mostNodes) throws MalformedRecordException {
-        int[] nodes = new int[(int) source.varint(mostNodes)];
-        int least = 0;
+    static NodeSet read(ByteSource source, int maxNodes) throws MalformedRecordException {
+        int[] nodes = new int[(int) source.varint(maxNodes)];
+        int min = 0;
         for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = least + (int) source.varint(Member.MAX_INDICES - 1);
+            nodes[i] = min + (int) source.varint(Member.MAX_INDICES - 1);
             if (nodes[i] >= Member.MAX_INDICES) {
                 throw new MalformedRecordException("node index out of range: " + nodes[i]);
             }
-            least = nodes[i] + 1;
+            min = nodes[i] + 1;
         }
         return nodes.length == 0 ? EMPTY : new NodeSet(nodes);
     }

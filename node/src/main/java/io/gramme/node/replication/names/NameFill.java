@@ -24,7 +24,7 @@ public final class NameFill {
     private final Background background;
     private final Timers timers;
     private @Nullable Names names;
-    private boolean begun;
+    private boolean started;
     private boolean stopped;
 
     public NameFill(ClusterViews views, Background background, Timers timers) {
@@ -42,8 +42,8 @@ public final class NameFill {
     /** Begins the fill if the store is open and the level has been reached. */
     public void onView() {
         Ring ring = views.current().ring();
-        if (!begun && names != null && ring != null && ring.level().allows(FeatureLevel.COLLECTIONS)) {
-            begun = true;
+        if (!started && names != null && ring != null && ring.level().allows(FeatureLevel.COLLECTIONS)) {
+            started = true;
             step(names);
         }
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * its version hash. Confined to the shard's event loop.
  */
 final class Folds {
-    private static final int MOST_REMEMBERED = 1_024;
+    private static final int MAX_REMEMBERED = 1_024;
 
     private LongSupplier nowMillis;
     /**
@@ -33,13 +33,13 @@ final class Folds {
     }
 
     /** Replaces the wall clock with {@link PurgeScope#foldMillis}. */
-    void judgeAgeBy(LongSupplier foldMillis) {
+    void useFoldClock(LongSupplier foldMillis) {
         nowMillis = foldMillis;
     }
 
     /** Returns this node's state of a fold, or {@code null} if the item is none or its digest differs. */
     @Nullable
-    Holding judge(RecordStore records, PurgeItem item) {
+    Holding evaluate(RecordStore records, PurgeItem item) {
         if (folded(records, item) == null) {
             return null;
         }
@@ -51,7 +51,7 @@ final class Folds {
     }
 
     private void remember(PurgeItem item) {
-        if (durable.size() >= MOST_REMEMBERED) {
+        if (durable.size() >= MAX_REMEMBERED) {
             durable.clear();
         }
         durable.put(item.key(), item.versionHash());

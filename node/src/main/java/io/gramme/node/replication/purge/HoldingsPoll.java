@@ -11,34 +11,34 @@ import org.jspecify.annotations.Nullable;
  * data or does not respond. Pure.
  */
 final class HoldingsPoll {
-    private final BitSet left = new BitSet();
+    private final BitSet awaited = new BitSet();
     private @Nullable Blocked blocked;
 
     /** The node that blocks a purge, and the reason. */
-    record Blocked(Block why, int node) {}
+    record Blocked(Block reason, int node) {}
 
     /** @param members the node indices of the members; at least one */
     HoldingsPoll(int[] members) {
-        Arrays.stream(members).forEach(left::set);
+        Arrays.stream(members).forEach(awaited::set);
     }
 
     void onReport(int node, HoldingsReport report) {
         if (report.isClean()) {
-            left.clear(node);
-        } else if (blocked == null && left.get(node)) {
+            awaited.clear(node);
+        } else if (blocked == null && awaited.get(node)) {
             blocked = new Blocked(report.hints() ? Block.HINTS_KEPT : Block.DATA_UNPUSHED, node);
         }
     }
 
     void onSilent(int node) {
-        if (blocked == null && left.get(node)) {
+        if (blocked == null && awaited.get(node)) {
             blocked = new Blocked(Block.MEMBER_SILENT, node);
         }
     }
 
     /** Whether no more responses are needed. */
     boolean isOver() {
-        return blocked != null || left.isEmpty();
+        return blocked != null || awaited.isEmpty();
     }
 
     /** Returns the member that blocks the purge, or {@code null} if none does so far. */

@@ -80,7 +80,7 @@ public final class LedgerCopy {
         int bytes = ring.isLocal(job.owner) ? PAGE_BYTES : REMOTE_PAGE_BYTES;
         TransferPageRequest request = new TransferPageRequest(
                 job.partition, ring.epoch(), PageKind.LEDGER, TransferPageRequest.ALL_LEAVES, after, bytes);
-        peers.ask(
+        peers.send(
                 ring,
                 job.owner,
                 request,
@@ -122,7 +122,7 @@ public final class LedgerCopy {
     private void copyHorizon(Job job) {
         Ring ring = Invariants.present(ports.views().current().ring(), "a ring is never forgotten");
         TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(job.partition, ring.epoch());
-        peers.ask(
+        peers.send(
                 ring,
                 job.owner,
                 request,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * left to the next one, so one poll of the members covers all pages.
  */
 final class LedgerExpiry {
-    private static final long TURN_MILLIS = 1;
+    private static final long YIELD_MILLIS = 1;
     /** The disk and network cost of one dropped entry. */
     private static final long ENTRY_BYTES = 128;
 
@@ -72,7 +72,7 @@ final class LedgerExpiry {
         int[] members = PurgeOperation.members(ring);
         HoldingsPoll poll = new HoldingsPoll(members);
         for (int member : members) {
-            ports.peers().ask(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
+            ports.peers().send(ring, member, new HoldingsRequest(partition, ring.epoch()), reply -> {
                 if (reply instanceof HoldingsReport report) {
                     poll.onReport(member, report);
                 } else {
@@ -127,7 +127,7 @@ final class LedgerExpiry {
     }
 
     private void later(Runnable task) {
-        ports.timers().schedule(TURN_MILLIS, () -> {
+        ports.timers().schedule(YIELD_MILLIS, () -> {
             if (!parts.stopped().getAsBoolean()) {
                 task.run();
             }

@@ -44,7 +44,7 @@ final class LedgerRepair {
         if (keys.isEmpty()) {
             ports.timers().schedule(GATHER_MILLIS, () -> repair(partition, keys));
         }
-        if (keys.size() < PurgeLedger.EXPIRED_AT_ONCE) {
+        if (keys.size() < PurgeLedger.MAX_EXPIRED_PER_STEP) {
             keys.add(key);
         }
     }

@@ -39,16 +39,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PurgeLedger implements LedgerLookup {
     /** Limits on the entries scanned and returned per event loop task. */
-    private static final int SCANNED_AT_ONCE = 2_048;
+    private static final int MAX_SCANNED_PER_STEP = 2_048;
 
-    static final int EXPIRED_AT_ONCE = 256;
+    static final int MAX_EXPIRED_PER_STEP = 256;
 
     private final Storage storage;
     private final Partitions partitions;
     private final Clock clock;
     private final long keepMillis;
     private final BitSet known = new BitSet();
-    private final BitSet some = new BitSet();
+    private final BitSet nonEmpty = new BitSet();
     private ObjIntConsumer<Key> onUnreadable = (key, partition) -> {};
 
     /** @param keepMillis the minimum retention of an entry */
@@ -122,10 +122,10 @@ public final class PurgeLedger implements LedgerLookup {
             }
             known.set(partition);
             try (Cursor cursor = storage.scan(Space.LEDGER, partition, null)) {
-                some.set(partition, cursor.next() || cursor.interruption() != null);
+                nonEmpty.set(partition, cursor.next() || cursor.interruption() != null);
             }
         }
-        return !some.get(partition);
+        return !nonEmpty.get(partition);
     }
 
     /** Builds the stored form of an entry, merged with the key's existing entry if that is readable. */
@@ -137,11 +137,11 @@ public final class PurgeLedger implements LedgerLookup {
     }
 
     /** Stores an entry from {@link #entryOf} and consumes the reservation. */
-    void store(Reservation room, Key key, Entry entry, OnDurable onDurable) {
+    void store(Reservation reservation, Key key, Entry entry, OnDurable onDurable) {
         int partition = partitions.of(key.hash());
         known.set(partition);
-        some.set(partition);
-        storage.write(room, Space.LEDGER, key, entry, onDurable);
+        nonEmpty.set(partition);
+        storage.write(reservation, Space.LEDGER, key, entry, onDurable);
     }
 
     /**
@@ -158,11 +158,11 @@ public final class PurgeLedger implements LedgerLookup {
             return false;
         }
         Entry entry = entryOf(key, theirs, versionHash);
-        if (!(storage.reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved room)) {
+        if (!(storage.reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
-        store(room.reservation(), key, entry, durability -> {});
-        return meet(records, key, theirs);
+        store(reserved.reservation(), key, entry, durability -> {});
+        return mergeIntoLive(records, key, theirs);
     }
 
     /**
@@ -183,7 +183,7 @@ public final class PurgeLedger implements LedgerLookup {
         }
         LedgerEntry own = read(key).entry();
         boolean covered = own != null && own.covers(theirs);
-        return covered ? meet(records, key, theirs) : adopt(records, key, versionHash, payload);
+        return covered ? mergeIntoLive(records, key, theirs) : adopt(records, key, versionHash, payload);
     }
 
     private static boolean holdsLwwTombstone(RecordStore records, Key key, LedgerEntry entry) {
@@ -197,7 +197,7 @@ public final class PurgeLedger implements LedgerLookup {
                                 each.content().tombstone() && entry.context().covers(each.dot()));
     }
 
-    private boolean meet(RecordStore records, Key key, LedgerEntry entry) {
+    private boolean mergeIntoLive(RecordStore records, Key key, LedgerEntry entry) {
         if (!(records.lookup(Space.LIVE, key) instanceof RecordStore.Held held)) {
             return true;
         }
@@ -232,7 +232,7 @@ public final class PurgeLedger implements LedgerLookup {
                 if (cursor.header().expiryMillis() <= cutoffMillis) {
                     expired.add(new Expired(cursor.key(), cursor.header().hlc()));
                 }
-                if (++scanned == SCANNED_AT_ONCE || expired.size() == EXPIRED_AT_ONCE) {
+                if (++scanned == MAX_SCANNED_PER_STEP || expired.size() == MAX_EXPIRED_PER_STEP) {
                     return new Page(expired, scanned, cursor.key());
                 }
             }
@@ -245,8 +245,8 @@ public final class PurgeLedger implements LedgerLookup {
         for (Expired entry : entries) {
             boolean over = storage.header(Space.LEDGER, entry.key()) instanceof HeaderFound found
                     && found.header().expiryMillis() <= cutoffMillis;
-            if (over && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved room) {
-                storage.remove(room.reservation(), Space.LEDGER, entry.key(), durability -> {});
+            if (over && storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved) {
+                storage.remove(reserved.reservation(), Space.LEDGER, entry.key(), durability -> {});
             }
         }
         known.clear(partition);

@@ -61,7 +61,7 @@ final class PurgeNotices {
             ports.timers().schedule(GATHER_MILLIS, () -> flush(partition));
         }
         keys.add(key);
-        if (keys.size() == PurgeLedger.EXPIRED_AT_ONCE) {
+        if (keys.size() == PurgeLedger.MAX_EXPIRED_PER_STEP) {
             flush(partition);
         }
     }
@@ -90,7 +90,7 @@ final class PurgeNotices {
         PurgeNotice notice = new PurgeNotice(partition, ring.epoch(), entries);
         Gather.<Integer, List<Holding>>each(
                 PurgeScope.otherHolders(ring, partition, ports.views().current().selfIndex()),
-                (owner, answer) -> ports.peers().ask(ring, owner, notice, reply -> answer.accept(holdingsOf(reply))),
+                (owner, answer) -> ports.peers().send(ring, owner, notice, reply -> answer.accept(holdingsOf(reply))),
                 replies -> onEnd.accept(unconfirmed(entries, replies)));
     }
 

@@ -103,12 +103,12 @@ final class PurgeOperation {
     private void apply(PurgeEffect effect) {
         if (effect instanceof Prepare prepare) {
             PurgePrepare message = new PurgePrepare(partition, ring.epoch(), prepare.items());
-            peers.ask(ring, prepare.node(), message, reply -> onOwner(prepare.node(), reply));
+            peers.send(ring, prepare.node(), message, reply -> onOwner(prepare.node(), reply));
         } else if (effect instanceof Apply purge) {
             PurgeApply message = new PurgeApply(partition, ring.epoch(), purge.items());
-            peers.ask(ring, purge.node(), message, reply -> onOwner(purge.node(), reply));
+            peers.send(ring, purge.node(), message, reply -> onOwner(purge.node(), reply));
         } else if (effect instanceof AskHoldings ask) {
-            peers.ask(ring, ask.node(), new HoldingsRequest(partition, ring.epoch()), reply -> {
+            peers.send(ring, ask.node(), new HoldingsRequest(partition, ring.epoch()), reply -> {
                 apply(
                         reply instanceof HoldingsReport report
                                 ? round.onReport(ask.node(), report)

@@ -59,7 +59,7 @@ public final class PurgePeers {
         transport.handle(PurgePrepare.class, (message, responder) -> {
             PurgeReplica ready = admit(message.partition(), message.epoch(), true, responder);
             if (ready != null) {
-                responder.reply(new PurgeHoldings(ready.judge(message.items())));
+                responder.reply(new PurgeHoldings(ready.evaluate(message.items())));
             }
         });
         transport.handle(PurgeApply.class, (message, responder) -> {
@@ -140,18 +140,18 @@ public final class PurgePeers {
      *
      * @param onReply called once, within this call for a local request; receives {@code null} if there was no response
      */
-    public void ask(Ring ring, int node, Request request, Consumer<@Nullable Reply> onReply) {
+    public void send(Ring ring, int node, Request request, Consumer<@Nullable Reply> onReply) {
         Member member = ring.member(node);
-        PurgeReplica here = replica;
-        if (member == null || here == null) {
+        PurgeReplica local = replica;
+        if (member == null || local == null) {
             onReply.accept(null);
         } else if (node == views.current().selfIndex()) {
-            askHere(here, request, onReply);
+            serveLocally(local, request, onReply);
         } else {
             transport.request(member.id(), request, BUDGET_MILLIS, outcome -> {
                 if (outcome instanceof Failure.Refused refused
                         && refused.refusal() instanceof Refusal.StaleRing stale) {
-                    views.wantRing(stale.epoch(), member.id());
+                    views.requestRing(stale.epoch(), member.id());
                 }
                 onReply.accept(outcome instanceof Reply reply ? reply : null);
             });
@@ -160,20 +160,20 @@ public final class PurgePeers {
 
     /** Executes a {@link HoldingsRequest} or a {@link PurgeCheckRequest} locally, if the store is open. */
     public @Nullable Reply inspect(Request request) {
-        PurgeReplica here = replica;
-        if (here != null && request instanceof HoldingsRequest question) {
-            return here.report(question.partition(), isOwner(question.partition()));
+        PurgeReplica local = replica;
+        if (local != null && request instanceof HoldingsRequest holdingsRequest) {
+            return local.report(holdingsRequest.partition(), isOwner(holdingsRequest.partition()));
         }
-        return here != null && request instanceof PurgeCheckRequest check
-                ? new PurgeCheckReply(here.recall(check.partition(), check.items()))
+        return local != null && request instanceof PurgeCheckRequest check
+                ? new PurgeCheckReply(local.recall(check.partition(), check.items()))
                 : null;
     }
 
-    private void askHere(PurgeReplica here, Request request, Consumer<@Nullable Reply> onReply) {
+    private void serveLocally(PurgeReplica local, Request request, Consumer<@Nullable Reply> onReply) {
         if (request instanceof PurgePrepare prepare) {
-            onReply.accept(new PurgeHoldings(here.judge(prepare.items())));
+            onReply.accept(new PurgeHoldings(local.evaluate(prepare.items())));
         } else if (request instanceof PurgeApply apply) {
-            here.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
+            local.apply(apply.items(), each -> onReply.accept(new PurgeHoldings(each)));
         } else {
             onReply.accept(inspect(request));
         }

@@ -83,7 +83,7 @@ final class PurgeReplica {
 
     /** Sets the time by which folds judge the age of receipts. */
     void foldAt(LongSupplier foldMillis) {
-        folds.judgeAgeBy(foldMillis);
+        folds.useFoldClock(foldMillis);
     }
 
     /** Sets the rule for the records of strong keys. */
@@ -92,17 +92,17 @@ final class PurgeReplica {
     }
 
     /** Returns this node's state of each item, without changing anything. */
-    List<Holding> judge(List<PurgeItem> items) {
-        return items.stream().map(this::judge).toList();
+    List<Holding> evaluate(List<PurgeItem> items) {
+        return items.stream().map(this::evaluate).toList();
     }
 
-    private Holding judge(PurgeItem item) {
+    private Holding evaluate(PurgeItem item) {
         Storage storage = records.storage();
         Storage.HeaderOutcome outcome = storage.header(Space.LIVE, item.key());
         if (outcome instanceof Unreadable || !records.allows(item.key(), ReplicaUse.CONFIRM_PURGE)) {
             return Holding.NOT_NOW;
         }
-        Holding ofFold = folds.judge(records, item);
+        Holding ofFold = folds.evaluate(records, item);
         if (ofFold != null) {
             return ofFold;
         }
@@ -134,34 +134,34 @@ final class PurgeReplica {
     void apply(List<PurgeItem> items, Consumer<List<Holding>> onDone) {
         Waiting waiting = new Waiting(onDone);
         for (PurgeItem item : items) {
-            Holding holding = judge(item);
+            Holding holding = evaluate(item);
             if (holding == Holding.SAME) {
-                waiting.left++;
-                holding = takeAway(item, durability -> waiting.oneLess()) ? Holding.LISTED : Holding.NOT_NOW;
-                waiting.left -= holding == Holding.NOT_NOW ? 1 : 0;
+                waiting.pending++;
+                holding = purgeItem(item, durability -> waiting.countDown()) ? Holding.LISTED : Holding.NOT_NOW;
+                waiting.pending -= holding == Holding.NOT_NOW ? 1 : 0;
             }
             waiting.holdings.add(holding);
         }
-        waiting.oneLess();
+        waiting.countDown();
     }
 
     private static final class Waiting {
         final List<Holding> holdings = new ArrayList<>();
-        int left = 1;
+        int pending = 1;
         private final Consumer<List<Holding>> onDone;
 
         Waiting(Consumer<List<Holding>> onDone) {
             this.onDone = onDone;
         }
 
-        void oneLess() {
-            if (--left == 0) {
+        void countDown() {
+            if (--pending == 0) {
                 onDone.accept(holdings);
             }
         }
     }
 
-    private boolean takeAway(PurgeItem item, OnDurable onDurable) {
+    private boolean purgeItem(PurgeItem item, OnDurable onDurable) {
         if (!(records.lookup(Space.LIVE, item.key()) instanceof RecordStore.Held held)) {
             return false;
         }
@@ -185,12 +185,12 @@ final class PurgeReplica {
 
     private boolean storeFolded(Key key, StoredRecord folded, OnDurable onDurable) {
         Entry entry = records.entryOf(folded);
-        Reservation room = room(entry.payload().length);
-        if (room != null) {
-            records.store(room, Cause.PURGE, key, entry, onDurable);
+        Reservation reservation = reserve(entry.payload().length);
+        if (reservation != null) {
+            records.store(reservation, Cause.PURGE, key, entry, onDurable);
             onFolded.run();
         }
-        return room != null;
+        return reservation != null;
     }
 
     /** Clears the marker of an actor that was trimmed from the vector, so that its counter cannot restart. */
@@ -202,8 +202,8 @@ final class PurgeReplica {
     private boolean list(PurgeItem item, LedgerEntry entry, @Nullable StoredRecord left, OnDurable onDurable) {
         Entry listed = ledger.entryOf(item.key(), entry, item.versionHash());
         Entry kept = left == null ? null : records.entryOf(left);
-        Reservation one = room(listed.payload().length);
-        Reservation other = one == null ? null : room(kept == null ? 0 : kept.payload().length);
+        Reservation one = reserve(listed.payload().length);
+        Reservation other = one == null ? null : reserve(kept == null ? 0 : kept.payload().length);
         if (one == null || other == null) {
             if (one != null) {
                 records.storage().release(one);
@@ -219,8 +219,10 @@ final class PurgeReplica {
         return true;
     }
 
-    private @Nullable Reservation room(int bytes) {
-        return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved room ? room.reservation() : null;
+    private @Nullable Reservation reserve(int bytes) {
+        return records.storage().reserve(WriteKind.RELIEF, bytes) instanceof Reserved reservation
+                ? reservation.reservation()
+                : null;
     }
 
     /**

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param purged records removed from every owner
  * @param trimmed version vectors trimmed on every owner
- * @param left records that remain for a later round
+ * @param remaining records that remain for a later round
  * @param first the first obstacle, or {@code null} if nothing remains
  */
 record PurgeResult(
-        int purged, int trimmed, int left, @Nullable Blocked first) {}
+        int purged, int trimmed, int remaining, @Nullable Blocked first) {}

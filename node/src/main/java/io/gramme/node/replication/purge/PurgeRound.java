@@ -75,7 +75,7 @@ final class PurgeRound {
     List<PurgeEffect> start() {
         become(Phase.PREPARING);
         List<PurgeEffect> effects = new ArrayList<>();
-        await(parties.owners, effects, (node, wanted) -> new Prepare(node, wanted));
+        await(parties.owners, effects, (node, batch) -> new Prepare(node, batch));
         return effects;
     }
 
@@ -145,11 +145,11 @@ final class PurgeRound {
             }
             case POLLING -> {
                 become(others.length > 0 ? Phase.APPLYING : Phase.APPLYING_HERE);
-                await(others.length > 0 ? others : parties.owners, effects, (node, wanted) -> new Apply(node, wanted));
+                await(others.length > 0 ? others : parties.owners, effects, (node, batch) -> new Apply(node, batch));
             }
             case APPLYING -> {
                 become(Phase.APPLYING_HERE);
-                await(new int[] {parties.self}, effects, (node, wanted) -> new Apply(node, wanted));
+                await(new int[] {parties.self}, effects, (node, batch) -> new Apply(node, batch));
             }
             default -> finish(effects);
         }
@@ -163,10 +163,10 @@ final class PurgeRound {
 
     private void await(int[] nodes, List<PurgeEffect> effects, Ask ask) {
         asked = open.stream().boxed().toList();
-        List<PurgeItem> wanted = asked.stream().map(items::get).toList();
+        List<PurgeItem> batch = asked.stream().map(items::get).toList();
         for (int node : nodes) {
             awaited.set(node);
-            effects.add(ask.of(node, wanted));
+            effects.add(ask.of(node, batch));
         }
     }
 

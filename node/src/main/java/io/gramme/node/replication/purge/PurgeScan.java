@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class PurgeScan {
     private static final int HEADERS = 2_048;
     private static final int RECORDS = 256;
-    private static final int MOST_KEY_BYTES = 256 * 1024;
+    private static final int MAX_KEY_BYTES = 256 * 1024;
 
     private final RecordStore records;
     private final int partition;
@@ -56,21 +56,21 @@ final class PurgeScan {
 
     /** Continues the scan. Returns whether a batch is ready for {@link #take}. */
     boolean step() {
-        int looked = 0;
+        int examined = 0;
         int read = 0;
         try (Cursor cursor = records.storage().scan(Space.LIVE, partition, after)) {
-            while (looked < HEADERS && read < RECORDS && !isFull()) {
+            while (examined < HEADERS && read < RECORDS && !isFull()) {
                 if (!cursor.next()) {
                     over = true;
                     break;
                 }
-                looked++;
+                examined++;
                 scanned++;
                 after = cursor.key();
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
                 } else {
-                    read += judge(cursor);
+                    read += evaluate(cursor);
                 }
             }
         }
@@ -78,7 +78,7 @@ final class PurgeScan {
     }
 
     /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
-    private int judge(Cursor cursor) {
+    private int evaluate(Cursor cursor) {
         Header header = cursor.header();
         boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LONG_CLOCK) == 0;
         if (tombstone) {
@@ -115,7 +115,7 @@ final class PurgeScan {
     }
 
     private boolean isFull() {
-        return found.size() >= PurgeMessage.MAX_ITEMS || foundBytes >= MOST_KEY_BYTES;
+        return found.size() >= PurgeMessage.MAX_ITEMS || foundBytes >= MAX_KEY_BYTES;
     }
 
     /** Removes and returns the due items found so far, at most one message's worth. */

@@ -37,10 +37,10 @@ import java.util.function.IntToLongFunction;
  */
 public final class PurgeService {
     private static final long START_MILLIS = 2_000;
-    private static final long TURN_MILLIS = 1;
+    private static final long YIELD_MILLIS = 1;
     private static final long BUSY_MILLIS = 1_000;
     /** The number of removed records that justifies reclaiming space now; fewer are left to later compaction. */
-    private static final long WORTH_TIDYING = 1_000;
+    private static final long RECLAIM_THRESHOLD = 1_000;
 
     /** The number of partitions that are processed at a time if rounds cross regions. */
     private static final int WIDE_AREA_LANES = 8;
@@ -60,19 +60,19 @@ public final class PurgeService {
     private final PurgeReplica replica;
     private final PurgeNotices notices;
     private RecordStore records;
-    private long leavings;
+    private long unreclaimed;
     private long removedThisPass;
     private long scannedThisPass;
-    private int nextPlace;
+    private int nextIndex;
     private int lanes;
-    private boolean began;
+    private boolean started;
     private boolean stopped;
 
     /**
      * The dependencies of the service. All are confined to the shard's event loop.
      *
      * @param contents a fingerprint of a partition's live keys, which changes whenever they do
-     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
+     * @param reclaim makes the store reclaim the space of removed records now; callable from any thread
      * @param unsettled whether this node has data of a partition, in any key space, that its owners may lack
      */
     public record Ports(
@@ -85,7 +85,7 @@ public final class PurgeService {
 
             Background background,
             PurgeHorizon horizon,
-            Runnable tidy,
+            Runnable reclaim,
             PurgeMetrics metrics) {}
 
     /** A partition at its last scan: this node's rank among the owners, the fingerprint, and the next due time. */
@@ -113,8 +113,8 @@ public final class PurgeService {
 
     /** Starts serving peers and purging. */
     public void start() {
-        if (!began) {
-            began = true;
+        if (!started) {
+            started = true;
             peers.serve(replica);
             later(START_MILLIS, this::pass);
         }
@@ -152,7 +152,7 @@ public final class PurgeService {
     private void pass() {
         Ring ring = ports.views().current().ring();
         int count = ring != null && ring.regions().isSeveral() ? WIDE_AREA_LANES : 1;
-        nextPlace = 0;
+        nextIndex = 0;
         lanes = count;
         for (int lane = 0; lane < count; lane++) {
             walkNext();
@@ -161,36 +161,36 @@ public final class PurgeService {
 
     /** Processes the next partition of this pass. The last lane to run out of partitions pauses until the next pass. */
     private void walkNext() {
-        if (nextPlace < partitions.length) {
-            walk(nextPlace++);
+        if (nextIndex < partitions.length) {
+            walk(nextIndex++);
         } else if (--lanes == 0) {
             later(settings.pauseMillis(scannedThisPass - removedThisPass), this::pass);
             scannedThisPass = 0;
-            tidy();
+            reclaim();
         }
     }
 
-    private void walk(int place) {
-        int partition = partitions[place];
+    private void walk(int index) {
+        int partition = partitions[index];
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         int slot = ring == null ? -1 : PurgeScope.rank(ring, partition, view.selfIndex());
-        if (ring == null || leavesToHome(view, ring, partition, slot) || slot < 0 || isQuiet(partition, slot)) {
-            forget(place);
+        if (ring == null || defersToHome(view, ring, partition, slot) || slot < 0 || isQuiet(partition, slot)) {
+            forget(index);
             return;
         }
         long age = settings.afterMillis() + settings.lagMillis(slot);
         Walked now = new Walked(slot, ports.contents().applyAsLong(partition), PurgeRules.NEVER);
         Set<Integer> absent = PurgeOperation.absent(view, ring);
         PurgeScan scan = new PurgeScan(records, partition, now(), age, absent.isEmpty()).foldingAt(foldMillis());
-        step(new Walk(place, now, scan, absent, ring.isHome()));
+        step(new Walk(index, now, scan, absent, ring.isHome()));
     }
 
     /**
      * Whether an owner outside the home region must wait. After a long cut, all dead records are overdue, so their age
      * alone would let all regions start the same rounds at once.
      */
-    private boolean leavesToHome(ClusterView view, Ring ring, int partition, int slot) {
+    private boolean defersToHome(ClusterView view, Ring ring, int partition, int slot) {
         if (ring.isHome()) {
             return false;
         }
@@ -204,11 +204,11 @@ public final class PurgeService {
     }
 
     /** Reclaims space after a pass with little work, because an idle store would not do so for a long time. */
-    private void tidy() {
-        leavings += removedThisPass;
-        if (leavings >= WORTH_TIDYING && removedThisPass < WORTH_TIDYING) {
-            leavings = 0;
-            ports.tidy().run();
+    private void reclaim() {
+        unreclaimed += removedThisPass;
+        if (unreclaimed >= RECLAIM_THRESHOLD && removedThisPass < RECLAIM_THRESHOLD) {
+            unreclaimed = 0;
+            ports.reclaim().run();
         }
         removedThisPass = 0;
     }
@@ -222,38 +222,38 @@ public final class PurgeService {
     }
 
     private final class Walk {
-        final int place;
-        final Walked began;
+        final int index;
+        final Walked atStart;
         final PurgeScan scan;
         final Set<Integer> absent;
         /** Whether this owner starts trims and folds, which have no age that could order the owners. */
         final boolean trims;
 
-        boolean left;
+        boolean hasRemaining;
 
-        Walk(int place, Walked began, PurgeScan scan, Set<Integer> absent, boolean trims) {
+        Walk(int index, Walked atStart, PurgeScan scan, Set<Integer> absent, boolean trims) {
             this.trims = trims;
-            this.place = place;
-            this.began = began;
+            this.index = index;
+            this.atStart = atStart;
             this.scan = scan;
             this.absent = absent;
         }
 
         int partition() {
-            return partitions[place];
+            return partitions[index];
         }
     }
 
     private void step(Walk walk) {
         if (!walk.scan.step()) {
-            later(TURN_MILLIS, () -> step(walk));
+            later(YIELD_MILLIS, () -> step(walk));
             return;
         }
         List<PurgeItem> items = walk.scan.take().stream()
                 .filter(item -> walk.trims || !item.trim())
                 .toList();
         if (items.isEmpty() && !walk.scan.isOver()) {
-            later(TURN_MILLIS, () -> step(walk));
+            later(YIELD_MILLIS, () -> step(walk));
         } else if (items.isEmpty()) {
             next(walk);
         } else {
@@ -286,20 +286,20 @@ public final class PurgeService {
         ports.metrics().trimmed(result.trimmed());
         Blocked first = result.first();
         if (first != null) {
-            walk.left = true;
-            ports.metrics().blocked(first.why(), result.left());
+            walk.hasRemaining = true;
+            ports.metrics().blocked(first.reason(), result.remaining());
         }
-        boolean inVain = result.purged() + result.trimmed() == 0;
-        if (first != null && inVain && isOfAll(first)) {
+        boolean noProgress = result.purged() + result.trimmed() == 0;
+        if (first != null && noProgress && isOfAll(first)) {
             next(walk);
         } else {
-            later(TURN_MILLIS, () -> continueWith(walk));
+            later(YIELD_MILLIS, () -> continueWith(walk));
         }
     }
 
     /** Whether the obstacle blocks the whole partition. */
     private static boolean isOfAll(Blocked blocked) {
-        return switch (blocked.why()) {
+        return switch (blocked.reason()) {
             case OWNER_SILENT, MEMBER_SILENT, HINTS_KEPT, DATA_UNPUSHED -> true;
             case OWNER_DIFFERS, OWNER_NOT_NOW -> false;
         };
@@ -315,25 +315,25 @@ public final class PurgeService {
 
     private void next(Walk walk) {
         if (walk.scan.deferred() > 0) {
-            walk.left = true;
+            walk.hasRemaining = true;
             ports.metrics().blocked(Block.MEMBER_SILENT, walk.scan.deferred());
         }
-        long due = walk.left ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
-        walked.put(walk.partition(), new Walked(walk.began.slot, walk.began.contents, due));
+        long due = walk.hasRemaining ? now() + settings.retryMillis() : walk.scan.nextDueMillis();
+        walked.put(walk.partition(), new Walked(walk.atStart.slot, walk.atStart.contents, due));
         scannedThisPass += walk.scan.scanned();
-        forget(walk.place);
+        forget(walk.index);
     }
 
-    private void forget(int place) {
+    private void forget(int index) {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         // The poll would fail while a member is down, so the scan is saved.
         if (ring == null || !PurgeOperation.absent(view, ring).isEmpty()) {
-            later(TURN_MILLIS, this::walkNext);
+            later(YIELD_MILLIS, this::walkNext);
             return;
         }
         LedgerExpiry.Parts parts = new LedgerExpiry.Parts(ports, ledger, notices, () -> stopped);
-        new LedgerExpiry(parts, ring, partitions[place], (scanned, dropped) -> {
+        new LedgerExpiry(parts, ring, partitions[index], (scanned, dropped) -> {
                     scannedThisPass += scanned;
                     removedThisPass += dropped;
                     walkNext();

@@ -8,9 +8,9 @@ package io.gramme.node.replication.purge;
  * @param retryMillis the delay before a blocked purge is retried
  */
 public record PurgeSettings(long afterMillis, long passMillis, long retryMillis) {
-    private static final long LEAST_PASS_MILLIS = 5_000;
-    private static final long MOST_PASS_MILLIS = 3_600_000;
-    private static final long MOST_RETRY_MILLIS = 600_000;
+    private static final long MIN_PASS_MILLIS = 5_000;
+    private static final long MAX_PASS_MILLIS = 3_600_000;
+    private static final long MAX_RETRY_MILLIS = 600_000;
 
     public PurgeSettings {
         if (afterMillis < 0 || passMillis < 1 || retryMillis < 1) {
@@ -21,8 +21,8 @@ public record PurgeSettings(long afterMillis, long passMillis, long retryMillis)
 
     /** Derives a pass interval short enough that records are purged soon after they are due. */
     public static PurgeSettings after(long afterMillis) {
-        long pass = Math.max(LEAST_PASS_MILLIS, Math.min(MOST_PASS_MILLIS, afterMillis / 24));
-        return new PurgeSettings(afterMillis, pass, Math.min(MOST_RETRY_MILLIS, pass));
+        long pass = Math.max(MIN_PASS_MILLIS, Math.min(MAX_PASS_MILLIS, afterMillis / 24));
+        return new PurgeSettings(afterMillis, pass, Math.min(MAX_RETRY_MILLIS, pass));
     }
 
     /**

@@ -47,11 +47,11 @@ public final class ShardPurge {
     /**
      * A store with its records.
      *
-     * @param tidy makes the store reclaim the space of removed records now; callable from any thread
+     * @param reclaim makes the store reclaim the space of removed records now; callable from any thread
      * @param mayPurgeStrong whether this node agrees to purge a record of a strong key
      */
     public record Store(
-            RecordStore records, Trees trees, Runnable tidy, BiPredicate<Key, StoredRecord> mayPurgeStrong) {}
+            RecordStore records, Trees trees, Runnable reclaim, BiPredicate<Key, StoredRecord> mayPurgeStrong) {}
 
     public ShardPurge(Ports ports, Settings settings) {
         this.ports = ports;
@@ -67,12 +67,12 @@ public final class ShardPurge {
 
     /** Returns the ledger of the shard's store, the same instance on every call. */
     public PurgeLedger ledger(Storage storage) {
-        PurgeLedger made = ledger;
-        if (made == null) {
-            made = new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
-            ledger = made;
+        PurgeLedger currentLedger = ledger;
+        if (currentLedger == null) {
+            currentLedger = new PurgeLedger(storage, settings.partitions(), ports.clock(), settings.ledgerKeepMillis());
+            ledger = currentLedger;
         }
-        return made;
+        return currentLedger;
     }
 
     /**
@@ -108,7 +108,7 @@ public final class ShardPurge {
                 unsettled,
                 ports.background(),
                 ports.horizon(),
-                store.tidy(),
+                store.reclaim(),
                 ports.metrics());
         PurgeLedger entries = ledger(store.records().storage());
         LedgerRepair repair =

@@ -42,7 +42,7 @@ final class FormerOwnerCleanup {
     /** The round-robin position, so that a partition that keeps failing does not block the others. */
     private int last = -1;
 
-    private long restUntilMillis;
+    private long pauseUntilMillis;
 
     /**
      * @param onDone called when a partition's role changes because its work is complete
@@ -58,9 +58,9 @@ final class FormerOwnerCleanup {
     }
 
     /** Starts the next step if none is in progress. Returns whether more work is due soon. */
-    boolean turn(TransferStore store) {
+    boolean advance(TransferStore store) {
         keepEndangered();
-        if (working >= 0 || ports.clock().monotonicMillis() < restUntilMillis) {
+        if (working >= 0 || ports.clock().monotonicMillis() < pauseUntilMillis) {
             return true;
         }
         List<Integer> due = new ArrayList<>();
@@ -140,7 +140,7 @@ final class FormerOwnerCleanup {
      */
     private boolean isOver(int partition, PartitionRole role) {
         long age = ports.clock().wallMillis() - role.sinceMillis();
-        boolean due = age >= ports.cleanupMillis() || roles.standing(partition).target();
+        boolean due = age >= ports.cleanupMillis() || roles.position(partition).target();
         return due && members.owners().hasUnsuspectedMajority(partition);
     }
 
@@ -186,7 +186,7 @@ final class FormerOwnerCleanup {
     private boolean endStep(int partition, boolean succeeded) {
         working = -1;
         if (!succeeded) {
-            restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
+            pauseUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
         } else if (members.owners().isDepleted(partition)) {
             onUrgent.run();
         }
@@ -195,23 +195,23 @@ final class FormerOwnerCleanup {
 
     /** Pushes the retired records to every live owner, and to at least a majority of the replica set. */
     private void push(TransferStore store, int partition) {
-        Set<Integer> have = pushed.computeIfAbsent(partition, p -> new HashSet<>());
+        Set<Integer> pushedTo = pushed.computeIfAbsent(partition, p -> new HashSet<>());
         // The epoch barrier is not renewed after the last move, so it may still list an owner that has died.
         List<RemoteOwner> live = members.ownersOf(partition).stream()
                 .filter(owner -> members.owners().isUp(owner.node()))
                 .toList();
-        RemoteOwner next = firstWithout(live, have);
+        RemoteOwner next = firstWithout(live, pushedTo);
         if (next != null) {
             working = partition;
             FormerOwnerPush.start(next, ports, store.records(), done -> {
                 if (endStep(partition, done)) {
-                    have.add(next.node());
+                    pushedTo.add(next.node());
                 }
             });
-        } else if (isMajority(partition, have)) {
+        } else if (isMajority(partition, pushedTo)) {
             pushed.remove(partition);
             done(partition);
-        } else if (blocksOwnMove(partition, have)) {
+        } else if (blocksLocalMove(partition, pushedTo)) {
             pushed.remove(partition);
             roles.redirect(Map.of(partition, State.REINSTATING));
         }
@@ -221,11 +221,11 @@ final class FormerOwnerCleanup {
      * Whether the handoff waits for a majority that only the partition's move back to this node can restore. While all
      * owners are down but may return, there is nothing to copy from, so the handoff keeps waiting.
      */
-    private boolean blocksOwnMove(int partition, Set<Integer> have) {
+    private boolean blocksLocalMove(int partition, Set<Integer> pushedTo) {
         OwnerLiveness owners = members.owners();
-        return roles.standing(partition).target()
+        return roles.position(partition).target()
                 && owners.isDepleted(partition)
-                && (!have.isEmpty() || owners.ring().hasOnlyLostOwners(partition));
+                && (!pushedTo.isEmpty() || owners.ring().hasOnlyLostOwners(partition));
     }
 
     private void done(int partition) {
@@ -233,22 +233,22 @@ final class FormerOwnerCleanup {
         onDone.run();
     }
 
-    private static @Nullable RemoteOwner firstWithout(List<RemoteOwner> live, Set<Integer> have) {
+    private static @Nullable RemoteOwner firstWithout(List<RemoteOwner> live, Set<Integer> pushedTo) {
         for (RemoteOwner owner : live) {
-            if (!have.contains(owner.node())) {
+            if (!pushedTo.contains(owner.node())) {
                 return owner;
             }
         }
         return null;
     }
 
-    private boolean isMajority(int partition, Set<Integer> have) {
+    private boolean isMajority(int partition, Set<Integer> pushedTo) {
         Ring ring = ports.views().current().ring();
         if (ring == null) {
             return false;
         }
         long holding =
-                have.stream().filter(node -> ring.isOwner(partition, node)).count();
+                pushedTo.stream().filter(node -> ring.isOwner(partition, node)).count();
         return holding > ring.current(partition).size() / 2;
     }
 }

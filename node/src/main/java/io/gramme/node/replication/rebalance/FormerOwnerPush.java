@@ -62,7 +62,7 @@ final class FormerOwnerPush {
             onEnd.accept(whole);
             return;
         }
-        owner.ask(new Offer(owner.partition(), owner.epoch(), items), Wanted.class, wanted -> {
+        owner.send(new Offer(owner.partition(), owner.epoch(), items), Wanted.class, wanted -> {
             if (wanted == null) {
                 onEnd.accept(false);
                 return;
@@ -89,8 +89,8 @@ final class FormerOwnerPush {
         }
         Key sent = key;
         byte[] bytes = record;
-        boolean asked = ports.pacing().request(bytes.length, () -> send(sent, bytes, keys));
-        if (!asked) {
+        boolean queued = ports.pacing().request(bytes.length, () -> send(sent, bytes, keys));
+        if (!queued) {
             onEnd.accept(false);
         }
     }
@@ -105,7 +105,7 @@ final class FormerOwnerPush {
                 false,
                 key,
                 record);
-        owner.ask(write, WriteAck.class, ack -> {
+        owner.send(write, WriteAck.class, ack -> {
             if (ack != null && ack.status().isStored()) {
                 sendNext(keys);
             } else {

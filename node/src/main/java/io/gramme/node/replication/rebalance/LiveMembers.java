@@ -68,8 +68,8 @@ final class LiveMembers {
     private boolean isLiveOther(ClusterView view, Member member) {
         int node = member.index();
         boolean other = node != view.selfIndex() && member.state() != MemberState.LOST;
-        boolean unheard = view.peer(node).liveness() == Liveness.UNKNOWN;
+        boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
         return other
-                && (unheard ? live.contains(node) : !view.peer(node).liveness().isGone());
+                && (unknown ? live.contains(node) : !view.peer(node).liveness().isGone());
     }
 }

@@ -33,11 +33,12 @@ final class LocalShards {
         this.division = new Shards(count);
         this.inUse = new Epoch[count];
         Arrays.fill(inUse, Epoch.NONE);
-        ports.transport().handle(MovesRequest.class, (ask, responder) -> state(responder::reply));
+        ports.transport().handle(MovesRequest.class, (movesRequest, responder) -> state(responder::reply));
         ports.transport()
                 .handle(
                         SealRequest.class,
-                        (ask, responder) -> seal(ask.wanted(), confirmed -> responder.reply(new Sealed(confirmed))));
+                        (sealRequest, responder) ->
+                                seal(sealRequest.requested(), confirmed -> responder.reply(new Sealed(confirmed))));
     }
 
     void add(ShardRebalancer shard) {
@@ -91,12 +92,12 @@ final class LocalShards {
      * Seals partitions, so that they reject writes that miss the target replica set. {@code onSealed} receives the
      * partitions that were sealed.
      */
-    void seal(List<Owned> wanted, Consumer<List<Integer>> onSealed) {
+    void seal(List<Owned> requested, Consumer<List<Integer>> onSealed) {
         Gather.<Integer, List<Integer>>each(
                 IntStream.range(0, shards.size()).boxed().toList(),
                 (number, answer) -> {
                     ShardRebalancer shard = shards.get(number);
-                    List<Owned> own = wanted.stream()
+                    List<Owned> own = requested.stream()
                             .filter(each -> division.of(each.partition()) == number)
                             .toList();
                     Consumer<List<Integer>> home = confirmed -> ports.control().execute(() -> answer.accept(confirmed));

@@ -131,8 +131,8 @@ final class LocalSweep {
         long bytes = 0;
         try (Cursor cursor = storage().scan(kind.from, partition, after)) {
             while (batch.size() < stepBytes / BYTES_PER_KEY && bytes < stepBytes && cursor.next()) {
-                boolean wanted = kind == Kind.RETIRE || kind == Kind.REINSTATE;
-                Entry entry = wanted && cursor.read() instanceof Storage.Found found ? found.entry() : null;
+                boolean needsEntry = kind == Kind.RETIRE || kind == Kind.REINSTATE;
+                Entry entry = needsEntry && cursor.read() instanceof Storage.Found found ? found.entry() : null;
                 batch.add(new Found(cursor.key(), entry));
                 bytes += cursor.payloadBytes();
             }
@@ -154,10 +154,10 @@ final class LocalSweep {
     }
 
     private boolean retire(Key key, Entry entry) {
-        if (!(storage().reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved room)) {
+        if (!(storage().reserve(WriteKind.RELIEF, entry.payload().length) instanceof Reserved reserved)) {
             return false;
         }
-        storage().write(room.reservation(), Space.RETIRED, key, entry, durability -> {});
+        storage().write(reserved.reservation(), Space.RETIRED, key, entry, durability -> {});
         return true;
     }
 

@@ -24,30 +24,30 @@ import org.jspecify.annotations.Nullable;
  * polls that follow. Confined to the control loop.
  */
 final class MemberPoll {
-    private static final int ASK_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
     /** The timeout for a member that gossip knows to be alive. Transfers cannot start until it has responded. */
-    private static final int PATIENT_MILLIS = 10_000;
+    private static final int LONG_TIMEOUT_MILLIS = 10_000;
     /** How long a poll waits for responses. Shorter than the interval between polls. */
     private static final long POLL_MILLIS = 500;
     /** How long a response counts, so that the responses of several slow members can be combined. */
     private static final long FRESH_MILLIS = 5_000;
     /** Consecutive failed requests after which a member that is unknown to gossip is no longer awaited. */
-    private static final int FAILED_ASKS = 5;
+    private static final int MAX_FAILED_POLLS = 5;
 
     private final RebalancePorts ports;
-    private final LocalShards own;
+    private final LocalShards local;
     /** By member, the packed epoch in its last response. */
     private final Map<Integer, Long> epochs = new TreeMap<>();
 
     private final Map<Integer, Response> responses = new TreeMap<>();
     private final Set<Integer> outstanding = new TreeSet<>();
-    private final Map<Integer, Integer> failedAsks = new TreeMap<>();
+    private final Map<Integer, Integer> failedPolls = new TreeMap<>();
 
     private record Response(MovesState state, long receivedMillis) {}
 
-    MemberPoll(RebalancePorts ports, LocalShards own) {
+    MemberPoll(RebalancePorts ports, LocalShards local) {
         this.ports = ports;
-        this.own = own;
+        this.local = local;
     }
 
     /**
@@ -72,35 +72,35 @@ final class MemberPoll {
     }
 
     private boolean isSilent(ClusterView view, int node) {
-        boolean unheard = view.peer(node).liveness() == Liveness.UNKNOWN;
-        return unheard && failedAsks.getOrDefault(node, 0) >= FAILED_ASKS;
+        boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
+        return unknown && failedPolls.getOrDefault(node, 0) >= MAX_FAILED_POLLS;
     }
 
     /**
      * Polls the wanted members, and those that hold back the epoch barrier for this node's transfers. {@code onReports}
      * runs once on this event loop.
      */
-    void ask(ClusterView view, Ring ring, Set<Integer> wanted, Consumer<MemberReports> onReports) {
+    void poll(ClusterView view, Ring ring, Set<Integer> requested, Consumer<MemberReports> onReports) {
         Set<Integer> live = live(view, ring);
         epochs.keySet().retainAll(live);
         responses.keySet().retainAll(live);
         long required = PollRules.requiredEpoch(ring, view.selfIndex());
-        List<Integer> asked = ring.localMembers().stream()
+        List<Integer> polled = ring.localMembers().stream()
                 .map(Member::index)
                 .filter(node -> live.contains(node) || isSilent(view, node))
-                .filter(node -> wanted.contains(node) || epochs.getOrDefault(node, 0L) < required)
+                .filter(node -> requested.contains(node) || epochs.getOrDefault(node, 0L) < required)
                 .filter(node -> !outstanding.contains(node))
                 .toList();
-        outstanding.addAll(asked);
+        outstanding.addAll(polled);
         Deadline end = new Deadline(ports.timers(), POLL_MILLIS, () -> {
             updateBarrier();
             onReports.accept(new MemberReports(ring, live, freshStates()));
         });
         Gather.<Integer, Boolean>each(
-                asked,
-                (node, answered) -> ask(view, ring, node, state -> {
+                polled,
+                (node, done) -> poll(view, ring, node, state -> {
                     onState(node, state);
-                    answered.accept(state != null);
+                    done.accept(state != null);
                 }),
                 all -> end.complete());
     }
@@ -113,21 +113,21 @@ final class MemberPoll {
         return states;
     }
 
-    private void ask(ClusterView view, Ring ring, int node, Consumer<@Nullable MovesState> onState) {
+    private void poll(ClusterView view, Ring ring, int node, Consumer<@Nullable MovesState> onState) {
         if (node == view.selfIndex()) {
-            own.state(onState);
+            local.state(onState);
         } else {
-            boolean unheard = view.peer(node).liveness() == Liveness.UNKNOWN;
-            askPeer(ring, node, unheard ? ASK_MILLIS : PATIENT_MILLIS, onState);
+            boolean unknown = view.peer(node).liveness() == Liveness.UNKNOWN;
+            pollPeer(ring, node, unknown ? TIMEOUT_MILLIS : LONG_TIMEOUT_MILLIS, onState);
         }
     }
 
     /** Queries one other member. {@code onState} receives {@code null} if it does not respond. */
-    void askPeer(Ring ring, int node, Consumer<@Nullable MovesState> onState) {
-        askPeer(ring, node, ASK_MILLIS, onState);
+    void pollPeer(Ring ring, int node, Consumer<@Nullable MovesState> onState) {
+        pollPeer(ring, node, TIMEOUT_MILLIS, onState);
     }
 
-    private void askPeer(Ring ring, int node, int timeoutMillis, Consumer<@Nullable MovesState> onState) {
+    private void pollPeer(Ring ring, int node, int timeoutMillis, Consumer<@Nullable MovesState> onState) {
         Member member = ring.member(node);
         if (member == null) {
             onState.accept(null);
@@ -135,10 +135,10 @@ final class MemberPoll {
         }
         ports.transport().request(member.id(), new MovesRequest(), timeoutMillis, outcome -> {
             if (outcome instanceof MovesState state) {
-                failedAsks.remove(node);
+                failedPolls.remove(node);
                 onState.accept(state);
             } else {
-                failedAsks.merge(node, 1, Integer::sum);
+                failedPolls.merge(node, 1, Integer::sum);
                 onState.accept(null);
             }
         });
@@ -153,7 +153,7 @@ final class MemberPoll {
         epochs.put(node, state.epoch().packed());
         responses.put(node, new Response(state, ports.clock().monotonicMillis()));
         if (!state.owned().isEmpty()) {
-            own.each(shard -> shard.onOwned(node, state.owned()));
+            local.each(shard -> shard.onOwned(node, state.owned()));
         }
     }
 
@@ -164,13 +164,13 @@ final class MemberPoll {
         if (ring == null) {
             return;
         }
-        long oldest = own.epochInUse().packed();
+        long oldest = local.epochInUse().packed();
         Set<Integer> live = live(view, ring);
         for (int node : live) {
             long theirs = epochs.getOrDefault(node, 0L);
             oldest = node == view.selfIndex() ? oldest : Math.min(oldest, theirs);
         }
         long barrier = oldest;
-        own.each(shard -> shard.onBarrier(barrier, live));
+        local.each(shard -> shard.onBarrier(barrier, live));
     }
 }

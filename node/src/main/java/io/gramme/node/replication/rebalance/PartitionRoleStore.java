@@ -93,12 +93,12 @@ final class PartitionRoleStore {
         }
         writing = true;
         dirty = false;
-        List<Runnable> told = waiting;
+        List<Runnable> callbacks = waiting;
         waiting = new ArrayList<>();
         Stored stored = new Stored(identity.current().node(), identity.current().generation(), epoch, roles);
         cell.write(PartitionRoleCodec.encode(stored), () -> {
             writing = false;
-            told.forEach(Runnable::run);
+            callbacks.forEach(Runnable::run);
             writeNext();
         });
     }

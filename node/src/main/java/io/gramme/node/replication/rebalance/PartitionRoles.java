@@ -85,7 +85,7 @@ final class PartitionRoles {
         Map<Integer, PartitionRole> changed = new HashMap<>();
         for (int p = 0; p < next.shape().partitions().count(); p++) {
             if (ofShard.test(p)) {
-                PartitionRole role = of(p).under(standing(p));
+                PartitionRole role = of(p).under(position(p));
                 if (!role.equals(of(p))) {
                     changed.put(p, role);
                 }
@@ -96,7 +96,7 @@ final class PartitionRoles {
     }
 
     /** Returns this node's position in the ring for a partition. */
-    RingPosition standing(int partition) {
+    RingPosition position(int partition) {
         Ring now = Invariants.present(ring, "no ring");
         int self = ports.views().current().selfIndex();
         boolean gapless = epoch != 0 && Epoch.unpack(epoch).next().equals(now.epoch());
@@ -114,7 +114,7 @@ final class PartitionRoles {
     /** Advances a partition's role after its work is complete. */
     void done(int partition) {
         become(Map.of(
-                partition, of(partition).done(standing(partition), ports.clock().wallMillis())));
+                partition, of(partition).done(position(partition), ports.clock().wallMillis())));
     }
 
     /** Redirects a former owner's cleanup, so that it keeps data that the owners may have lost. */
@@ -174,9 +174,9 @@ final class PartitionRoles {
      * Seals the partitions that have had no missed write since they were reported. {@code onSealed} runs on this event
      * loop once the seals are durable.
      */
-    void seal(List<Owned> wanted, Consumer<List<Integer>> onSealed) {
+    void seal(List<Owned> requested, Consumer<List<Integer>> onSealed) {
         Map<Integer, PartitionRole> changed = new HashMap<>();
-        for (Owned each : wanted) {
+        for (Owned each : requested) {
             if (maySeal(each)) {
                 changed.put(each.partition(), of(each.partition()).sealed(each.attempt()));
             }

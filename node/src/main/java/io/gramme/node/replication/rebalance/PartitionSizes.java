@@ -11,7 +11,7 @@ final class PartitionSizes {
     private static final int SAMPLE = 32;
 
     /** The number of places at which a larger partition is sampled. */
-    private static final int PLACES = 8;
+    private static final int SAMPLE_POINTS = 8;
 
     private PartitionSizes() {}
 
@@ -20,7 +20,7 @@ final class PartitionSizes {
      * keys and not among the hashes, because a collection fills only a small part of the hash range.
      */
     static long bytesOf(Storage storage, PartitionTree tree, Partitions partitions, int partition) {
-        int places = tree.count() <= SAMPLE ? 1 : PLACES;
+        int places = tree.count() <= SAMPLE ? 1 : SAMPLE_POINTS;
         int leafShift = Long.SIZE - partitions.bits() - partitions.leafBits();
         long keys = 0;
         long bytes = 0;

@@ -49,7 +49,7 @@ final class PartitionTransfer {
     private boolean refilled;
     private State state = State.WAITING;
     private @Nullable TransferVerification check;
-    private long restUntilMillis;
+    private long pauseUntilMillis;
     private long receivedBytes;
 
     /** The current phase. */
@@ -140,9 +140,9 @@ final class PartitionTransfer {
     }
 
     /** Starts the next step if none is in progress. Called periodically. */
-    void turn() {
-        boolean resting = ports.clock().monotonicMillis() < restUntilMillis;
-        if (state == State.OVER || isBusy() || resting) {
+    void advance() {
+        boolean paused = ports.clock().monotonicMillis() < pauseUntilMillis;
+        if (state == State.OVER || isBusy() || paused) {
             return;
         }
         List<RemoteOwner> sources = parts.members().ownersOf(partition);
@@ -162,11 +162,11 @@ final class PartitionTransfer {
                 .orElse(null);
         if (next == null && !hasAllChosen()) {
             proofs.keySet().retainAll(voting);
-            rest(State.WAITING);
+            pause(State.WAITING);
         } else if (next == null) {
             conclude();
         } else if (!isRingKnownToWitnesses()) {
-            rest(State.WAITING);
+            pause(State.WAITING);
         } else if (copies && !ledgersCopied.contains(next.node())) {
             copyLedger(next);
         } else {
@@ -176,7 +176,7 @@ final class PartitionTransfer {
 
     private void conclude() {
         if (refilled || !RemoteRefill.appliesTo(parts.members().owners().ring())) {
-            rest(State.CHECKED);
+            pause(State.CHECKED);
             return;
         }
         state = State.CHECKING;
@@ -185,7 +185,7 @@ final class PartitionTransfer {
             if (state == State.CHECKING && complete) {
                 onStreamed();
             } else if (state == State.CHECKING) {
-                rest(State.WAITING);
+                pause(State.WAITING);
             }
         });
     }
@@ -231,9 +231,9 @@ final class PartitionTransfer {
                 .orElse(sources.get(partition % sources.size()));
     }
 
-    private void rest(State next) {
+    private void pause(State next) {
         state = next;
-        restUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
+        pauseUntilMillis = ports.clock().monotonicMillis() + PAUSE_MILLIS;
     }
 
     private void stream(RemoteOwner source) {
@@ -242,19 +242,19 @@ final class PartitionTransfer {
     }
 
     private void page(RemoteOwner source, PageKind kind, @Nullable Key after) {
-        TransferPageRequest ask = new TransferPageRequest(
+        TransferPageRequest request = new TransferPageRequest(
                 partition,
                 source.epoch(),
                 kind,
                 TransferPageRequest.ALL_LEAVES,
                 after,
                 ports.pacing().stepBytes());
-        source.askPatiently(ask, Page.class, page -> {
+        source.sendWithLongTimeout(request, Page.class, page -> {
             if (state != State.STREAMING) {
                 return;
             }
             if (page == null) {
-                rest(State.WAITING);
+                pause(State.WAITING);
             } else if (kind == PageKind.LEDGER) {
                 onLedger(source, page);
             } else {
@@ -264,14 +264,14 @@ final class PartitionTransfer {
     }
 
     /** Continues once the background budget has granted the bytes of the page that has just been stored. */
-    private void afterPaying(long bytes, Runnable next) {
-        boolean asked = ports.pacing().request(bytes, () -> {
+    private void afterBudgetGrant(long bytes, Runnable next) {
+        boolean queued = ports.pacing().request(bytes, () -> {
             if (state == State.STREAMING) {
                 next.run();
             }
         });
-        if (!asked) {
-            rest(State.WAITING);
+        if (!queued) {
+            pause(State.WAITING);
         }
     }
 
@@ -279,7 +279,7 @@ final class PartitionTransfer {
     private void onLedger(RemoteOwner source, Page page) {
         for (Item item : page.items()) {
             if (!parts.store().ledger().take(item.key(), item.versionHash(), item.record())) {
-                rest(State.WAITING);
+                pause(State.WAITING);
                 return;
             }
         }
@@ -304,16 +304,16 @@ final class PartitionTransfer {
                 return;
             }
             if (result.failed()) {
-                rest(State.WAITING);
+                pause(State.WAITING);
                 return;
             }
             Key after = page.items().isEmpty() ? before : lastOf(page);
             boolean last = page.last() || after == null;
             parts.roles().copied(partition, source.node(), new Cursor(after, last), result.durable());
             if (!last) {
-                afterPaying(bytes, () -> page(source, PageKind.RECORDS, after));
+                afterBudgetGrant(bytes, () -> page(source, PageKind.RECORDS, after));
             } else if (bytes > 0) {
-                afterPaying(bytes, this::onStreamed);
+                afterBudgetGrant(bytes, this::onStreamed);
             } else {
                 onStreamed();
             }
@@ -322,7 +322,7 @@ final class PartitionTransfer {
 
     private void onStreamed() {
         state = State.WAITING;
-        ports.loop().execute(this::turn);
+        ports.loop().execute(this::advance);
     }
 
     /** The streaming owner may have lacked ledger entries, and Merkle trees do not cover them. */
@@ -336,7 +336,7 @@ final class PartitionTransfer {
                 ledgersCopied.add(source.node());
                 compare(source);
             } else {
-                rest(State.WAITING);
+                pause(State.WAITING);
             }
         });
     }
@@ -357,12 +357,12 @@ final class PartitionTransfer {
                     voting.remove(source.node());
                 }
                 state = State.WAITING;
-                ports.loop().execute(this::turn);
+                ports.loop().execute(this::advance);
             } else if (result instanceof TransferVerification.Repaired) {
                 state = State.WAITING;
-                ports.loop().execute(this::turn);
+                ports.loop().execute(this::advance);
             } else {
-                rest(State.WAITING);
+                pause(State.WAITING);
             }
         });
     }
@@ -377,7 +377,7 @@ final class PartitionTransfer {
             proofs.remove(source);
             if (state == State.CHECKED) {
                 state = State.WAITING;
-                restUntilMillis = 0;
+                pauseUntilMillis = 0;
             }
         }
     }

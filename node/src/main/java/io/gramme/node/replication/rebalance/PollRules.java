@@ -62,7 +62,7 @@ final class PollRules {
 
     private static boolean transfers(Ring ring, int partition, int node) {
         return ring.target(partition).contains(node)
-                && (!ring.current(partition).contains(node) || SwitchRules.stayersCheck(ring, partition));
+                && (!ring.current(partition).contains(node) || SwitchRules.survivorsMustVerify(ring, partition));
     }
 
     private static void add(Set<Integer> members, ReplicaSet row) {

@@ -59,9 +59,9 @@ final class RebalanceRounds {
             proposing = PollRules.proposes((int) rank, live.size(), ringAgeMillis());
         }
         if (proposing) {
-            poll.ask(view, ring, PollRules.deciding(ring), reports -> proposer.onReports(reports, ringAgeMillis()));
+            poll.poll(view, ring, PollRules.deciding(ring), reports -> proposer.onReports(reports, ringAgeMillis()));
         } else if (transferring.getAsBoolean()) {
-            poll.ask(view, ring, PollRules.sources(ring, view.selfIndex()), reports -> {});
+            poll.poll(view, ring, PollRules.sources(ring, view.selfIndex()), reports -> {});
         }
     }
 

@@ -59,8 +59,8 @@ public final class Rebalancer {
      *
      * @param roles writes the cell that {@code saved} was read from
      * @param bytesPerSecond the transfer rate assumed in estimates
-     * @param speaks the highest feature level that this release supports
-     * @param risesAlone whether the cluster's feature level may rise automatically
+     * @param supportedLevel the highest feature level that this release supports
+     * @param autoRaise whether the cluster's feature level may rise automatically
      * @param planner computes plans off the control loop
      */
     public record Parts(
@@ -69,8 +69,8 @@ public final class Rebalancer {
             CellWriter roles,
             Saved saved,
             LongSupplier bytesPerSecond,
-            FeatureLevel speaks,
-            boolean risesAlone,
+            FeatureLevel supportedLevel,
+            boolean autoRaise,
             Worker planner) {}
 
     public Rebalancer(RebalancePorts ports, Parts parts) {
@@ -81,7 +81,7 @@ public final class Rebalancer {
         this.poll = new MemberPoll(ports, shards);
         this.meter = new TransferMeter(ports.clock(), ports.loops().size());
         RingProposer rings = new RingProposer(
-                parts.rings().keeper(), parts.rings().register(), ports.membership(), ports.publisher());
+                parts.rings().ringStore(), parts.rings().register(), ports.membership(), ports.publisher());
         this.rounds = new RebalanceRounds(ports, poll, new SwitchProposer(ports, shards, rings), meter::isTransferring);
         SizeSurvey survey = new SizeSurvey(ports, shards, poll);
         this.plans = new PlanService(
@@ -96,7 +96,10 @@ public final class Rebalancer {
         this.addresses = new AddressUpdater(
                 ports.timers(), rings, parts.identity().current().node());
         this.levels = new LevelService(
-                new LevelService.Ports(ports.clock(), ports.timers()), rings, parts.speaks(), parts.risesAlone());
+                new LevelService.Ports(ports.clock(), ports.timers()),
+                rings,
+                parts.supportedLevel(),
+                parts.autoRaise());
     }
 
     /** Adds the next shard and registers its handlers. Call before anything runs. */

@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 record RemoteOwner(ShardRebalancePorts ports, int partition, Epoch epoch, int node, NodeId id) {
-    private static final int ASK_MILLIS = 5_000;
-    private static final int PATIENT_MILLIS = 30_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int LONG_TIMEOUT_MILLIS = 30_000;
 
     /** Sends a request. {@code onReply} runs once on this loop, with {@code null} if no reply of that type arrived. */
-    <R extends Reply> void ask(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
-        ask(request, ASK_MILLIS, type, onReply);
+    <R extends Reply> void send(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
+        send(request, TIMEOUT_MILLIS, type, onReply);
     }
 
-    /** Like {@code ask}, with a longer timeout for requests that may wait for the peer's background budget. */
-    <R extends Reply> void askPatiently(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
-        ask(request, PATIENT_MILLIS, type, onReply);
+    /** Like {@code send}, with a longer timeout for requests that may wait for the peer's background budget. */
+    <R extends Reply> void sendWithLongTimeout(Request request, Class<R> type, Consumer<@Nullable R> onReply) {
+        send(request, LONG_TIMEOUT_MILLIS, type, onReply);
     }
 
-    private <R extends Reply> void ask(Request request, int millis, Class<R> type, Consumer<@Nullable R> onReply) {
+    private <R extends Reply> void send(Request request, int millis, Class<R> type, Consumer<@Nullable R> onReply) {
         ports.transport().request(id, request, millis, outcome -> {
             if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof StaleRing stale) {
                 ports.views().offerRing(stale.epoch(), stale.delta(), id);

@@ -100,7 +100,7 @@ final class RemoteRefill implements Refill {
             onResult.accept(store.trust().allows(partition, ReplicaUse.REPORT_ABSENCE));
         } else if (compared.test(owner)) {
             peer(owner)
-                    .ask(
+                    .send(
                             new WitnessRequest(partition, ring().epoch(), false),
                             WitnessReport.class,
                             report -> onResult.accept(report != null && report.state() == CopyState.TRUSTED));
@@ -142,7 +142,7 @@ final class RemoteRefill implements Refill {
             });
             return;
         }
-        long askedMillis = ports.clock().monotonicMillis();
+        long sentMillis = ports.clock().monotonicMillis();
         TransferPageRequest request = new TransferPageRequest(
                 partition,
                 source.epoch(),
@@ -150,8 +150,8 @@ final class RemoteRefill implements Refill {
                 TransferPageRequest.ALL_LEAVES,
                 cursorOf(node).after(),
                 pageBytes);
-        source.askPatiently(request, Page.class, page -> {
-            boolean prompt = ports.clock().monotonicMillis() - askedMillis < PROMPT_MILLIS;
+        source.sendWithLongTimeout(request, Page.class, page -> {
+            boolean prompt = ports.clock().monotonicMillis() - sentMillis < PROMPT_MILLIS;
             pageBytes = prompt ? Math.min(MAX_PAGE_BYTES, 2 * pageBytes) : Background.SMALL_STEP_BYTES;
             if (page == null || abandoned.getAsBoolean()) {
                 onEnd.accept(false);
@@ -164,7 +164,7 @@ final class RemoteRefill implements Refill {
     }
 
     private void onDigests(int source, Page page) {
-        int held = (int) page.items().stream().takeWhile(this::isHeld).count();
+        int held = (int) page.items().stream().takeWhile(this::isStored).count();
         long bytes =
                 page.items().stream().mapToLong(item -> item.key().fieldBytes()).sum();
         advance(
@@ -174,7 +174,7 @@ final class RemoteRefill implements Refill {
                 held < page.items().size() ? PageKind.RECORDS : PageKind.DIGESTS);
     }
 
-    private boolean isHeld(Item item) {
+    private boolean isStored(Item item) {
         return store.records().storage().header(Space.LIVE, item.key()) instanceof Storage.HeaderFound found
                 && found.header().versionHash() == item.versionHash();
     }
@@ -191,7 +191,7 @@ final class RemoteRefill implements Refill {
                         source,
                         after(source, page, count),
                         bytes,
-                        result.news() > 1 ? PageKind.RECORDS : PageKind.DIGESTS);
+                        result.newRecords() > 1 ? PageKind.RECORDS : PageKind.DIGESTS);
             }
         });
     }

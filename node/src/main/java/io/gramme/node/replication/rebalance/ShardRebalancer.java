@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the shard's event loop.
  */
 public final class ShardRebalancer {
-    private static final long TURN_MILLIS = 100;
+    private static final long TICK_MILLIS = 100;
     private static final long IDLE_MILLIS = 10_000;
     /** The interval of progress reports while there is work. A member that proposes a switch polls separately. */
     private static final long REPORT_MILLIS = 500;
@@ -47,8 +47,8 @@ public final class ShardRebalancer {
     private @Nullable TransferStore store;
     private long arrivedBytes;
     private long reportedMillis = -REPORT_MILLIS;
-    private Timers.@Nullable Timer nextTurn;
-    private long nextTurnMillis;
+    private Timers.@Nullable Timer nextTick;
+    private long nextTickMillis;
     private boolean urgent;
     private boolean stopped;
 
@@ -60,7 +60,7 @@ public final class ShardRebalancer {
         this.roles = roles;
         this.listener = listener;
         this.members = new LiveMembers(ports);
-        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone, () -> turnIn(0));
+        this.cleanup = new FormerOwnerCleanup(ports, roles, members, this::onDone, () -> tickIn(0));
         new TransferServer(ports, roles, this::store).listen();
     }
 
@@ -138,14 +138,14 @@ public final class ShardRebalancer {
                 onEnd);
     }
 
-    private void fetch(@Nullable RemoteOwner source, Predicate<Key> wanted, BiConsumer<Boolean, Boolean> onEnd) {
+    private void fetch(@Nullable RemoteOwner source, Predicate<Key> filter, BiConsumer<Boolean, Boolean> onEnd) {
         TransferStore open = store();
         if (open == null || source == null) {
             onEnd.accept(false, false);
             return;
         }
         fetches.removeIf(TransferVerification::isOver);
-        fetches.add(TransferVerification.start(source, ports, open, wanted, result -> {
+        fetches.add(TransferVerification.start(source, ports, open, filter, result -> {
             if (result instanceof TransferVerification.Repaired repaired) {
                 onEnd.accept(repaired.complete(), repaired.votes());
             } else if (result instanceof TransferVerification.Clean clean) {
@@ -173,7 +173,7 @@ public final class ShardRebalancer {
             follow(ring);
         } else if (roles.any(role -> role.state() == State.HANDED_OFF)) {
             // The owners' liveness decides whether retired data is still needed.
-            turnSoon();
+            tickSoon();
         }
     }
 
@@ -181,7 +181,7 @@ public final class ShardRebalancer {
         roles.follow(ring, store != null);
         updateTransfers(ring);
         listener.onRing().accept(ring.epoch());
-        turnSoon();
+        tickSoon();
     }
 
     /** Called when a former owner's cleanup step for a partition is complete. */
@@ -190,7 +190,7 @@ public final class ShardRebalancer {
         if (ring != null) {
             updateTransfers(ring);
         }
-        turnSoon();
+        tickSoon();
     }
 
     private void updateTransfers(Ring ring) {
@@ -214,7 +214,7 @@ public final class ShardRebalancer {
         roles.forEach((partition, role) -> {
             boolean incoming = role.state() == State.INCOMING;
             boolean compares = role.state() == State.OWNER
-                    && SwitchRules.stayersCheck(ring, partition)
+                    && SwitchRules.survivorsMustVerify(ring, partition)
                     && ring.target(partition).contains(self);
             if ((incoming || compares) && !transfers.containsKey(partition)) {
                 transfers.put(partition, new PartitionTransfer(parts, partition, ring.changedAt(partition), incoming));
@@ -225,7 +225,7 @@ public final class ShardRebalancer {
     /** Records the live members, all of which use the given ring version or a newer one. */
     void onBarrier(long packedEpoch, Set<Integer> liveMembers) {
         members.onBarrier(packedEpoch, liveMembers);
-        turnSoon();
+        tickSoon();
     }
 
     /** Handles an owner's report of missed writes. */
@@ -238,25 +238,25 @@ public final class ShardRebalancer {
         }
     }
 
-    private void turnSoon() {
-        turnIn(urgent ? TURN_MILLIS : 0);
+    private void tickSoon() {
+        tickIn(urgent ? TICK_MILLIS : 0);
     }
 
     /** Schedules the next turn, unless an earlier one is scheduled. */
-    private void turnIn(long delayMillis) {
+    private void tickIn(long delayMillis) {
         long dueMillis = ports.clock().monotonicMillis() + delayMillis;
-        if (nextTurn != null) {
-            if (nextTurnMillis <= dueMillis) {
+        if (nextTick != null) {
+            if (nextTickMillis <= dueMillis) {
                 return;
             }
-            nextTurn.cancel();
+            nextTick.cancel();
         }
-        nextTurnMillis = dueMillis;
-        nextTurn = ports.timers().schedule(delayMillis, this::turn);
+        nextTickMillis = dueMillis;
+        nextTick = ports.timers().schedule(delayMillis, this::tick);
     }
 
-    private void turn() {
-        nextTurn = null;
+    private void tick() {
+        nextTick = null;
         TransferStore open = store();
         // At startup, the store may open before this shard has received the ring.
         if (open == null || roles.ring() == null) {
@@ -265,11 +265,11 @@ public final class ShardRebalancer {
         int busy = 0;
         for (PartitionTransfer transfer : List.copyOf(transfers.values())) {
             if (busy < MAX_BUSY) {
-                transfer.turn();
+                transfer.advance();
                 busy += transfer.isBusy() ? 1 : 0;
             }
         }
-        boolean cleaning = cleanup.turn(open);
+        boolean cleaning = cleanup.advance(open);
         urgent = !transfers.isEmpty() || cleaning;
         long now = ports.clock().monotonicMillis();
         if (!urgent || now - reportedMillis >= REPORT_MILLIS) {
@@ -277,7 +277,7 @@ public final class ShardRebalancer {
             listener.onReport().accept(report());
         }
         if (urgent || roles.any(role -> role.state() == State.HANDED_OFF)) {
-            turnIn(urgent ? TURN_MILLIS : IDLE_MILLIS);
+            tickIn(urgent ? TICK_MILLIS : IDLE_MILLIS);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
  * @param checked partitions that this node will own and has completely verified
  * @param owned moving partitions that this node currently owns
  */
-record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, TransferActivity motion) {
+record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, TransferActivity activity) {
     static final ShardReport NOTHING =
             new ShardReport(true, List.of(), List.of(), new TransferActivity(0, 0, List.of(), List.of()));
 
@@ -28,6 +28,6 @@ record ShardReport(boolean settled, List<Checked> checked, List<Owned> owned, Tr
 
     /** Whether the shard is copying or comparing any partition. */
     boolean isTransferring() {
-        return !motion.incoming.isEmpty() || motion.comparing > 0;
+        return !activity.incoming.isEmpty() || activity.comparing > 0;
     }
 }

@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  */
 final class SizeSurvey {
     private final RebalancePorts ports;
-    private final LocalShards own;
+    private final LocalShards local;
     private final MemberPoll poll;
 
-    SizeSurvey(RebalancePorts ports, LocalShards own, MemberPoll poll) {
+    SizeSurvey(RebalancePorts ports, LocalShards local, MemberPoll poll) {
         this.ports = ports;
-        this.own = own;
+        this.local = local;
         this.poll = poll;
     }
 
@@ -29,28 +29,28 @@ final class SizeSurvey {
      * loop.
      */
     void take(Consumer<SizeEstimates> onSizes) {
-        own.sizes(bytes -> askRoom(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
+        local.sizes(bytes -> pollFreeBytes(freeBytes -> onSizes.accept(new SizeEstimates(bytes, freeBytes))));
     }
 
-    private void askRoom(Consumer<Map<Integer, Long>> onRoom) {
+    private void pollFreeBytes(Consumer<Map<Integer, Long>> onFreeBytes) {
         ClusterView view = ports.publisher().current();
         Map<Integer, Long> freeBytes = new TreeMap<>();
         freeBytes.put(view.selfIndex(), ports.freeBytes().getAsLong());
         Ring ring = view.ring();
         if (ring == null) {
-            onRoom.accept(freeBytes);
+            onFreeBytes.accept(freeBytes);
             return;
         }
         Set<Integer> others = new TreeSet<>(poll.live(view, ring.members().all()));
         others.remove(view.selfIndex());
         Gather.<Integer, Boolean>each(
                 others,
-                (node, answered) -> poll.askPeer(ring, node, state -> {
+                (node, done) -> poll.pollPeer(ring, node, state -> {
                     if (state != null) {
                         freeBytes.put(node, state.freeBytes());
                     }
-                    answered.accept(state != null);
+                    done.accept(state != null);
                 }),
-                all -> onRoom.accept(freeBytes));
+                all -> onFreeBytes.accept(freeBytes));
     }
 }

@@ -38,14 +38,14 @@ final class SwitchProposer {
     private static final int SEAL_TIMEOUT_MILLIS = 10_000;
 
     private final RebalancePorts ports;
-    private final LocalShards own;
+    private final LocalShards local;
     private final RingProposer rings;
     private final Map<Integer, Long> silentSince = new HashMap<>();
     private boolean busy;
 
-    SwitchProposer(RebalancePorts ports, LocalShards own, RingProposer rings) {
+    SwitchProposer(RebalancePorts ports, LocalShards local, RingProposer rings) {
         this.ports = ports;
-        this.own = own;
+        this.local = local;
         this.rings = rings;
     }
 
@@ -103,21 +103,21 @@ final class SwitchProposer {
         });
         Gather.<Map.Entry<Integer, List<Owned>>, Boolean>each(
                 toSeal.entrySet(),
-                (owner, answered) -> sealAt(ring, owner.getKey(), owner.getValue(), partitions -> {
+                (owner, done) -> sealAt(ring, owner.getKey(), owner.getValue(), partitions -> {
                     partitions.forEach(partition -> missing.computeIfPresent(partition, (p, count) -> count - 1));
-                    answered.accept(true);
+                    done.accept(true);
                 }),
                 all -> end.complete());
     }
 
-    private void sealAt(Ring ring, int node, List<Owned> wanted, Consumer<List<Integer>> onSealed) {
+    private void sealAt(Ring ring, int node, List<Owned> requested, Consumer<List<Integer>> onSealed) {
         Member member = ring.member(node);
         if (member == null) {
             onSealed.accept(List.of());
         } else if (member.id().equals(ports.membership().self())) {
-            own.seal(wanted, onSealed);
+            local.seal(requested, onSealed);
         } else {
-            ports.transport().request(member.id(), new SealRequest(wanted), SEAL_TIMEOUT_MILLIS, outcome -> {
+            ports.transport().request(member.id(), new SealRequest(requested), SEAL_TIMEOUT_MILLIS, outcome -> {
                 onSealed.accept(outcome instanceof Sealed reply ? reply.partitions() : List.of());
             });
         }

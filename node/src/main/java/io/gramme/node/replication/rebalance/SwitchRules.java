@@ -43,7 +43,7 @@ final class SwitchRules {
                         sealed.add(p);
                     }
                 } else if (owners != null && !owners.isEmpty()) {
-                    judge(ring, p, owners, new Known(live, states), new Next(sealed, toSeal));
+                    evaluate(ring, p, owners, new Known(live, states), new Next(sealed, toSeal));
                 }
             }
         }
@@ -63,7 +63,7 @@ final class SwitchRules {
 
     private record Known(Set<Integer> live, Map<Integer, MovesState> states) {}
 
-    private static void judge(Ring ring, int partition, List<OwnedBy> owners, Known known, Next next) {
+    private static void evaluate(Ring ring, int partition, List<OwnedBy> owners, Known known, Next next) {
         if (owners.stream().allMatch(owner -> owner.owned.sealed())) {
             next.sealed.add(partition);
             return;
@@ -85,7 +85,7 @@ final class SwitchRules {
     private static boolean keepsMajority(Ring ring, int partition, List<Integer> checkers, int liveOwners) {
         ReplicaSet target = ring.target(partition);
         return (!ring.hasAcceptors() && checkers.size() >= liveOwners)
-                || !stayersCheck(ring, partition)
+                || !survivorsMustVerify(ring, partition)
                 || checkers.size() > target.size() / 2
                 || (!checkers.isEmpty()
                         && Arrays.stream(target.toArray())
@@ -119,7 +119,7 @@ final class SwitchRules {
      * Whether the replica set shrinks, in which case the remaining owners must verify that they have the departing
      * owners' data.
      */
-    static boolean stayersCheck(Ring ring, int partition) {
+    static boolean survivorsMustVerify(Ring ring, int partition) {
         ReplicaSet current = ring.current(partition);
         ReplicaSet target = ring.target(partition);
         return !target.isEmpty() && target.size() < current.size();
@@ -133,7 +133,7 @@ final class SwitchRules {
         List<Integer> checkers = new ArrayList<>();
         for (int node : ring.target(partition).toArray()) {
             boolean stays = ring.current(partition).contains(node);
-            if (!stays || (stayersCheck(ring, partition) && live.contains(node))) {
+            if (!stays || (survivorsMustVerify(ring, partition) && live.contains(node))) {
                 checkers.add(node);
             }
         }

@@ -22,17 +22,17 @@ final class TransferBatch {
     private final RecordStore records;
     private final Consumer<Result> onSafe;
     private int outstanding = 1;
-    private int news;
+    private int newRecords;
     private boolean durable = true;
     private boolean failed;
 
     /**
      * The result of a batch.
      *
-     * @param news the number of records that were new to this node, wholly or partly
+     * @param newRecords the number of records that were new to this node, wholly or partly
      * @param durable whether all records are fsynced
      */
-    record Result(boolean failed, int news, boolean durable) {}
+    record Result(boolean failed, int newRecords, boolean durable) {}
 
     private TransferBatch(RecordStore records, Consumer<Result> onSafe) {
         this.records = records;
@@ -46,7 +46,7 @@ final class TransferBatch {
                 .prefetcher()
                 .whenAllCached(() -> items.stream().map(Item::key).toList(), () -> {
                     items.forEach(batch::take);
-                    batch.one();
+                    batch.countDown();
                 });
     }
 
@@ -57,7 +57,7 @@ final class TransferBatch {
         if (record != null) {
             batch.merge(key, record);
         }
-        batch.one();
+        batch.countDown();
     }
 
     private void take(Item item) {
@@ -83,31 +83,32 @@ final class TransferBatch {
 
     private void merge(Key key, KeyRecord record) {
         outstanding++;
-        RecordStore.Received received = records.receive(WriteKind.ORDINARY, Cause.TRANSFER, key, record, this::safe);
+        RecordStore.Received received =
+                records.receive(WriteKind.ORDINARY, Cause.TRANSFER, key, record, this::onStored);
         if (received instanceof RecordStore.Merged) {
-            news++;
+            newRecords++;
         } else if (received instanceof RecordStore.AlreadyHeld held) {
             Durability reached = held.durability();
             if (reached != null) {
-                safe(reached);
+                onStored(reached);
             }
         } else if (received instanceof RecordStore.Dead) {
-            one();
+            countDown();
         } else {
             failed = true;
-            one();
+            countDown();
         }
     }
 
-    private void safe(Durability durability) {
+    private void onStored(Durability durability) {
         durable &= durability.isDurable();
-        one();
+        countDown();
     }
 
-    private void one() {
+    private void countDown() {
         outstanding--;
         if (outstanding == 0) {
-            onSafe.accept(new Result(failed, news, durable));
+            onSafe.accept(new Result(failed, newRecords, durable));
         }
     }
 }

@@ -21,8 +21,8 @@ final class TransferMeter {
     private final Clock clock;
     private final ShardReport[] reports;
     private final Deque<Sample> samples = new ArrayDeque<>();
-    private long begunBytes;
-    private int most;
+    private long startBytes;
+    private int peakIncoming;
 
     /** @param remaining the partitions still to be copied, counting a partly copied one as a fraction */
     private record Sample(long millis, long bytes, double remaining) {}
@@ -39,7 +39,7 @@ final class TransferMeter {
         Sample now = sample(incoming);
         Sample last = samples.peekLast();
         if (last == null && !incoming.isEmpty()) {
-            begunBytes = now.bytes;
+            startBytes = now.bytes;
         } else if (last != null && now.remaining > last.remaining) {
             // Work was added, so the older samples no longer measure progress.
             samples.clear();
@@ -50,10 +50,10 @@ final class TransferMeter {
         if (samples.size() > SAMPLES) {
             samples.removeFirst();
         }
-        most = Math.max(most, incoming.size());
+        peakIncoming = Math.max(peakIncoming, incoming.size());
         if (incoming.isEmpty()) {
             samples.clear();
-            most = 0;
+            peakIncoming = 0;
         }
     }
 
@@ -72,10 +72,10 @@ final class TransferMeter {
         List<Progress> incoming = incoming();
         List<Progress> retired = new ArrayList<>();
         for (ShardReport report : reports) {
-            retired.addAll(report.motion().retired());
+            retired.addAll(report.activity().retired());
         }
         int pending = ring == null ? 0 : ring.ownership().pending();
-        int arrived = Math.max(0, most - incoming.size());
+        int arrived = Math.max(0, peakIncoming - incoming.size());
         Sample now = sample(incoming);
         Sample oldest = samples.isEmpty() ? now : samples.getFirst();
         double seconds = (now.millis - oldest.millis) / 1000.0;
@@ -83,20 +83,20 @@ final class TransferMeter {
         double done = oldest.remaining - now.remaining;
         long eta = done > 0 ? (long) Math.ceil(seconds / done * now.remaining) : -1;
         return new Transfers(
-                pending, incoming, retired, arrived, now.bytes - begunBytes, rate, now.remaining == 0 ? 0 : eta);
+                pending, incoming, retired, arrived, now.bytes - startBytes, rate, now.remaining == 0 ? 0 : eta);
     }
 
     private List<Progress> incoming() {
         List<Progress> all = new ArrayList<>();
         for (ShardReport report : reports) {
-            all.addAll(report.motion().incoming());
+            all.addAll(report.activity().incoming());
         }
         return all;
     }
 
     private long arrivedBytes() {
         return Arrays.stream(reports)
-                .mapToLong(report -> report.motion().arrivedBytes())
+                .mapToLong(report -> report.activity().arrivedBytes())
                 .sum();
     }
 }

@@ -46,7 +46,7 @@ final class TransferVerification {
     private final RemoteOwner peer;
     private final ShardRebalancePorts ports;
     private final TransferStore store;
-    private final Predicate<Key> wanted;
+    private final Predicate<Key> filter;
     private final Consumer<Result> onEnd;
     private final Deque<Integer> branches = new ArrayDeque<>();
     private final Deque<Integer> leaves = new ArrayDeque<>();
@@ -76,18 +76,18 @@ final class TransferVerification {
     record Repaired(boolean complete, boolean votes) implements Result {}
 
     /** The owner did not respond to a request, or a record could not be stored. */
-    record Broken(String why) implements Result {}
+    record Broken(String reason) implements Result {}
 
     private TransferVerification(
             RemoteOwner peer,
             ShardRebalancePorts ports,
             TransferStore store,
-            Predicate<Key> wanted,
+            Predicate<Key> filter,
             Consumer<Result> onEnd) {
         this.peer = peer;
         this.ports = ports;
         this.store = store;
-        this.wanted = wanted;
+        this.filter = filter;
         this.onEnd = onEnd;
     }
 
@@ -102,9 +102,9 @@ final class TransferVerification {
             RemoteOwner peer,
             ShardRebalancePorts ports,
             TransferStore store,
-            Predicate<Key> wanted,
+            Predicate<Key> filter,
             Consumer<Result> onEnd) {
-        TransferVerification check = new TransferVerification(peer, ports, store, wanted, onEnd);
+        TransferVerification check = new TransferVerification(peer, ports, store, filter, onEnd);
         check.requestHorizon();
         return check;
     }
@@ -138,7 +138,7 @@ final class TransferVerification {
     /** Runs after the ledger was copied, so that an entry that the owner has dropped meanwhile is behind the horizon. */
     private void requestHorizon() {
         TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(peer.partition(), peer.epoch());
-        peer.ask(request, TreeSums.class, this.<TreeSums>unlessOver(reply -> {
+        peer.send(request, TreeSums.class, this.<TreeSums>unlessOver(reply -> {
             PurgeHorizonReply owner = PurgeHorizonReply.decode(reply);
             votes = owner.votes();
             horizonBoot = reply.boot();
@@ -148,7 +148,7 @@ final class TransferVerification {
 
     private void requestSums(int branch) {
         TreeSumsRequest request = new TreeSumsRequest(peer.partition(), peer.epoch(), branch);
-        peer.ask(request, TreeSums.class, this.<TreeSums>unlessOver(sums -> {
+        peer.send(request, TreeSums.class, this.<TreeSums>unlessOver(sums -> {
             if (branch == TreeSumsRequest.BRANCHES) {
                 onBranches(sums);
             } else {
@@ -216,9 +216,9 @@ final class TransferVerification {
     private void requestKeys(int leaf, @Nullable Key after) {
         TransferPageRequest request =
                 new TransferPageRequest(peer.partition(), peer.epoch(), PageKind.DIGESTS, leaf, after, PAGE_BYTES);
-        peer.ask(request, Page.class, this.<Page>unlessOver(page -> {
+        peer.send(request, Page.class, this.<Page>unlessOver(page -> {
             for (Item item : page.items()) {
-                if (wanted.test(item.key()) && !isHeld(item)) {
+                if (filter.test(item.key()) && !isStored(item)) {
                     keep(item);
                 }
             }
@@ -238,7 +238,7 @@ final class TransferVerification {
         }
     }
 
-    private boolean isHeld(Item item) {
+    private boolean isStored(Item item) {
         Storage storage = store.records().storage();
         return storage.header(Space.LIVE, item.key()) instanceof HeaderFound found
                 && found.header().versionHash() == item.versionHash();
@@ -257,7 +257,7 @@ final class TransferVerification {
             return;
         }
         Item item = differing.poll();
-        while (item != null && isHeld(item)) {
+        while (item != null && isStored(item)) {
             item = differing.poll();
         }
         if (item == null) {
@@ -267,7 +267,7 @@ final class TransferVerification {
         Key key = item.key();
         ReplicaRead read =
                 new ReplicaRead(peer.partition(), ReplicaSetVersion.exactly(peer.epoch()), ReadMode.FULL, key);
-        peer.ask(read, ReadRecord.class, this.<ReadRecord>unlessOver(reply -> merge(key, reply)));
+        peer.send(read, ReadRecord.class, this.<ReadRecord>unlessOver(reply -> merge(key, reply)));
     }
 
     private void merge(Key key, ReadRecord reply) {
@@ -280,7 +280,7 @@ final class TransferVerification {
                 return;
             }
             // Later changes of a strong key reach a majority of the target replica set without this node.
-            newVersions += key.isStrong() ? 0 : result.news();
+            newVersions += key.isStrong() ? 0 : result.newRecords();
             ports.loop().execute(this::fetchNext);
         });
     }

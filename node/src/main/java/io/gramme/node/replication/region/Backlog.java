@@ -137,7 +137,7 @@ final class Backlog {
     }
 
     /** Records the start of a round, and returns the time of the oldest mark that it covers. */
-    long began(int partition) {
+    long startRound(int partition) {
         Entry entry = entry(partition);
         entry.running = true;
         entry.coveredSince = entry.waitingSince;

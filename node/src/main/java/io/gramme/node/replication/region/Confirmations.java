@@ -25,7 +25,7 @@ import java.util.Set;
  */
 final class Confirmations {
     /** Leaves half of the exchanges that can be requested to operators. */
-    private static final int AT_ONCE = AntiEntropy.MOST_ASKED / 2;
+    private static final int MAX_CONCURRENT = AntiEntropy.MAX_REQUESTED / 2;
 
     static final int MAX_WAITING = 64;
     private static final long RETRY_MILLIS = 500;
@@ -62,7 +62,7 @@ final class Confirmations {
     private void work() {
         for (int partition : List.copyOf(waiting.keySet())) {
             Ring ring = ports.views().current().ring();
-            if (!stopped && ring != null && running.size() < AT_ONCE && running.add(partition)) {
+            if (!stopped && ring != null && running.size() < MAX_CONCURRENT && running.add(partition)) {
                 List<Responder> all = Invariants.present(waiting.remove(partition), "no request is waiting");
                 new Check(ring, partition, all).next();
             }

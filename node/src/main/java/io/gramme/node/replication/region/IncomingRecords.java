@@ -26,20 +26,20 @@ final class IncomingRecords {
     private final Gateway gateway;
     private final Deque<Batch> queue = new ArrayDeque<>();
     private long queuedBytes;
-    private int flyingRecords;
-    private long flyingBytes;
+    private int inFlightRecords;
+    private long inFlightBytes;
     private boolean scheduled;
     private boolean stopped;
 
     private static final class Batch {
-        private final Deque<Keyed> left;
+        private final Deque<Keyed> remaining;
         private final WriteKind kind;
         private final Responder responder;
         private int unanswered;
         private int refused;
 
         Batch(List<Keyed> records, WriteKind kind, Responder responder) {
-            this.left = new ArrayDeque<>(records);
+            this.remaining = new ArrayDeque<>(records);
             this.kind = kind;
             this.responder = responder;
             this.unanswered = records.size();
@@ -77,7 +77,7 @@ final class IncomingRecords {
     }
 
     private boolean hasWork() {
-        return !stopped && !queue.isEmpty() && flyingRecords < WINDOW_RECORDS && flyingBytes < WINDOW_BYTES;
+        return !stopped && !queue.isEmpty() && inFlightRecords < WINDOW_RECORDS && inFlightBytes < WINDOW_BYTES;
     }
 
     private void workSoon() {
@@ -95,10 +95,10 @@ final class IncomingRecords {
 
     private void storeNext() {
         Batch batch = queue.element();
-        Keyed each = batch.left.remove();
+        Keyed each = batch.remaining.remove();
         long bytes = bytesOf(each);
         queuedBytes -= bytes;
-        if (batch.left.isEmpty()) {
+        if (batch.remaining.isEmpty()) {
             queue.remove();
         }
         if (ports.clock().monotonicNanos() - batch.responder.deadlineNanos() >= 0) {
@@ -106,11 +106,11 @@ final class IncomingRecords {
             batch.onStored(false);
             return;
         }
-        flyingRecords++;
-        flyingBytes += bytes;
+        inFlightRecords++;
+        inFlightBytes += bytes;
         gateway.store(new Gateway.Incoming(each.key(), each.record(), batch.kind), STORE_MILLIS, result -> {
-            flyingRecords--;
-            flyingBytes -= bytes;
+            inFlightRecords--;
+            inFlightBytes -= bytes;
             batch.onStored(result == Gateway.Result.STORED);
             workSoon();
         });

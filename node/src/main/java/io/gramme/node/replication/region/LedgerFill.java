@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
  * existed. One owner is enough, because all owners take part in each purge. Confined to the shard's event loop.
  */
 final class LedgerFill {
-    private static final int AT_ONCE = 16;
-    private static final int ASK_MILLIS = 5_000;
+    private static final int MAX_CONCURRENT = 16;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private final RegionPorts ports;
     private final ShardParts parts;
@@ -43,7 +43,7 @@ final class LedgerFill {
 
     void work(ClusterView view, Ring ring) {
         missing(view, ring).forEach(partition -> {
-            if (!running.get(partition) && running.cardinality() < AT_ONCE) {
+            if (!running.get(partition) && running.cardinality() < MAX_CONCURRENT) {
                 int[] sources = Arrays.stream(
                                 ring.regions().home().current(partition).toArray())
                         .filter(new OwnerLiveness(view, ring)::isUp)
@@ -67,7 +67,7 @@ final class LedgerFill {
                 return;
             }
             TreeSumsRequest request = TreeSumsRequest.ofPurgeHorizon(partition, ring.epoch());
-            ports.transport().request(source.id(), request, ASK_MILLIS, outcome -> onHorizon(partition, outcome));
+            ports.transport().request(source.id(), request, TIMEOUT_MILLIS, outcome -> onHorizon(partition, outcome));
         });
     }
 

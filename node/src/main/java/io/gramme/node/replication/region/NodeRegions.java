@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class NodeRegions {
     private static final long TICK_MILLIS = 1_000;
     private static final int SAVE_EVERY_TICKS = 10;
-    private static final int ASK_MILLIS = 3_000;
+    private static final int TIMEOUT_MILLIS = 3_000;
     /** Consecutive failed requests after which a member that is unknown to gossip counts as down. */
-    private static final int FAILED_ASKS = 5;
+    private static final int MAX_FAILED_POLLS = 5;
 
     private final Ports ports;
     private final List<ShardRegions> shards;
@@ -58,13 +58,13 @@ public final class NodeRegions {
     private final TransitionWatch transitions;
     private final long process;
     private final Map<Integer, NodeReport> reports = new TreeMap<>();
-    private final Map<Integer, Integer> failedAsks = new TreeMap<>();
+    private final Map<Integer, Integer> failedPolls = new TreeMap<>();
     private final Set<Integer> outstanding = new HashSet<>();
     /** The members whose lag this node has taken over since their last report. */
     private final Set<Integer> takenOver = new HashSet<>();
 
     private volatile RegionStatus status = RegionStatus.NONE;
-    private Set<String> shown = Set.of();
+    private Set<String> published = Set.of();
     private int nextPolled;
     private long samples;
     private boolean proposing;
@@ -118,7 +118,7 @@ public final class NodeRegions {
                 }
             }
         }
-        if (!ticking && ShardRegions.ringOfSeveral(after) != null) {
+        if (!ticking && ShardRegions.multiRegionRing(after) != null) {
             tick();
         }
     }
@@ -159,7 +159,7 @@ public final class NodeRegions {
     }
 
     private void tick() {
-        Ring ring = ShardRegions.ringOfSeveral(view());
+        Ring ring = ShardRegions.multiRegionRing(view());
         ticking = ring != null && !stopped;
         if (ring == null) {
             publish(null);
@@ -173,26 +173,28 @@ public final class NodeRegions {
     private void poll(Ring ring) {
         ClusterView view = view();
         List<Member> members = ring.members().all();
-        for (int i = 0; i < Math.min(members.size(), Reports.POLLED_AT_ONCE); i++) {
+        for (int i = 0; i < Math.min(members.size(), Reports.POLLS_PER_SECOND); i++) {
             nextPolled = (nextPolled + 1) % members.size();
             Member member = members.get(nextPolled);
             int node = member.index();
             if (node != view.selfIndex() && !isGone(view, node) && outstanding.add(node)) {
-                ask(member);
+                pollMember(member);
             }
         }
     }
 
-    private void ask(Member member) {
+    private void pollMember(Member member) {
         Clock clock = ports.shard().clock();
-        long asked = clock.monotonicMillis();
-        long askedWall = clock.wallMillis();
-        ports.shard().transport().request(member.id(), new LagRequest(), ASK_MILLIS, outcome -> {
+        long sentMillis = clock.monotonicMillis();
+        long sentWallMillis = clock.wallMillis();
+        ports.shard().transport().request(member.id(), new LagRequest(), TIMEOUT_MILLIS, outcome -> {
             outstanding.remove(member.index());
             if (outcome instanceof LagReport report) {
-                onReport(member.index(), new NodeReport(report, asked, askedWall, clock.monotonicMillis() - asked));
+                onReport(
+                        member.index(),
+                        new NodeReport(report, sentMillis, sentWallMillis, clock.monotonicMillis() - sentMillis));
             } else if (!(outcome instanceof Failure.Refused)) {
-                failedAsks.merge(member.index(), 1, (one, more) -> Math.min(FAILED_ASKS, one + more));
+                failedPolls.merge(member.index(), 1, (one, more) -> Math.min(MAX_FAILED_POLLS, one + more));
             }
         });
     }
@@ -211,7 +213,7 @@ public final class NodeRegions {
             onShards(shard -> shard.onRestartIn(region));
         }
         takenOver.remove(node);
-        failedAsks.remove(node);
+        failedPolls.remove(node);
         reports.put(node, report);
     }
 
@@ -259,14 +261,14 @@ public final class NodeRegions {
     }
 
     private void sample() {
-        long asked = ports.shard().clock().monotonicMillis();
-        long askedWall = ports.shard().clock().wallMillis();
+        long sentMillis = ports.shard().clock().monotonicMillis();
+        long sentWallMillis = ports.shard().clock().wallMillis();
         gather(own -> {
-            Ring ring = ShardRegions.ringOfSeveral(view());
+            Ring ring = ShardRegions.multiRegionRing(view());
             if (ring == null || stopped || own.epoch().equals(Epoch.NONE)) {
                 return;
             }
-            reports.put(view().selfIndex(), new NodeReport(own, asked, askedWall, 0));
+            reports.put(view().selfIndex(), new NodeReport(own, sentMillis, sentWallMillis, 0));
             reports.keySet().removeIf(node -> ring.member(node) == null);
             Reports now = snapshot(ring);
             publish(now);
@@ -287,10 +289,10 @@ public final class NodeRegions {
     }
 
     /** Proposes to open or remove a region, unless the ring has changed since the reports. */
-    private void complete(Region region, Epoch judged) {
+    private void complete(Region region, Epoch reportEpoch) {
         RingProposer rings = ports.rings();
         Ring newest = rings.ring();
-        if (!proposing && newest != null && newest.epoch().equals(judged)) {
+        if (!proposing && newest != null && newest.epoch().equals(reportEpoch)) {
             proposing = true;
             rings.propose(
                     ring -> region.state() == RegionState.FILLING
@@ -302,8 +304,8 @@ public final class NodeRegions {
 
     private Reports snapshot(Ring ring) {
         ClusterView view = view();
-        Set<Integer> silent = failedAsks.keySet().stream()
-                .filter(node -> failedAsks.getOrDefault(node, 0) >= FAILED_ASKS)
+        Set<Integer> silent = failedPolls.keySet().stream()
+                .filter(node -> failedPolls.getOrDefault(node, 0) >= MAX_FAILED_POLLS)
                 .filter(node -> view.peer(node).liveness() == Liveness.UNKNOWN)
                 .collect(Collectors.toSet());
         return new Reports(view, ring, reports, silent, ports.shard().clock().monotonicMillis());
@@ -314,15 +316,15 @@ public final class NodeRegions {
         Set<String> names = new HashSet<>();
         for (Region region :
                 now == null ? List.<Region>of() : now.ring().regions().others()) {
-            RegionLag lag = status.ownLag(region.id());
+            RegionLag lag = status.localLag(region.id());
             if (lag != null) {
                 names.add(region.name());
                 ports.shard().metrics().lag(region.name(), lag.millis(), lag.partitionsDue());
             }
         }
-        shown.stream()
+        published.stream()
                 .filter(name -> !names.contains(name))
                 .forEach(ports.shard().metrics()::forget);
-        shown = names;
+        published = names;
     }
 }

@@ -9,7 +9,7 @@ import io.gramme.node.cluster.transport.RoundMessage.LagReport;
  *
  * @param roundTripMillis negative for a report that was saved by an earlier process
  */
-record NodeReport(LagReport report, long askedMillis, long askedWallMillis, long roundTripMillis) {
+record NodeReport(LagReport report, long polledMillis, long polledWallMillis, long roundTripMillis) {
     boolean isSaved() {
         return roundTripMillis < 0;
     }
@@ -17,12 +17,12 @@ record NodeReport(LagReport report, long askedMillis, long askedWallMillis, long
     /** Whether the node has nothing to push of a partition that was due to a region before a monotonic time. */
     boolean hasPushed(int partition, int region, long beforeMillis) {
         Lag lag = report.towards(region);
-        return lag != null && askedMillis - (lag.due().get(partition) ? lag.millis() : 0) > beforeMillis;
+        return lag != null && polledMillis - (lag.due().get(partition) ? lag.millis() : 0) > beforeMillis;
     }
 
     /** The wall-clock time before which all of the node's writes are in a region; 0 if it is unknown. */
     long completeUntilMillis(int region) {
         Lag lag = report.towards(region);
-        return lag == null || !lag.bounded() ? 0 : Math.max(0, askedWallMillis - lag.millis());
+        return lag == null || !lag.bounded() ? 0 : Math.max(0, polledWallMillis - lag.millis());
     }
 }

@@ -76,8 +76,8 @@ final class PagePush {
 
     private void classify(Push push) throws Interrupted {
         for (Candidate each : contents.keysOf(round.terms.partition(), push.keyHash())) {
-            if (!push.isThere(each.versionHash())) {
-                boolean offers = push.theirs().length > 0
+            if (!push.peerHas(each.versionHash())) {
+                boolean offers = push.peerVersions().length > 0
                         && each.payloadBytes() > SMALL_BYTES
                         && !each.key().isStrong();
                 (offers ? contested : wanted).add(each);
@@ -101,12 +101,12 @@ final class PagePush {
     }
 
     /** Removes a batch of at least one record. */
-    private static List<Candidate> take(Deque<Candidate> from, int mostBytes) {
+    private static List<Candidate> take(Deque<Candidate> from, int maxBytes) {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
         while (!from.isEmpty()
                 && batch.size() < RoundMessage.MAX_RECORDS
-                && (batch.isEmpty() || bytes + bytesOf(from.element()) <= mostBytes)) {
+                && (batch.isEmpty() || bytes + bytesOf(from.element()) <= maxBytes)) {
             bytes += bytesOf(from.element());
             batch.add(from.remove());
         }
@@ -130,7 +130,7 @@ final class PagePush {
                 next();
                 return;
             }
-            round.ask(new RoundOffer(round.terms.partition(), round.terms.epoch(), outlines), Wanted.class, reply -> {
+            round.send(new RoundOffer(round.terms.partition(), round.terms.epoch(), outlines), Wanted.class, reply -> {
                 reply.positions().stream()
                         .filter(position -> position >= 0 && position < offered.size())
                         .forEach(position -> wanted.add(offered.get(position)));
@@ -158,7 +158,7 @@ final class PagePush {
                 return;
             }
             RoundRecords request = new RoundRecords(round.terms.partition(), round.terms.epoch(), records.all);
-            round.ask(request, RoundAck.class, ack -> {
+            round.send(request, RoundAck.class, ack -> {
                 if (ack.refused() > 0) {
                     round.skipped();
                 }
@@ -175,7 +175,7 @@ final class PagePush {
         void add(Candidate each) {
             byte[] wire = contents.wire(each.key());
             if (wire == null || wire.length > WireLimits.MAX_BODY_BYTES) {
-                if (!contents.isGone(each.key())) {
+                if (!contents.isAbsent(each.key())) {
                     round.skipped();
                 }
             } else if (!all.isEmpty() && bytes + keyBytes(each.key()) + wire.length > WireLimits.MAX_BODY_BYTES) {

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * Holds at most one entry for each partition and owner. Confined to the shard's event loop.
  */
 final class PushRequests {
-    private static final int ASK_MILLIS = 5_000;
-    private static final int AT_ONCE = 256;
+    private static final int TIMEOUT_MILLIS = 5_000;
+    private static final int MAX_CONCURRENT = 256;
 
     private final RegionPorts ports;
     private final Set<Pending> pending = new LinkedHashSet<>();
@@ -32,9 +32,9 @@ final class PushRequests {
 
     /** Sends a mark to an owner, and reports whether that owner has taken it. */
     static void send(RegionPorts ports, Member owner, MarkDue mark, Consumer<Boolean> onEnd) {
-        ports.transport().request(owner.id(), mark, ASK_MILLIS, outcome -> {
+        ports.transport().request(owner.id(), mark, TIMEOUT_MILLIS, outcome -> {
             if (outcome instanceof Failure.Refused refused && refused.refusal() instanceof Refusal.StaleRing stale) {
-                ports.views().wantRing(stale.epoch(), owner.id());
+                ports.views().requestRing(stale.epoch(), owner.id());
             }
             onEnd.accept(outcome instanceof RoundAck);
         });
@@ -53,7 +53,9 @@ final class PushRequests {
         pending.removeIf(each -> !ring.isOwnerAnywhere(each.partition, each.owner));
         for (Pending each : List.copyOf(pending)) {
             Member owner = ring.member(each.owner);
-            if (owner != null && outstanding < AT_ONCE && view.peer(each.owner).reachable()) {
+            if (owner != null
+                    && outstanding < MAX_CONCURRENT
+                    && view.peer(each.owner).reachable()) {
                 pending.remove(each);
                 outstanding++;
                 send(

@@ -43,7 +43,7 @@ import java.util.function.IntPredicate;
  */
 final class PushRound {
     /** The timeout of one request, including the gateway's exchanges with the other owners at the end. */
-    static final int ASK_MILLIS = 20_000;
+    static final int TIMEOUT_MILLIS = 20_000;
 
     private static final int FRAME_BYTES = 40;
 
@@ -103,7 +103,7 @@ final class PushRound {
         });
     }
 
-    private Sums ownLeaves(int[] leaves) {
+    private Sums localLeaves(int[] leaves) {
         return parts.contents.leaves(terms.partition, leaves);
     }
 
@@ -113,15 +113,15 @@ final class PushRound {
             end(Ending.FAILED);
             return;
         }
-        LeafChoice choice = LeafChoice.of(mine, theirs, this::ownLeaves);
-        if (choice.doubtful().length == 0) {
+        LeafChoice choice = LeafChoice.of(mine, theirs, this::localLeaves);
+        if (choice.uncertain().length == 0) {
             compareKeys(choice.differing());
             return;
         }
-        compare(new LeavesRequest(terms.partition, terms.epoch, choice.doubtful()), TreeNodes.class, nodes -> {
+        compare(new LeavesRequest(terms.partition, terms.epoch, choice.uncertain()), TreeNodes.class, nodes -> {
             Sums leaves = Sums.decode(nodes.nodes());
-            if (leaves.size() == choice.doubtful().length) {
-                compareKeys(choice.resolve(ownLeaves(choice.doubtful()), leaves));
+            if (leaves.size() == choice.uncertain().length) {
+                compareKeys(choice.resolve(localLeaves(choice.uncertain()), leaves));
             } else {
                 end(Ending.FAILED);
             }
@@ -139,9 +139,9 @@ final class PushRound {
 
     private void run(ExchangeCore core, ExchangeEffect effect) {
         if (effect instanceof AskKeyList page) {
-            LeafKeysRequest question =
+            LeafKeysRequest request =
                     new LeafKeysRequest(terms.partition, terms.epoch, page.leaves(), page.resumes(), page.after());
-            whenGranted(0, () -> compare(question, KeyList.class, theirs -> onKeys(core, page, theirs)));
+            whenGranted(0, () -> compare(request, KeyList.class, theirs -> onKeys(core, page, theirs)));
         } else if (effect instanceof PushRecords push) {
             new PagePush(this, push.keys(), () -> run(core, core.onPushed())).start();
         } else {
@@ -159,7 +159,7 @@ final class PushRound {
     }
 
     private void confirm() {
-        ask(new RoundEnd(terms.partition, terms.epoch), RoundAck.class, ack -> {
+        send(new RoundEnd(terms.partition, terms.epoch), RoundAck.class, ack -> {
             end(incomplete ? Ending.FAILED : Ending.COMPLETE);
         });
     }
@@ -178,12 +178,12 @@ final class PushRound {
         });
     }
 
-    private <R extends Reply> void compare(AntiEntropyRequest question, Class<R> type, Consumer<R> onReply) {
-        ask(new RoundCompare(question), type, onReply);
+    private <R extends Reply> void compare(AntiEntropyRequest request, Class<R> type, Consumer<R> onReply) {
+        send(new RoundCompare(request), type, onReply);
     }
 
     /** Sends a request to the gateway. Any failure ends the round. */
-    <R extends Reply> void ask(RoundRequest request, Class<R> type, Consumer<R> onReply) {
+    <R extends Reply> void send(RoundRequest request, Class<R> type, Consumer<R> onReply) {
         RegionPorts ports = parts.ports;
         Ring ring = ports.views().current().ring();
         if (ring == null
@@ -196,7 +196,7 @@ final class PushRound {
         long sentMillis = ports.nowMillis();
         boolean records = request instanceof RoundRecords;
         count(records ? Traffic.PUSH : Traffic.COMPARE, bytes);
-        ports.transport().request(terms.gateway.id(), request, ASK_MILLIS, outcome -> {
+        ports.transport().request(terms.gateway.id(), request, TIMEOUT_MILLIS, outcome -> {
             if (records) {
                 parts.batchSize.onBatch(bytes, ports.nowMillis() - sentMillis);
             }
@@ -222,7 +222,7 @@ final class PushRound {
 
     private static long sizeOf(RoundRequest request) {
         if (request instanceof RoundCompare compare) {
-            return WireSize.of(compare.question());
+            return WireSize.of(compare.request());
         }
         List<Keyed> items = request instanceof RoundOffer offer
                 ? offer.outlines()
@@ -241,10 +241,10 @@ final class PushRound {
             return outcome instanceof Failure ? Ending.UNREACHABLE : Ending.FAILED;
         }
         if (refused.refusal() instanceof Refusal.StaleRing stale) {
-            parts.ports.views().wantRing(stale.epoch(), terms.gateway.id());
+            parts.ports.views().requestRing(stale.epoch(), terms.gateway.id());
             return Ending.POSTPONED;
         }
-        return refused.refusal() instanceof NotServed why && why.reason() == Refusal.Reason.BUSY
+        return refused.refusal() instanceof NotServed reason && reason.reason() == Refusal.Reason.BUSY
                 ? Ending.POSTPONED
                 : Ending.FAILED;
     }

@@ -94,13 +94,13 @@ final class RegionLink {
         }
 
         @Override
-        public void answered() {
+        public void replied() {
             unanswered.remove(this);
             ports.metrics().relayed(RelayOutcome.STORED);
         }
 
         @Override
-        public void missed(RelayLog.Miss why) {
+        public void missed(RelayLog.Miss reason) {
             unanswered.remove(this);
             backlog.mark(partition, sentMillis);
             ports.metrics().relayed(RelayOutcome.MISSED);
@@ -150,7 +150,7 @@ final class RegionLink {
     /** Starts rounds and handovers until the limit is reached or none is possible. */
     void work() {
         ClusterView view = ports.views().current();
-        Ring ring = ShardRegions.ringOfSeveral(view);
+        Ring ring = ShardRegions.multiRegionRing(view);
         PartitionContents held = contents;
         if (ring == null || held == null) {
             return;
@@ -167,7 +167,7 @@ final class RegionLink {
                 return;
             }
             running++;
-            long since = backlog.began(partition);
+            long since = backlog.startRound(partition);
             if (owned.test(partition)) {
                 push(ring, held, partition);
             } else {
@@ -246,7 +246,7 @@ final class RegionLink {
 
     private boolean canHandOver(ClusterView view, Ring ring, int partition) {
         return !liveOwners(view, ring, partition).isEmpty()
-                && !shared.parts.owes(partition, new OwnerLiveness(view, ring)::isUp);
+                && !shared.parts.hasUndelivered(partition, new OwnerLiveness(view, ring)::isUp);
     }
 
     private void handOver(ClusterView view, Ring ring, int partition, long sinceMillis) {

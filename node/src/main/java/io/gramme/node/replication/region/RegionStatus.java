@@ -38,7 +38,7 @@ public final class RegionStatus {
     }
 
     /** Returns this node's lag towards a region, or {@code null} for its own, a leaving or an unknown region. */
-    public @Nullable RegionLag ownLag(int to) {
+    public @Nullable RegionLag localLag(int to) {
         return reports == null ? null : combine(reports, List.of(reports.view().selfIndex()), to, new BitSet());
     }
 
@@ -149,7 +149,7 @@ public final class RegionStatus {
     private List<Integer> accountable(Reports known, Region region) {
         List<Integer> members = indices(known, region.id());
         BitSet down = reportsOf(known, members).stream()
-                .max(Comparator.comparingLong(NodeReport::askedMillis))
+                .max(Comparator.comparingLong(NodeReport::polledMillis))
                 .map(newest -> newest.report().down())
                 .orElseGet(BitSet::new);
         List<Integer> up = members.stream().filter(node -> !down.get(node)).toList();

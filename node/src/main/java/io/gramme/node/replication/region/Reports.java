@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set<Integer> silent, long nowMillis) {
     /** The number of members that a node polls each second. */
-    static final int POLLED_AT_ONCE = 16;
+    static final int POLLS_PER_SECOND = 16;
 
     Reports {
         byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
@@ -47,12 +47,12 @@ record Reports(ClusterView view, Ring ring, Map<Integer, NodeReport> byNode, Set
     }
 
     long ageMillis(NodeReport report) {
-        return Math.max(0, nowMillis - report.askedMillis());
+        return Math.max(0, nowMillis - report.polledMillis());
     }
 
     /** Whether several newer reports should have arrived by now. */
     boolean isOverdue(NodeReport report) {
-        long sweepMillis = (ring.members().all().size() / POLLED_AT_ONCE + 1) * 1_000L;
+        long sweepMillis = (ring.members().all().size() / POLLS_PER_SECOND + 1) * 1_000L;
         return report.isSaved() || ageMillis(report) > 3 * sweepMillis + 1_000;
     }
 }

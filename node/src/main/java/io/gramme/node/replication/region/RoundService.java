@@ -95,12 +95,12 @@ final class RoundService {
         }
         if (!parts.isChecked(partition)) {
             responder.refuse(new NotServed(Reason.NOT_READY));
-        } else if (request instanceof RoundCompare compare && compare.question() instanceof CompareRoot root) {
+        } else if (request instanceof RoundCompare compare && compare.request() instanceof CompareRoot root) {
             onRoot(open, root, from, responder);
         } else if (!leases.renew(partition, from, ports.nowMillis())) {
             responder.refuse(new NotServed(Reason.BUSY));
         } else if (request instanceof RoundCompare compare) {
-            onCompare(open.contents(), compare.question(), responder);
+            onCompare(open.contents(), compare.request(), responder);
         } else if (request instanceof RoundOffer offer) {
             onOffer(open, offer, responder);
         } else if (request instanceof RoundRecords batch) {
@@ -131,13 +131,13 @@ final class RoundService {
         }
     }
 
-    private static void onCompare(PartitionContents contents, AntiEntropyRequest question, Responder responder) {
+    private static void onCompare(PartitionContents contents, AntiEntropyRequest request, Responder responder) {
         try {
-            if (question instanceof LeavesRequest ask && contents.hasLeaves(ask.leaves())) {
+            if (request instanceof LeavesRequest leaves && contents.hasLeaves(leaves.leaves())) {
                 responder.reply(new TreeNodes(
-                        contents.leaves(ask.partition(), ask.leaves()).encode()));
-            } else if (question instanceof LeafKeysRequest ask && contents.hasLeaves(ask.leaves())) {
-                responder.reply(contents.keys(ask.partition(), ask.leaves(), ask.resumes(), ask.after()));
+                        contents.leaves(leaves.partition(), leaves.leaves()).encode()));
+            } else if (request instanceof LeafKeysRequest keys && contents.hasLeaves(keys.leaves())) {
+                responder.reply(contents.keys(keys.partition(), keys.leaves(), keys.resumes(), keys.after()));
             } else {
                 responder.refuse(new NotServed(Reason.MALFORMED));
             }

@@ -27,7 +27,7 @@ import java.util.TreeMap;
  */
 public final class SavedReports {
     private static final int VERSION = 1;
-    private static final int LEAST_ENTRY_BYTES = 3;
+    private static final int MIN_ENTRY_BYTES = 3;
     private static final long MAX_MILLIS = Long.MAX_VALUE / 8;
 
     private final byte[] stored;
@@ -69,7 +69,7 @@ public final class SavedReports {
     static byte[] encode(Map<Integer, NodeReport> reports) {
         ByteSink sink = new ByteSink(256).raw(VERSION).varint(reports.size());
         new TreeMap<>(reports).forEach((node, last) -> {
-            sink.varint(node).varint(Math.max(0, last.askedWallMillis()));
+            sink.varint(node).varint(Math.max(0, last.polledWallMillis()));
             sink.varint(last.report().lags().size());
             last.report()
                     .lags()
@@ -85,16 +85,19 @@ public final class SavedReports {
             throw new IOException("unknown version of the saved lag reports");
         }
         Map<Integer, NodeReport> reports = new TreeMap<>();
-        for (int left = reader.count(Member.MAX_INDICES, LEAST_ENTRY_BYTES); left > 0; left--) {
+        for (int left = reader.count(Member.MAX_INDICES, MIN_ENTRY_BYTES); left > 0; left--) {
             int node = reader.upTo(Member.MAX_INDICES - 1);
-            long asked = reader.varint(MAX_MILLIS);
+            long polledWallMillis = reader.varint(MAX_MILLIS);
             List<Lag> lags = new ArrayList<>();
-            for (int regions = reader.count(Regions.MAX, LEAST_ENTRY_BYTES); regions > 0; regions--) {
+            for (int regions = reader.count(Regions.MAX, MIN_ENTRY_BYTES); regions > 0; regions--) {
                 lags.add(new Lag(
                         reader.upTo(Region.MAX_IDS - 1), reader.varint(MAX_MILLIS), reader.upTo(1) == 1, new BitSet()));
             }
             LagReport report = new LagReport(Epoch.NONE, 0, false, lags);
-            reports.put(node, new NodeReport(report, nowMillis - Math.max(0, wallMillis - asked), asked, -1));
+            reports.put(
+                    node,
+                    new NodeReport(
+                            report, nowMillis - Math.max(0, wallMillis - polledWallMillis), polledWallMillis, -1));
         }
         reader.end();
         return reports;

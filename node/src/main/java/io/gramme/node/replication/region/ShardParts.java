@@ -34,8 +34,8 @@ public record ShardParts(
     }
 
     /** Whether this node may have records of a partition that it must still deliver to the selected nodes. */
-    boolean owes(int partition, IntPredicate nodes) {
+    boolean hasUndelivered(int partition, IntPredicate nodes) {
         Hints kept = hints.get();
-        return kept == null || unsettled.test(partition) || kept.keepsFor(partition, nodes);
+        return kept == null || unsettled.test(partition) || kept.hasHintFor(partition, nodes);
     }
 }

@@ -98,7 +98,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     }
 
     /** Returns the ring if this node is a member of a cluster with several regions; otherwise {@code null}. */
-    static @Nullable Ring ringOfSeveral(ClusterView view) {
+    static @Nullable Ring multiRegionRing(ClusterView view) {
         Ring ring = view.ring();
         return ring != null && ring.regions().isSeveral() && view.selfIndex() != ClusterView.NOT_JOINED ? ring : null;
     }
@@ -142,7 +142,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
      */
     @Override
     public void requestPush(int partition) {
-        Ring ring = ringOfSeveral(ports.views().current());
+        Ring ring = multiRegionRing(ports.views().current());
         if (ring != null) {
             requests.add(ring, partition);
         }
@@ -199,7 +199,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
             markChanges(old, ring, view.selfIndex());
         }
         targets.stream().filter(region -> !links.containsKey(region)).forEach(this::link);
-        if (!ticking && ringOfSeveral(view) != null) {
+        if (!ticking && multiRegionRing(view) != null) {
             ticking = true;
             ports.timers().schedule(0, this::tick);
         }
@@ -207,7 +207,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
 
     /** Returns the regions to push to. A filling region has no writes of its own, and a leaving one needs none. */
     private static List<Integer> targets(ClusterView view) {
-        Ring ring = ringOfSeveral(view);
+        Ring ring = multiRegionRing(view);
         return ring == null || ring.region().state() == RegionState.FILLING
                 ? List.of()
                 : ring.regions().others().stream()
@@ -265,7 +265,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     /** Returns the time of the oldest write that a region may lack according to a report; without one, the present. */
     private long since(@Nullable NodeReport report, int region) {
         Lag lag = report == null ? null : report.report().towards(region);
-        return report == null || lag == null ? ports.nowMillis() : report.askedMillis() - lag.millis();
+        return report == null || lag == null ? ports.nowMillis() : report.polledMillis() - lag.millis();
     }
 
     /** After a start, marks the partitions in which this node, as a fallback or former owner, may have missed relays. */
@@ -284,7 +284,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         markOwned(region -> since(last, region));
         // A hint may be the only other copy of that member's write.
         Arrays.stream(partitions)
-                .filter(partition -> contents != null && parts.owes(partition, node -> true))
+                .filter(partition -> contents != null && parts.hasUndelivered(partition, node -> true))
                 .forEach(partition ->
                         links.forEach((region, link) -> link.backlog.mark(partition, since(last, region))));
     }
@@ -331,7 +331,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         ClusterView view = ports.views().current();
         Ring ring = view.ring();
         if (ring == null || stopped || mark.epoch().isAfter(ring.epoch())) {
-            ports.views().wantRing(mark.epoch(), responder.from());
+            ports.views().requestRing(mark.epoch(), responder.from());
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else if (mark.partition() >= ring.shape().partitions().count()) {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
@@ -356,7 +356,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
 
     private void tick() {
         ClusterView view = ports.views().current();
-        Ring ring = ringOfSeveral(view);
+        Ring ring = multiRegionRing(view);
         ticking = ring != null && !stopped;
         if (ring == null || stopped) {
             return;
@@ -372,18 +372,18 @@ public final class ShardRegions implements RelayLog, RegionPushes {
         } else if (ring.region().state() == RegionState.LEAVING) {
             flushed |= parts.coordinator().shard().ports.gate().clients() == 0;
         } else if (!flushed && ring.regions().others().stream().anyMatch(other -> !other.isServing())) {
-            flushed = owesNothing(new OwnerLiveness(view, ring)::isUp);
+            flushed = isAllDelivered(new OwnerLiveness(view, ring)::isUp);
         }
     }
 
-    private boolean owesNothing(IntPredicate nodes) {
-        return Arrays.stream(partitions).noneMatch(partition -> parts.owes(partition, nodes));
+    private boolean isAllDelivered(IntPredicate nodes) {
+        return Arrays.stream(partitions).noneMatch(partition -> parts.hasUndelivered(partition, nodes));
     }
 
     /** Returns this shard's part of the node's report. */
     LagReport report() {
         ClusterView view = ports.views().current();
-        Ring ring = ringOfSeveral(view);
+        Ring ring = multiRegionRing(view);
         List<Lag> lags = links.values().stream().map(RegionLink::lag).toList();
         return new LagReport(view.epoch(), 0, ring != null && !stopped && isSettled(view, ring), lags);
     }
@@ -399,7 +399,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
             case LEAVING ->
                 flushed
                         && links.values().stream().noneMatch(RegionLink::hasUnansweredRelays)
-                        && owesNothing(node -> ring.member(node) != null && !ring.isLost(node));
+                        && isAllDelivered(node -> ring.member(node) != null && !ring.isLost(node));
         };
     }
 }

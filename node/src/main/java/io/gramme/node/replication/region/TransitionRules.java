@@ -73,7 +73,7 @@ final class TransitionRules {
 
     /** Whether all awaited reports were requested after a time. */
     boolean isNewerThan(long millis) {
-        return awaitedReports().allMatch(last -> last != null && last.askedMillis() > millis);
+        return awaitedReports().allMatch(last -> last != null && last.polledMillis() > millis);
     }
 
     private Stream<@Nullable NodeReport> awaitedReports() {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * it, and waits longer the more live members precede it.
  */
 final class TransitionWatch {
-    private static final long TURN_MILLIS = 3_000;
+    private static final long STAGGER_MILLIS = 3_000;
 
     private final int writeQuorum;
     /** By region, the time since which it has been ready in {@link #epoch}. */
@@ -51,7 +51,7 @@ final class TransitionWatch {
             return false;
         }
         long since = readySince.computeIfAbsent(region.id(), id -> reports.nowMillis());
-        return rules.isNewerThan(since) && reports.nowMillis() - since >= rank(reports) * TURN_MILLIS;
+        return rules.isNewerThan(since) && reports.nowMillis() - since >= rank(reports) * STAGGER_MILLIS;
     }
 
     private static long rank(Reports reports) {

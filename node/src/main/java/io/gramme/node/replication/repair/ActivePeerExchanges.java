@@ -26,7 +26,7 @@ final class ActivePeerExchanges {
     }
 
     /** Whether any peer is exchanging the partition. */
-    boolean isUnderWay(int partition, long nowNanos) {
+    boolean isActive(int partition, long nowNanos) {
         return current(partition, nowNanos) != null;
     }
 
@@ -41,7 +41,7 @@ final class ActivePeerExchanges {
     }
 
     /** Records another request from the peer. */
-    void goesOn(int partition, int peer, long nowNanos) {
+    void onRequest(int partition, int peer, long nowNanos) {
         rounds.computeIfPresent(partition, (same, round) -> round.peer == peer ? new Round(peer, nowNanos) : round);
     }
 

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AntiEntropy {
     /** Maximum concurrent exchanges started on request, in addition to the scheduled ones. */
-    public static final int MOST_ASKED = 16;
+    public static final int MAX_REQUESTED = 16;
 
     /** Maximum concurrent scheduled exchanges, including those paused between their two leaf comparisons. */
-    static final int MOST_SCHEDULED = 16;
+    static final int MAX_SCHEDULED = 16;
 
     private static final long TICK_MILLIS = 500;
 
@@ -50,21 +50,21 @@ public final class AntiEntropy {
     private IntPredicate mayCompare = partition -> true;
     private boolean paused;
     private boolean ticking;
-    private int toldDue;
+    private int reportedDue;
     private Totals totals = new Totals(0, 0, 0, 0);
 
     /**
      * The anti-entropy settings.
      *
      * @param interval the time within which every pair of owners is compared, if there is no other work
-     * @param atOnce the number of active (not paused) exchanges on this shard at which no more are scheduled
+     * @param maxConcurrent the number of active (not paused) exchanges on this shard at which no more are scheduled
      */
-    public record Settings(Duration interval, int atOnce) {}
+    public record Settings(Duration interval, int maxConcurrent) {}
 
     /** Receives the result of each exchange that this node started. {@code peer} is a node index. */
     @FunctionalInterface
     public interface RoundListener {
-        void onRound(int partition, int peer, ExchangeResult how);
+        void onRound(int partition, int peer, ExchangeResult result);
     }
 
     /** This shard's totals since startup. */
@@ -75,12 +75,12 @@ public final class AntiEntropy {
                     rounds + other.rounds, failed + other.failed, repaired + other.repaired, bytes + other.bytes);
         }
 
-        Totals with(ExchangeResult how) {
+        Totals with(ExchangeResult result) {
             return new Totals(
                     rounds + 1,
-                    failed + (how.failure() == null ? 0 : 1),
-                    repaired + how.repaired(),
-                    bytes + how.bytes());
+                    failed + (result.failure() == null ? 0 : 1),
+                    repaired + result.repaired(),
+                    bytes + result.bytes());
         }
     }
 
@@ -153,7 +153,7 @@ public final class AntiEntropy {
     /** Schedules an early comparison, because an owner may be missing data. Cheap enough to call often. */
     public void markDue(int partition) {
         schedule.markDue(partition, now());
-        tellDue();
+        reportDue();
     }
 
     /** Marks all partitions of this shard as due. */
@@ -164,8 +164,8 @@ public final class AntiEntropy {
     }
 
     /** Pauses or resumes scheduled exchanges. */
-    public void pause(boolean rest) {
-        paused = rest;
+    public void pause(boolean pause) {
+        paused = pause;
         tick();
     }
 
@@ -190,23 +190,25 @@ public final class AntiEntropy {
             onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore or restart"));
             return;
         }
-        if (asked >= MOST_ASKED || running.containsKey(pair)) {
+        if (asked >= MAX_REQUESTED || running.containsKey(pair)) {
             onEnd.accept(ExchangeResult.failed(
-                    asked >= MOST_ASKED ? "too many exchanges are running" : "an exchange with this peer is running"));
+                    asked >= MAX_REQUESTED
+                            ? "too many exchanges are running"
+                            : "an exchange with this peer is running"));
             return;
         }
         asked++;
-        begin(pair, task, how -> {
+        begin(pair, task, result -> {
             asked--;
-            onEnd.accept(how);
+            onEnd.accept(result);
         });
     }
 
-    private void tellDue() {
+    private void reportDue() {
         int now = schedule.due();
-        if (now != toldDue) {
-            ports.metrics().due(now - toldDue);
-            toldDue = now;
+        if (now != reportedDue) {
+            ports.metrics().due(now - reportedDue);
+            reportedDue = now;
         }
     }
 
@@ -261,7 +263,7 @@ public final class AntiEntropy {
             }
         }
         schedule.pairs(self, pairs, now());
-        tellDue();
+        reportDue();
     }
 
     private void tick() {
@@ -276,14 +278,14 @@ public final class AntiEntropy {
     }
 
     private void work() {
-        while (!paused && scheduled < MOST_SCHEDULED && active() < settings.atOnce()) {
+        while (!paused && scheduled < MAX_SCHEDULED && active() < settings.maxConcurrent()) {
             Pair pair = schedule.next(now(), this::isPossible);
             if (pair == null) {
                 return;
             }
             scheduled++;
-            schedule.began(pair);
-            begin(pair, Task.REPAIR, how -> {
+            schedule.started(pair);
+            begin(pair, Task.REPAIR, result -> {
                 scheduled--;
                 // In a separate task, because an exchange that cannot start ends synchronously.
                 ports.timers().schedule(0, this::work);
@@ -293,7 +295,7 @@ public final class AntiEntropy {
 
     /** Counts the running exchanges, except those paused between their two comparisons. */
     private long active() {
-        return running.values().stream().filter(each -> !each.isResting()).count();
+        return running.values().stream().filter(each -> !each.isPaused()).count();
     }
 
     /**
@@ -302,7 +304,7 @@ public final class AntiEntropy {
      */
     private boolean isPossible(Pair pair) {
         return running(pair.partition()).isEmpty()
-                && !service.isAsked(pair.partition())
+                && !service.isServing(pair.partition())
                 && mayCompare.test(pair.partition())
                 && ports.views().current().peer(pair.peer()).reachable();
     }
@@ -324,34 +326,34 @@ public final class AntiEntropy {
             return;
         }
         Terms terms = new Terms(pair.partition(), pair.peer(), ring.epoch(), task);
-        long began = now();
-        ExchangeOperation operation = new ExchangeOperation(ports, from, terms, member, how -> {
+        long startNanos = now();
+        ExchangeOperation operation = new ExchangeOperation(ports, from, terms, member, result -> {
             running.remove(pair);
-            end(pair, how, now() - began, onEnd);
+            end(pair, result, now() - startNanos, onEnd);
         });
-        operation.onRest(() -> ports.timers().schedule(0, this::work));
+        operation.onPause(() -> ports.timers().schedule(0, this::work));
         running.put(pair, operation);
         operation.start();
     }
 
-    private void end(Pair pair, ExchangeResult how, long nanos, Consumer<ExchangeResult> onEnd) {
-        schedule.ended(pair, how, now());
-        totals = how.isPostponed() ? totals : totals.with(how);
-        ports.metrics().exchanged(outcome(how), nanos);
-        ports.metrics().repaired(how.repaired());
-        ports.metrics().sent(how.bytes());
-        tellDue();
-        listeners.forEach(listener -> listener.onRound(pair.partition(), pair.peer(), how));
-        onEnd.accept(how);
+    private void end(Pair pair, ExchangeResult result, long nanos, Consumer<ExchangeResult> onEnd) {
+        schedule.ended(pair, result, now());
+        totals = result.isPostponed() ? totals : totals.with(result);
+        ports.metrics().exchanged(outcome(result), nanos);
+        ports.metrics().repaired(result.repaired());
+        ports.metrics().sent(result.bytes());
+        reportDue();
+        listeners.forEach(listener -> listener.onRound(pair.partition(), pair.peer(), result));
+        onEnd.accept(result);
     }
 
-    private static AntiEntropyMetrics.Outcome outcome(ExchangeResult how) {
-        if (how.failure() != null) {
+    private static AntiEntropyMetrics.Outcome outcome(ExchangeResult result) {
+        if (result.failure() != null) {
             return AntiEntropyMetrics.Outcome.FAILED;
         }
-        if (how.isPostponed()) {
+        if (result.isPostponed()) {
             return AntiEntropyMetrics.Outcome.POSTPONED;
         }
-        return how.repaired() > 0 ? AntiEntropyMetrics.Outcome.REPAIRED : AntiEntropyMetrics.Outcome.EQUAL;
+        return result.repaired() > 0 ? AntiEntropyMetrics.Outcome.REPAIRED : AntiEntropyMetrics.Outcome.EQUAL;
     }
 }

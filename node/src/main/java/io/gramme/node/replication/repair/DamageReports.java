@@ -17,9 +17,9 @@ public final class DamageReports implements EngineEvents {
     private final Consumer<RecoveryProgress> onRecovery;
     private final Set<Integer> groups = new TreeSet<>();
     private @Nullable Runnable onLogDamage;
-    private @Nullable DiskMonitor watch;
-    private @Nullable DiskSpaceState room;
-    private boolean found;
+    private @Nullable DiskMonitor monitor;
+    private @Nullable DiskSpaceState diskSpace;
+    private boolean damageFound;
 
     /** @param onRecovery called directly, because the node does not exist yet during recovery */
     public DamageReports(SerialExecutor control, Consumer<RecoveryProgress> onRecovery) {
@@ -32,16 +32,16 @@ public final class DamageReports implements EngineEvents {
      *
      * @param logDamage called for each lost range of the log
      */
-    public void reportTo(Runnable logDamage, DiskMonitor people) {
+    public void reportTo(Runnable logDamage, DiskMonitor diskMonitor) {
         control.execute(() -> {
             onLogDamage = logDamage;
-            watch = people;
-            if (found) {
+            monitor = diskMonitor;
+            if (damageFound) {
                 logDamage.run();
             }
-            groups.forEach(people::onIndexDamage);
-            if (room != null) {
-                people.onRoom(room);
+            groups.forEach(diskMonitor::onIndexDamage);
+            if (diskSpace != null) {
+                diskMonitor.onDiskSpace(diskSpace);
             }
         });
     }
@@ -52,11 +52,11 @@ public final class DamageReports implements EngineEvents {
     }
 
     @Override
-    public void onRoom(DiskSpaceState now) {
+    public void onDiskSpace(DiskSpaceState now) {
         control.execute(() -> {
-            room = now;
-            if (watch != null) {
-                watch.onRoom(now);
+            diskSpace = now;
+            if (monitor != null) {
+                monitor.onDiskSpace(now);
             }
         });
     }
@@ -64,7 +64,7 @@ public final class DamageReports implements EngineEvents {
     @Override
     public void onLogDamage(LogDamage damage) {
         control.execute(() -> {
-            found = true;
+            damageFound = true;
             if (onLogDamage != null) {
                 onLogDamage.run();
             }
@@ -75,8 +75,8 @@ public final class DamageReports implements EngineEvents {
     @Override
     public void onIndexDamage(int group, IndexDamage damage) {
         control.execute(() -> {
-            if (groups.add(group) && watch != null) {
-                watch.onIndexDamage(group);
+            if (groups.add(group) && monitor != null) {
+                monitor.onIndexDamage(group);
             }
         });
     }

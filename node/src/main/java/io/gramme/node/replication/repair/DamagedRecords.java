@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * queue is bounded; the next scrub finds any overflow again. Confined to the shard's event loop.
  */
 public final class DamagedRecords {
-    static final int MOST = 10_000;
-    private static final long AGAIN_MILLIS = 30_000;
+    static final int MAX_WAITING = 10_000;
+    private static final long RETRY_MILLIS = 30_000;
 
     private final ExchangePorts ports;
     private final Listener listener;
     private final Map<Key, Integer> waiting = new LinkedHashMap<>();
     private @Nullable RecordStore records;
-    private @Nullable RecordRepair rescue;
+    private @Nullable RecordRepair repair;
     private IntConsumer onVoteLost = partition -> {};
     private boolean busy;
-    private boolean resting;
+    private boolean backingOff;
 
     /** Receives the result of repairing a damaged record. */
     public interface Listener {
         /** @param lossless whether all versions of the record were recovered */
-        void onRescued(int partition, boolean lossless);
+        void onRepaired(int partition, boolean lossless);
     }
 
     public DamagedRecords(ExchangePorts ports, Listener listener) {
@@ -50,15 +50,15 @@ public final class DamagedRecords {
     /** Stops repairing before the store closes. */
     public void stop() {
         records = null;
-        RecordRepair present = rescue;
+        RecordRepair present = repair;
         if (present != null) {
             present.abandon();
         }
     }
 
     /** Queues an unreadable record. Returns {@code false} if it is already queued or the queue is full. */
-    public boolean found(int partition, Key key) {
-        if (waiting.containsKey(key) || waiting.size() >= MOST) {
+    public boolean enqueue(int partition, Key key) {
+        if (waiting.containsKey(key) || waiting.size() >= MAX_WAITING) {
             return false;
         }
         ports.metrics().damaged();
@@ -74,7 +74,7 @@ public final class DamagedRecords {
 
     private void next() {
         RecordStore into = records;
-        if (busy || resting || waiting.isEmpty() || into == null) {
+        if (busy || backingOff || waiting.isEmpty() || into == null) {
             return;
         }
         busy = true;
@@ -88,24 +88,24 @@ public final class DamagedRecords {
             }
             ports.timers().schedule(0, () -> ended(key, partition, result));
         };
-        RecordRepair begun = new RecordRepair(ports, into, partition, key, onEnd);
-        rescue = begun;
-        begun.start();
+        RecordRepair started = new RecordRepair(ports, into, partition, key, onEnd);
+        repair = started;
+        started.start();
     }
 
     private void ended(Key key, int partition, Result result) {
         busy = false;
         if (result == Result.WAITING) {
             waiting.put(key, partition);
-            resting = true;
-            ports.timers().schedule(AGAIN_MILLIS, () -> {
-                resting = false;
+            backingOff = true;
+            ports.timers().schedule(RETRY_MILLIS, () -> {
+                backingOff = false;
                 next();
             });
             return;
         }
         if (result != Result.NOT_OWNED) {
-            listener.onRescued(partition, result == Result.WHOLE);
+            listener.onRepaired(partition, result == Result.WHOLE);
         }
         next();
     }

@@ -26,18 +26,18 @@ public final class DiskMonitor {
                 + " and so on are unreadable until the next start rebuilds it");
     }
 
-    void onRoom(DiskSpaceState room) {
-        publisher.setWriteBlock(WriteBlock.STORE, room.isFull());
-        if (room.isFull()) {
-            events.alarm("this node's disk is full: " + room.text() + "; "
-                    + (room.level() == DiskSpaceState.Level.NONE
+    void onDiskSpace(DiskSpaceState state) {
+        publisher.setWriteBlock(WriteBlock.STORE, state.isFull());
+        if (state.isFull()) {
+            events.alarm("this node's disk is full: " + state.text() + "; "
+                    + (state.level() == DiskSpaceState.Level.NONE
                             ? "it serves reads only"
                             : "it still accepts deletes, and other nodes take over its writes if they can")
-                    + (room.space().outOfInodes() ? "; delete files" : "; free up space")
+                    + (state.space().outOfInodes() ? "; delete files" : "; free up space")
                     + " or give the node a larger disk");
         } else if (full) {
-            events.tell("this node's disk has free space again: " + room.text());
+            events.report("this node's disk has free space again: " + state.text());
         }
-        full = room.isFull();
+        full = state.isFull();
     }
 }

@@ -49,7 +49,7 @@ public final class ExchangeCore {
     private long[] pull = {};
     private int pulled;
     private List<Push> push = List.of();
-    private boolean mayGoOn = true;
+    private boolean mayContinue = true;
     private boolean pulls = true;
 
     public ExchangeCore(Partitions partitions) {
@@ -71,7 +71,7 @@ public final class ExchangeCore {
 
     /** Ends the exchange after the current page of keys, so that other partitions are served. */
     void endSoon() {
-        mayGoOn = false;
+        mayContinue = false;
     }
 
     private void enter(State from, State to) {
@@ -138,7 +138,7 @@ public final class ExchangeCore {
         pulled = 0;
         push = found.push();
         enter(State.KEYS, State.PULLING);
-        return goOnPulling();
+        return continuePulling();
     }
 
     private static long endOf(KeyList mine, KeyList theirs) {
@@ -157,16 +157,16 @@ public final class ExchangeCore {
     }
 
     /** Called after the peer has returned this many of the pulled key hashes and their records are stored. */
-    ExchangeEffect onPulled(int answered) {
+    ExchangeEffect onPulled(int returned) {
         Invariants.check(state == State.PULLING, "pulled while %s", state);
-        Invariants.check(answered > 0 && pulled + answered <= pull.length, "%d of %d", answered, pull.length);
-        pulled += answered;
-        return goOnPulling();
+        Invariants.check(returned > 0 && pulled + returned <= pull.length, "%d of %d", returned, pull.length);
+        pulled += returned;
+        return continuePulling();
     }
 
-    private ExchangeEffect goOnPulling() {
+    private ExchangeEffect continuePulling() {
         if (pulled < pull.length) {
-            int to = Math.min(pull.length, pulled + AntiEntropyMessage.MAX_WANTED);
+            int to = Math.min(pull.length, pulled + AntiEntropyMessage.MAX_REQUESTED);
             return new Pull(Arrays.copyOfRange(pull, pulled, to));
         }
         enter(State.PULLING, State.PUSHING);
@@ -175,7 +175,7 @@ public final class ExchangeCore {
 
     /** Called after the peer has acknowledged all pushed keys. */
     public ExchangeEffect onPushed() {
-        if (lastPage || !mayGoOn) {
+        if (lastPage || !mayContinue) {
             enter(State.PUSHING, State.OVER);
             return new End(lastPage, !anyDifference);
         }

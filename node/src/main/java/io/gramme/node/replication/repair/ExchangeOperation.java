@@ -49,15 +49,15 @@ final class ExchangeOperation {
     private final RecordStore records;
     private final ExchangeCore core;
     private final Consumer<ExchangeResult> onEnd;
-    private final long began;
+    private final long startNanos;
     private long pulled;
     private long pushed;
     private long skipped;
     private long bytes;
     private boolean over;
-    private boolean resting;
+    private boolean paused;
     private boolean differing;
-    private Runnable onRest = () -> {};
+    private Runnable onPause = () -> {};
 
     /**
      * The partition and peer of an exchange.
@@ -79,7 +79,7 @@ final class ExchangeOperation {
         this.peer = peer;
         this.core = new ExchangeCore(contents.partitions());
         this.onEnd = onEnd;
-        this.began = ports.clock().monotonicNanos();
+        this.startNanos = ports.clock().monotonicNanos();
     }
 
     void start() {
@@ -87,13 +87,13 @@ final class ExchangeOperation {
     }
 
     /** Cancels the exchange, which ends as failed. */
-    void cancel(String why) {
-        fail(why);
+    void cancel(String reason) {
+        fail(reason);
     }
 
     /** Whether the exchange is paused between its two leaf comparisons. */
-    boolean isResting() {
-        return resting;
+    boolean isPaused() {
+        return paused;
     }
 
     /** Whether the peer's tree was found to differ. */
@@ -102,8 +102,8 @@ final class ExchangeOperation {
     }
 
     /** Sets the listener for the start of the pause. Call once, before {@link #start}. */
-    void onRest(Runnable listener) {
-        onRest = listener;
+    void onPause(Runnable listener) {
+        onPause = listener;
     }
 
     boolean isOver() {
@@ -111,7 +111,7 @@ final class ExchangeOperation {
     }
 
     long nanos() {
-        return ports.clock().monotonicNanos() - began;
+        return ports.clock().monotonicNanos() - startNanos;
     }
 
     private void run(ExchangeEffect effect) {
@@ -120,15 +120,15 @@ final class ExchangeOperation {
         }
         if (effect instanceof AskBranches) {
             Sums root = contents.root(terms.partition);
-            ask(new CompareRoot(terms.partition, terms.epoch, root.encode()), this::onBranches);
-        } else if (effect instanceof AskLeafSums wanted) {
+            send(new CompareRoot(terms.partition, terms.epoch, root.encode()), this::onBranches);
+        } else if (effect instanceof AskLeafSums sumsQuery) {
             differing = true;
-            LeavesRequest question = new LeavesRequest(terms.partition, terms.epoch, wanted.leaves());
-            ask(question, reply -> onLeaves(wanted.leaves(), reply));
+            LeavesRequest request = new LeavesRequest(terms.partition, terms.epoch, sumsQuery.leaves());
+            send(request, reply -> onLeaves(sumsQuery.leaves(), reply));
         } else if (effect instanceof Pause pause) {
-            rest(pause.millis());
-        } else if (effect instanceof AskKeyList wanted) {
-            whenGranted(0, () -> askKeys(wanted));
+            pause(pause.millis());
+        } else if (effect instanceof AskKeyList keysQuery) {
+            whenGranted(0, () -> requestKeys(keysQuery));
         } else if (effect instanceof Pull pull) {
             whenGranted(0, () -> pull(pull));
         } else if (effect instanceof PushRecords push) {
@@ -138,15 +138,15 @@ final class ExchangeOperation {
         }
     }
 
-    private void rest(long millis) {
-        resting = true;
+    private void pause(long millis) {
+        paused = true;
         ports.timers().schedule(millis, () -> {
-            resting = false;
+            paused = false;
             if (!over) {
                 run(core.onPauseOver());
             }
         });
-        onRest.run();
+        onPause.run();
     }
 
     private void onBranches(Outcome reply) {
@@ -173,19 +173,19 @@ final class ExchangeOperation {
         }
     }
 
-    private void askKeys(AskKeyList wanted) {
+    private void requestKeys(AskKeyList query) {
         if (nanos() > LONG_NANOS) {
             core.endSoon();
         }
-        LeafKeysRequest question =
-                new LeafKeysRequest(terms.partition, terms.epoch, wanted.leaves(), wanted.resumes(), wanted.after());
-        ask(question, reply -> {
+        LeafKeysRequest request =
+                new LeafKeysRequest(terms.partition, terms.epoch, query.leaves(), query.resumes(), query.after());
+        send(request, reply -> {
             if (!(reply instanceof KeyList theirs)) {
                 fail("unexpected response");
                 return;
             }
             try {
-                KeyList mine = contents.keys(terms.partition, wanted.leaves(), wanted.resumes(), wanted.after());
+                KeyList mine = contents.keys(terms.partition, query.leaves(), query.resumes(), query.after());
                 run(core.onKeys(mine, theirs));
             } catch (Interrupted damaged) {
                 fail("this node's index cannot be read: " + damaged.getMessage());
@@ -194,15 +194,15 @@ final class ExchangeOperation {
     }
 
     private void pull(Pull pull) {
-        RecordsRequest question = new RecordsRequest(terms.partition, terms.epoch, pull.keyHashes());
-        ask(question, reply -> {
-            if (reply instanceof RecordList list && list.answered() <= pull.keyHashes().length) {
+        RecordsRequest request = new RecordsRequest(terms.partition, terms.epoch, pull.keyHashes());
+        send(request, reply -> {
+            if (reply instanceof RecordList list && list.covered() <= pull.keyHashes().length) {
                 skipped += list.unreadable();
                 new MergeOperation(records, list.records(), (changed, notMerged) -> {
                             if (!over) {
                                 pulled += changed;
                                 skipped += notMerged;
-                                run(core.onPulled(list.answered()));
+                                run(core.onPulled(list.covered()));
                             }
                         })
                         .start();
@@ -222,8 +222,8 @@ final class ExchangeOperation {
     }
 
     /** Continues once the background budget grants the bytes. Responses are charged separately on arrival. */
-    void whenGranted(long wanted, Runnable then) {
-        boolean queued = ports.background().request(terms.task, wanted, () -> {
+    void whenGranted(long bytes, Runnable then) {
+        boolean queued = ports.background().request(terms.task, bytes, () -> {
             if (!over) {
                 then.run();
             }
@@ -231,21 +231,21 @@ final class ExchangeOperation {
         if (!queued) {
             ports.timers().schedule(QUEUE_FULL_MILLIS, () -> {
                 if (!over) {
-                    whenGranted(wanted, then);
+                    whenGranted(bytes, then);
                 }
             });
         }
     }
 
     /** Sends a request to the peer, unless the partition's replica sets have changed since the exchange began. */
-    void ask(Request question, Consumer<Outcome> onReply) {
+    void send(Request request, Consumer<Outcome> onReply) {
         Ring ring = ports.views().current().ring();
         if (ring == null || ring.changedAt(terms.partition) > terms.epoch.packed()) {
             fail("the partition's owners changed");
             return;
         }
-        bytes += WireSize.of(question);
-        ports.transport().request(peer.id(), question, BUDGET_MILLIS, outcome -> {
+        bytes += WireSize.of(request);
+        ports.transport().request(peer.id(), request, BUDGET_MILLIS, outcome -> {
             if (over) {
                 return;
             }
@@ -267,18 +267,18 @@ final class ExchangeOperation {
 
     private static boolean isBusy(Outcome outcome) {
         return outcome instanceof Failure.Refused refused
-                && refused.refusal() instanceof Refusal.NotServed why
-                && why.reason() == Refusal.Reason.BUSY;
+                && refused.refusal() instanceof Refusal.NotServed reason
+                && reason.reason() == Refusal.Reason.BUSY;
     }
 
     private String reasonOf(Failure failure) {
         if (failure instanceof Failure.Refused refused) {
             if (refused.refusal() instanceof Refusal.StaleRing stale) {
-                ports.views().wantRing(stale.epoch(), peer.id());
+                ports.views().requestRing(stale.epoch(), peer.id());
                 return "the peer's ring has different owners for the partition";
             }
-            if (refused.refusal() instanceof Refusal.NotServed why) {
-                return "rejected by the peer: " + why.reason().text();
+            if (refused.refusal() instanceof Refusal.NotServed reason) {
+                return "rejected by the peer: " + reason.reason().text();
             }
         }
         if (failure instanceof Failure.TimedOut) {
@@ -287,10 +287,10 @@ final class ExchangeOperation {
         return failure instanceof Failure.Overloaded ? "too many requests are queued for the peer" : "unreachable";
     }
 
-    void fail(String why) {
+    void fail(String reason) {
         if (!over) {
             over = true;
-            onEnd.accept(new ExchangeResult(pulled, pushed, bytes, false, false, why));
+            onEnd.accept(new ExchangeResult(pulled, pushed, bytes, false, false, reason));
         }
     }
 

@@ -20,8 +20,8 @@ public record ExchangeResult(
         boolean complete,
         boolean treeSuspect,
         @Nullable String failure) {
-    static ExchangeResult failed(String why) {
-        return new ExchangeResult(0, 0, 0, false, false, why);
+    static ExchangeResult failed(String reason) {
+        return new ExchangeResult(0, 0, 0, false, false, reason);
     }
 
     /** The peer is comparing the partition with another owner. Nothing was done, and this is not a failure. */

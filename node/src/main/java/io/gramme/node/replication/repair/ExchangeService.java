@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExchangeService {
     private final ExchangePorts ports;
-    private final OwnRounds own;
+    private final OwnRounds localRounds;
     private final ActivePeerExchanges rounds = new ActivePeerExchanges();
     private final EpochGuard guard;
     private IntPredicate mayCompare = partition -> true;
@@ -45,17 +45,17 @@ final class ExchangeService {
     }
 
     private interface Answer {
-        Reply answer(PartitionContents contents) throws Interrupted;
+        Reply reply(PartitionContents contents) throws Interrupted;
     }
 
-    ExchangeService(ExchangePorts ports, OwnRounds own) {
+    ExchangeService(ExchangePorts ports, OwnRounds localRounds) {
         this.ports = ports;
         this.guard = new EpochGuard(
                 ports.views(),
                 Refusal.Reason.MALFORMED,
                 Refusal.Reason.NOT_READY,
                 partition -> mayCompare.test(partition));
-        this.own = own;
+        this.localRounds = localRounds;
     }
 
     /** Registers the handlers, which reject all requests until {@link #open} is called. */
@@ -75,8 +75,8 @@ final class ExchangeService {
     }
 
     /** Whether a peer is exchanging differences in the partition, or did so very recently. */
-    boolean isAsked(int partition) {
-        return rounds.isUnderWay(partition, now());
+    boolean isServing(int partition) {
+        return rounds.isActive(partition, now());
     }
 
     private long now() {
@@ -92,13 +92,14 @@ final class ExchangeService {
         }
         Sums root = held.root(partition);
         if (Arrays.equals(root.encode(), request.root())) {
-            own.onRoundOf(partition, from.index());
+            localRounds.onRoundOf(partition, from.index());
             rounds.equal(partition, from.index());
             send(TreeNodes.ofEqualRoots(), responder);
-        } else if (rounds.isOther(partition, from.index(), now()) || own.differsFromAnother(partition, from.index())) {
+        } else if (rounds.isOther(partition, from.index(), now())
+                || localRounds.differsFromAnother(partition, from.index())) {
             responder.refuse(new NotServed(Refusal.Reason.BUSY));
         } else {
-            own.onRoundOf(partition, from.index());
+            localRounds.onRoundOf(partition, from.index());
             rounds.differs(partition, from.index(), now());
             send(new TreeNodes(held.branches(partition).encode()), responder);
         }
@@ -109,7 +110,7 @@ final class ExchangeService {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
-        answer(
+        respond(
                 request,
                 responder,
                 held -> new TreeNodes(
@@ -121,7 +122,7 @@ final class ExchangeService {
             responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             return;
         }
-        answer(
+        respond(
                 request,
                 responder,
                 held -> held.keys(request.partition(), request.leaves(), request.resumes(), request.after()));
@@ -133,22 +134,22 @@ final class ExchangeService {
             now.prefetcher()
                     .whenAllCached(
                             () -> now.keysAhead(request.partition(), request.keyHashes()),
-                            () -> answer(
+                            () -> respond(
                                     request,
                                     responder,
                                     held -> held.records(request.partition(), request.keyHashes())));
         }
     }
 
-    private void answer(AntiEntropyRequest request, Responder responder, Answer answer) {
+    private void respond(AntiEntropyRequest request, Responder responder, Answer respond) {
         PartitionContents held = admit(request, responder);
         Member from = memberOf(responder);
         if (held == null || from == null) {
             return;
         }
-        rounds.goesOn(request.partition(), from.index(), now());
+        rounds.onRequest(request.partition(), from.index(), now());
         try {
-            send(answer.answer(held), responder);
+            send(respond.reply(held), responder);
         } catch (Interrupted damaged) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         }

@@ -16,11 +16,11 @@ public record KeyDifferences(long[] pull, List<Push> push) {
     /**
      * A key hash to push.
      *
-     * @param theirs the peer's version hashes for it; a record that matches one after the pull is not sent
+     * @param peerVersions the peer's version hashes for it; a record that matches one after the pull is not sent
      */
-    public record Push(long keyHash, long[] theirs) {
-        public boolean isThere(long versionHash) {
-            for (long their : theirs) {
+    public record Push(long keyHash, long[] peerVersions) {
+        public boolean peerHas(long versionHash) {
+            for (long their : peerVersions) {
                 if (their == versionHash) {
                     return true;
                 }
@@ -41,7 +41,7 @@ public record KeyDifferences(long[] pull, List<Push> push) {
         int at = 0;
         int other = 0;
         while (at < mine.size() || other < theirs.size()) {
-            long hash = least(mine, at, theirs, other);
+            long hash = minHash(mine, at, theirs, other);
             int end = runEnd(mine, at, hash);
             int otherEnd = runEnd(theirs, other, hash);
             long[] here = sorted(mine, at, end);
@@ -60,7 +60,7 @@ public record KeyDifferences(long[] pull, List<Push> push) {
         return new KeyDifferences(Arrays.copyOf(pull, pulls), push);
     }
 
-    private static long least(KeyList mine, int at, KeyList theirs, int other) {
+    private static long minHash(KeyList mine, int at, KeyList theirs, int other) {
         if (at == mine.size()) {
             return theirs.keyHashes()[other];
         }

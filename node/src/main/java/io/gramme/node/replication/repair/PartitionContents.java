@@ -77,8 +77,8 @@ public final class PartitionContents {
     public static final class Interrupted extends Exception {
         private static final long serialVersionUID = 1;
 
-        Interrupted(Storage.Unreadable why) {
-            super(why.reason());
+        Interrupted(Storage.Unreadable unreadable) {
+            super(unreadable.reason());
         }
     }
 
@@ -114,9 +114,9 @@ public final class PartitionContents {
     }
 
     private static void check(Cursor cursor) throws Interrupted {
-        Storage.Unreadable why = cursor.interruption();
-        if (why != null) {
-            throw new Interrupted(why);
+        Storage.Unreadable unreadable = cursor.interruption();
+        if (unreadable != null) {
+            throw new Interrupted(unreadable);
         }
     }
 
@@ -130,10 +130,10 @@ public final class PartitionContents {
         long bytes = 0;
         int unreadable = 0;
         for (int i = 0; i < keyHashes.length; i++) {
-            long wanted = keyHashes[i];
-            for (Candidate each : keysOf(partition, wanted)) {
+            long keyHash = keyHashes[i];
+            for (Candidate each : keysOf(partition, keyHash)) {
                 if (i > 0 && bytes + each.payloadBytes > AntiEntropyMessage.MAX_RECORD_BYTES) {
-                    return new RecordList(whole(records, wanted), i, unreadable);
+                    return new RecordList(dropPartial(records, keyHash), i, unreadable);
                 }
                 Storage.ReadOutcome outcome = storage.read(Space.LIVE, each.key);
                 byte[] wire = wire(outcome);
@@ -178,8 +178,8 @@ public final class PartitionContents {
     }
 
     /** Removes the records of a hash that is only partly included. */
-    private static List<Keyed> whole(List<Keyed> records, long broken) {
-        return records.stream().filter(each -> each.key().hash() != broken).toList();
+    private static List<Keyed> dropPartial(List<Keyed> records, long partialHash) {
+        return records.stream().filter(each -> each.key().hash() != partialHash).toList();
     }
 
     /** A key whose record may have to be sent. */
@@ -217,7 +217,7 @@ public final class PartitionContents {
     }
 
     /** Whether the key no longer has a record. */
-    public boolean isGone(Key key) {
+    public boolean isAbsent(Key key) {
         return storage.header(Space.LIVE, key) instanceof Storage.Absent;
     }
 

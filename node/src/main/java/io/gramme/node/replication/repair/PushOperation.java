@@ -22,7 +22,7 @@ final class PushOperation {
     private static final int[] OWNER = {};
 
     private final ExchangeOperation exchange;
-    private final Deque<Push> left;
+    private final Deque<Push> remaining;
     private final Deque<Candidate> ready = new ArrayDeque<>();
     private int waiting;
     private long changed;
@@ -30,7 +30,7 @@ final class PushOperation {
 
     PushOperation(ExchangeOperation exchange, List<Push> keys) {
         this.exchange = exchange;
-        this.left = new ArrayDeque<>(keys);
+        this.remaining = new ArrayDeque<>(keys);
     }
 
     void start() {
@@ -58,10 +58,10 @@ final class PushOperation {
 
     /** Looks up the next keys that the peer lacks. Returns {@code false} if none are left. */
     private boolean prepare() throws Interrupted {
-        while (ready.isEmpty() && !left.isEmpty()) {
-            Push push = left.remove();
+        while (ready.isEmpty() && !remaining.isEmpty()) {
+            Push push = remaining.remove();
             for (Candidate each : exchange.contents.keysOf(exchange.terms.partition(), push.keyHash())) {
-                if (!push.isThere(each.versionHash())) {
+                if (!push.peerHas(each.versionHash())) {
                     ready.add(each);
                 }
             }
@@ -84,7 +84,7 @@ final class PushOperation {
         for (Candidate each : batch) {
             byte[] wire = exchange.contents.wire(each.key());
             if (wire == null) {
-                notMoved += exchange.contents.isGone(each.key()) ? 0 : 1;
+                notMoved += exchange.contents.isAbsent(each.key()) ? 0 : 1;
                 continue;
             }
             waiting++;
@@ -97,9 +97,9 @@ final class PushOperation {
                     false,
                     each.key(),
                     wire);
-            exchange.ask(write, this::onAck);
+            exchange.send(write, this::onAck);
         }
-        onAnswered();
+        onReplied();
     }
 
     private void onAck(Outcome reply) {
@@ -115,10 +115,10 @@ final class PushOperation {
         } else if (!ack.status().isStored()) {
             notMoved++;
         }
-        onAnswered();
+        onReplied();
     }
 
-    private void onAnswered() {
+    private void onReplied() {
         if (--waiting == 0 && !exchange.isOver()) {
             start();
         }

@@ -35,7 +35,7 @@ final class RecordRepair {
     private final Consumer<Result> onEnd;
     private int asked;
     private int waiting = 1;
-    private boolean allAnswered = true;
+    private boolean allReplied = true;
     private boolean abandoned;
     private @Nullable KeyRecord merged;
 
@@ -79,27 +79,27 @@ final class RecordRepair {
                 waiting++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
-                ports.transport().request(member.id(), read, BUDGET_MILLIS, this::onAnswer);
+                ports.transport().request(member.id(), read, BUDGET_MILLIS, this::onReply);
             }
         }
-        onAnswered();
+        onReplied();
     }
 
-    private void onAnswer(Outcome outcome) {
+    private void onReply(Outcome outcome) {
         if (outcome instanceof ReadRecord found && !found.fromHint()) {
             try {
                 KeyRecord record = RecordCodec.decode(found.record());
                 merged = merged == null ? record : KeyRecord.merge(merged, record);
             } catch (MalformedRecordException malformed) {
-                allAnswered = false;
+                allReplied = false;
             }
         } else if (!(outcome instanceof ReadAbsent)) {
-            allAnswered = false;
+            allReplied = false;
         }
-        onAnswered();
+        onReplied();
     }
 
-    private void onAnswered() {
+    private void onReplied() {
         if (--waiting == 0 && !abandoned) {
             onEnd.accept(restore());
         }
@@ -112,11 +112,11 @@ final class RecordRepair {
         KeyRecord found = merged;
         // A purged key reads as a context without versions, which is never stored.
         if (found == null || found.siblings().isEmpty()) {
-            return allAnswered && asked > 0 ? remove() : Result.WAITING;
+            return allReplied && asked > 0 ? remove() : Result.WAITING;
         }
         boolean whole = records.storage().header(Space.LIVE, key) instanceof HeaderFound had
                 && had.header().versionHash() == records.versionHash(found);
-        if (!whole && !allAnswered) {
+        if (!whole && !allReplied) {
             return Result.WAITING;
         }
         if (!records.replace(Cause.REPAIR, key, found)) {

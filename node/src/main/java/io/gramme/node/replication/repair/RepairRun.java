@@ -18,7 +18,7 @@ final class RepairRun {
     /** Attempts per pair, in case a scheduled exchange is already running or the peer does not respond. */
     private static final int TRIES = 3;
 
-    private static final long AGAIN_MILLIS = 2_000;
+    private static final long RETRY_MILLIS = 2_000;
 
     private final NodeRepair.Ports ports;
     private final List<ShardRepair> shards;
@@ -40,8 +40,8 @@ final class RepairRun {
 
     private record Wanted(int shard, int partition, int peer, int tries) {
         /** Only failures count as attempts; an exchange that merely yielded to others is resumed without limit. */
-        Wanted after(ExchangeResult how) {
-            return new Wanted(shard, partition, peer, how.failure() == null ? tries : tries + 1);
+        Wanted after(ExchangeResult result) {
+            return new Wanted(shard, partition, peer, result.failure() == null ? tries : tries + 1);
         }
     }
 
@@ -56,8 +56,8 @@ final class RepairRun {
      * @param all the pairs of each shard
      * @param partition the only partition to repair, or {@code null} for all
      */
-    void begin(Task begun, List<List<PairView>> all, @Nullable Integer partition) {
-        task = begun;
+    void begin(Task started, List<List<PairView>> all, @Nullable Integer partition) {
+        task = started;
         for (int shard = 0; shard < all.size(); shard++) {
             Deque<Wanted> queue = new ArrayDeque<>();
             for (PairView pair : all.get(shard)) {
@@ -82,8 +82,8 @@ final class RepairRun {
     }
 
     private void next(int shard) {
-        Wanted wanted = working.get(shard) ? null : queues.get(shard).poll();
-        if (wanted == null) {
+        Wanted job = working.get(shard) ? null : queues.get(shard).poll();
+        if (job == null) {
             return;
         }
         busy++;
@@ -92,38 +92,38 @@ final class RepairRun {
         ports.loops()
                 .get(shard)
                 .execute(() -> exchanges.exchange(
-                        wanted.partition,
-                        wanted.peer,
+                        job.partition,
+                        job.peer,
                         BackgroundMetrics.Task.REPAIR,
-                        how -> ports.control().execute(() -> ended(wanted, how))));
+                        result -> ports.control().execute(() -> ended(job, result))));
     }
 
-    private void ended(Wanted wanted, ExchangeResult how) {
-        working.clear(wanted.shard);
-        repaired += how.repaired();
-        bytes += how.bytes();
-        boolean mayTryAgain = how.failure() == null || wanted.tries < TRIES;
-        if (!how.complete() && mayTryAgain && !cancelled) {
-            ports.timers().schedule(AGAIN_MILLIS, () -> again(wanted.after(how)));
-            next(wanted.shard);
+    private void ended(Wanted job, ExchangeResult result) {
+        working.clear(job.shard);
+        repaired += result.repaired();
+        bytes += result.bytes();
+        boolean mayTryAgain = result.failure() == null || job.tries < TRIES;
+        if (!result.complete() && mayTryAgain && !cancelled) {
+            ports.timers().schedule(RETRY_MILLIS, () -> retry(job.after(result)));
+            next(job.shard);
             return;
         }
         busy--;
         done++;
-        if (!how.complete()) {
+        if (!result.complete()) {
             failed++;
-            firstFailure = firstFailure.isEmpty() ? String.valueOf(how.failure()) : firstFailure;
+            firstFailure = firstFailure.isEmpty() ? String.valueOf(result.failure()) : firstFailure;
         }
         progress();
-        next(wanted.shard);
+        next(job.shard);
         endIfDone();
     }
 
-    private void again(Wanted wanted) {
+    private void retry(Wanted job) {
         busy--;
         if (!cancelled) {
-            queues.get(wanted.shard).addLast(wanted);
-            next(wanted.shard);
+            queues.get(job.shard).addLast(job);
+            next(job.shard);
         }
         endIfDone();
     }
@@ -139,13 +139,13 @@ final class RepairRun {
         if (ending == null || busy > 0 || queues.stream().anyMatch(queue -> !queue.isEmpty())) {
             return;
         }
-        String what = done + " of " + total + " exchanges, " + repaired + " keys repaired, " + bytes + " bytes";
+        String summary = done + " of " + total + " exchanges, " + repaired + " keys repaired, " + bytes + " bytes";
         if (cancelled) {
-            ending.cancelled("stopped after " + what);
+            ending.cancelled("stopped after " + summary);
         } else if (failed > 0) {
-            ending.failed(what + "; " + failed + " failed, first failure: " + firstFailure);
+            ending.failed(summary + "; " + failed + " failed, first failure: " + firstFailure);
         } else {
-            ending.done(what);
+            ending.done(summary);
         }
     }
 }

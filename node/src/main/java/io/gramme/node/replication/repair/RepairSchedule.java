@@ -31,7 +31,7 @@ final class RepairSchedule {
     record Pair(int partition, int peer) {}
 
     private static final class State {
-        private final boolean begins;
+        private final boolean initiates;
         private long lastRoundNanos;
         private boolean everDone;
         private long dueSinceNanos;
@@ -42,8 +42,8 @@ final class RepairSchedule {
         private long notBeforeNanos;
         private @Nullable ExchangeResult last;
 
-        State(boolean begins, long lastRoundNanos) {
-            this.begins = begins;
+        State(boolean initiates, long lastRoundNanos) {
+            this.initiates = initiates;
             this.lastRoundNanos = lastRoundNanos;
             this.notBeforeNanos = lastRoundNanos;
         }
@@ -74,8 +74,8 @@ final class RepairSchedule {
         for (Pair pair : now) {
             State known = pairs.get(pair);
             if (known == null) {
-                boolean begins = (self < pair.peer) == ((pair.partition & 1) == 0);
-                known = new State(begins, nowNanos - (long) (randomness.nextDouble() * periodNanos()));
+                boolean initiates = (self < pair.peer) == ((pair.partition & 1) == 0);
+                known = new State(initiates, nowNanos - (long) (randomness.nextDouble() * periodNanos()));
             }
             next.put(pair, known);
         }
@@ -111,7 +111,7 @@ final class RepairSchedule {
         State bestState = null;
         for (var each : pairs.entrySet()) {
             State state = each.getValue();
-            boolean may = !state.running && state.notBeforeNanos - nowNanos <= 0 && wants(state, nowNanos);
+            boolean may = !state.running && state.notBeforeNanos - nowNanos <= 0 && needsRound(state, nowNanos);
             if (may && (bestState == null || isBefore(state, bestState)) && possible.test(each.getKey())) {
                 best = each.getKey();
                 bestState = state;
@@ -120,9 +120,9 @@ final class RepairSchedule {
         return best;
     }
 
-    private boolean wants(State state, long nowNanos) {
-        long patience = state.begins ? periodNanos() : periodNanos() / 2 * 3;
-        return state.due || nowNanos - state.lastRoundNanos >= patience;
+    private boolean needsRound(State state, long nowNanos) {
+        long maxAgeNanos = state.initiates ? periodNanos() : periodNanos() / 2 * 3;
+        return state.due || nowNanos - state.lastRoundNanos >= maxAgeNanos;
     }
 
     private static boolean isBefore(State one, State other) {
@@ -134,7 +134,7 @@ final class RepairSchedule {
         return earlier == 0 ? one.lastRoundNanos - other.lastRoundNanos < 0 : earlier < 0;
     }
 
-    void began(Pair pair) {
+    void started(Pair pair) {
         State state = pairs.get(pair);
         if (state != null) {
             state.running = true;
@@ -142,29 +142,29 @@ final class RepairSchedule {
     }
 
     /** Records the end of an exchange that this node started. */
-    void ended(Pair pair, ExchangeResult how, long nowNanos) {
+    void ended(Pair pair, ExchangeResult result, long nowNanos) {
         State state = pairs.get(pair);
         if (state == null) {
             return;
         }
         state.running = false;
-        state.last = how;
-        if (how.failure() != null) {
+        state.last = result;
+        if (result.failure() != null) {
             state.notBeforeNanos = nowNanos + BACKOFF_NANOS.delay(state.failures++);
         } else {
             state.failures = 0;
-            state.notBeforeNanos = how.isPostponed() ? nowNanos + BACKOFF_NANOS.first() : nowNanos;
+            state.notBeforeNanos = result.isPostponed() ? nowNanos + BACKOFF_NANOS.first() : nowNanos;
         }
-        if (how.complete()) {
+        if (result.complete()) {
             state.lastRoundNanos = nowNanos;
             state.everDone = true;
         }
-        boolean stillDue = !how.complete() || state.dueAgain;
+        boolean stillDue = !result.complete() || state.dueAgain;
         state.dueAgain = false;
         if (state.due && !stillDue) {
             state.due = false;
             due--;
-        } else if (!state.due && !how.complete() && how.failure() == null) {
+        } else if (!state.due && !result.complete() && result.failure() == null) {
             markDue(state, nowNanos);
         }
     }
@@ -172,7 +172,7 @@ final class RepairSchedule {
     /** Records that the peer has started an exchange. */
     void seen(Pair pair, long nowNanos) {
         State state = pairs.get(pair);
-        if (state != null && !state.begins) {
+        if (state != null && !state.initiates) {
             state.lastRoundNanos = nowNanos;
         }
     }

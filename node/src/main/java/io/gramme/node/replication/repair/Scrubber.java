@@ -26,21 +26,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Scrubber {
     /** Limits on the leaves and keys checked per event loop task. A single leaf may exceed the key limit. */
-    private static final int LEAVES_A_TURN = 64;
+    private static final int LEAVES_PER_STEP = 64;
 
-    private static final int KEYS_A_TURN = 512;
+    private static final int KEYS_PER_STEP = 512;
     /** Limits on the records and bytes read per event loop task. A single record may exceed the byte limit. */
-    private static final int RECORDS_A_TURN = 32;
+    private static final int RECORDS_PER_STEP = 32;
 
-    private static final long BYTES_A_TURN = 128 * 1024;
-    private static final long LEAST_STEP_MILLIS = 10;
+    private static final long BYTES_PER_STEP = 128 * 1024;
+    private static final long MIN_STEP_MILLIS = 10;
     private static final long BUSY_MILLIS = 200;
 
     private final ExchangePorts ports;
     private final Duration interval;
     private final Listener listener;
     private final TreeSet<Integer> suspects = new TreeSet<>();
-    private @Nullable ScrubTarget stand;
+    private @Nullable ScrubTarget target;
     private int[] partitions = {};
     private int at;
     private @Nullable Walk current;
@@ -84,13 +84,13 @@ public final class Scrubber {
 
     /** Sets the store and the partitions to scrub, and starts scrubbing. */
     public void open(RecordStore recordStore, Trees trees, Partitions division, int[] own) {
-        stand = new ScrubTarget(recordStore.storage(), trees, division);
+        target = new ScrubTarget(recordStore.storage(), trees, division);
         partitions = own.clone();
         if (!running && own.length > 0) {
             running = true;
             at = ports.randomness().nextInt(own.length);
             dueNanos = ports.clock().monotonicNanos();
-            pause(division, LEAVES_A_TURN);
+            pause(division, LEAVES_PER_STEP);
         }
     }
 
@@ -99,7 +99,7 @@ public final class Scrubber {
         suspects.add(suspectPartition);
         if (!walksSuspects) {
             walksSuspects = true;
-            after(LEAST_STEP_MILLIS, this::nextSuspect);
+            after(MIN_STEP_MILLIS, this::nextSuspect);
         }
     }
 
@@ -110,7 +110,7 @@ public final class Scrubber {
 
     private void nextSuspect() {
         Integer suspect = suspects.pollFirst();
-        ScrubTarget now = stand;
+        ScrubTarget now = target;
         if (suspect == null || now == null) {
             walksSuspects = false;
             return;
@@ -121,14 +121,14 @@ public final class Scrubber {
     private void walkSuspect(ScrubTarget now, Walk walk) {
         walk.checkLeaves(now, listener);
         if (walk.leaf < now.partitions.leaves()) {
-            after(LEAST_STEP_MILLIS, () -> walkSuspect(now, walk));
+            after(MIN_STEP_MILLIS, () -> walkSuspect(now, walk));
         } else {
-            tell(walk);
-            after(LEAST_STEP_MILLIS, this::nextSuspect);
+            reportDrift(walk);
+            after(MIN_STEP_MILLIS, this::nextSuspect);
         }
     }
 
-    private void tell(Walk walk) {
+    private void reportDrift(Walk walk) {
         if (walk.driftedLeaves > 0) {
             ports.metrics().drifted(walk.driftedLeaves);
             listener.onDrift(walk.partition, walk.driftedLeaves);
@@ -159,11 +159,11 @@ public final class Scrubber {
         long tenth = interval.toNanos() / 10;
         long perLeaf = tenth * 9 / Math.max(1L, (long) partitions.length * division.leaves());
         dueNanos = now + Math.max(dueNanos - now, -tenth) + perLeaf * leavesCovered;
-        after(Math.max(LEAST_STEP_MILLIS, (dueNanos - now) / 1_000_000), this::step);
+        after(Math.max(MIN_STEP_MILLIS, (dueNanos - now) / 1_000_000), this::step);
     }
 
     private void step() {
-        ScrubTarget now = stand;
+        ScrubTarget now = target;
         if (now == null) {
             return;
         }
@@ -204,8 +204,8 @@ public final class Scrubber {
         void checkLeaves(ScrubTarget now, Listener listener) {
             PartitionTree tree = now.trees.tree(partition);
             int keys = 0;
-            int last = Math.min(now.partitions.leaves(), leaf + LEAVES_A_TURN);
-            while (leaf < last && keys < KEYS_A_TURN) {
+            int last = Math.min(now.partitions.leaves(), leaf + LEAVES_PER_STEP);
+            while (leaf < last && keys < KEYS_PER_STEP) {
                 leaf = now.trees.nextOccupied(partition, leaf, last);
                 if (leaf == last) {
                     break;
@@ -213,7 +213,7 @@ public final class Scrubber {
                 switch (now.trees.checkLeaf(partition, leaf)) {
                     case RIGHT -> {}
                     case CORRECTED -> driftedLeaves++;
-                    case UNREADABLE -> tellOnce(listener);
+                    case UNREADABLE -> reportDamageOnce(listener);
                 }
                 keys += tree == null ? 0 : tree.leaf(leaf).counts()[0];
                 leaf++;
@@ -224,7 +224,7 @@ public final class Scrubber {
         }
 
         /** Reports index damage only once, because every leaf of the partition may hit the same bad page. */
-        private void tellOnce(Listener listener) {
+        private void reportDamageOnce(Listener listener) {
             if (!unreadable) {
                 unreadable = true;
                 listener.onIndexDamage(partition, "leaf " + leaf);
@@ -243,7 +243,7 @@ public final class Scrubber {
         long bytes = batch.stream().mapToLong(key -> bytesOf(now, key)).sum();
         Runnable check = () -> {
             batch.forEach(key -> read(now, stretch.partition, key));
-            after(LEAST_STEP_MILLIS, () -> read(now, stretch, resume));
+            after(MIN_STEP_MILLIS, () -> read(now, stretch, resume));
         };
         grant(bytes, () -> now.storage.prefetcher().whenAllCached(() -> batch, () -> unlessStopped(check)));
     }
@@ -270,7 +270,7 @@ public final class Scrubber {
                     ? now.storage.scanLeaf(stretch.partition, stretch.leaf)
                     : now.storage.scan(Space.LIVE, stretch.partition, resume)) {
                 while (cursor.next() && now.partitions.leaf(cursor.key().hash()) <= stretch.leaf) {
-                    if (batch.size() >= RECORDS_A_TURN || bytes >= BYTES_A_TURN) {
+                    if (batch.size() >= RECORDS_PER_STEP || bytes >= BYTES_PER_STEP) {
                         return batch.get(batch.size() - 1);
                     }
                     batch.add(cursor.key());
@@ -303,7 +303,7 @@ public final class Scrubber {
     private void endOfStretch(ScrubTarget now, LeafRange stretch) {
         Walk walk = current;
         if (walk != null && walk.leaf >= now.partitions.leaves()) {
-            tell(walk);
+            reportDrift(walk);
             current = null;
             at = (at + 1) % partitions.length;
             done++;

@@ -26,7 +26,7 @@ public final class ShardRepair implements Scrubber.Listener {
     private final AntiEntropy exchanges;
     private final Scrubber audit;
     private final DamagedRecords damaged;
-    private int[] own = {};
+    private int[] owned = {};
 
     /** The intervals of anti-entropy and the scrub. */
     public record Settings(AntiEntropy.Settings exchanges, Duration auditInterval) {}
@@ -61,13 +61,13 @@ public final class ShardRepair implements Scrubber.Listener {
     /**
      * Sets the records to repair.
      *
-     * @param own this shard's partitions, ascending
+     * @param owned this shard's partitions, ascending
      */
-    public void open(RecordStore records, Trees trees, Partitions division, int[] own) {
-        this.own = own.clone();
-        exchanges.open(records, trees, division, own);
+    public void open(RecordStore records, Trees trees, Partitions division, int[] owned) {
+        this.owned = owned.clone();
+        exchanges.open(records, trees, division, owned);
         damaged.open(records);
-        audit.open(records, trees, division, own);
+        audit.open(records, trees, division, owned);
     }
 
     /** Reschedules the exchanges if the ring has changed. */
@@ -80,7 +80,7 @@ public final class ShardRepair implements Scrubber.Listener {
         }
         // Without a majority to copy from, each new owner may have received different records.
         OwnerLiveness owners = new OwnerLiveness(before, old);
-        for (int partition : own) {
+        for (int partition : owned) {
             if (!old.current(partition).sameOwners(now.current(partition)) && !owners.hasMajority(partition)) {
                 exchanges.markDue(partition);
             }
@@ -125,11 +125,11 @@ public final class ShardRepair implements Scrubber.Listener {
                 damaged.waiting());
     }
 
-    private void onRound(int partition, int peer, ExchangeResult how) {
-        if (how.treeSuspect()) {
+    private void onRound(int partition, int peer, ExchangeResult result) {
+        if (result.treeSuspect()) {
             audit.suspect(partition);
         }
-        if (how.complete()) {
+        if (result.complete()) {
             trust.onRound(partition, peer);
         }
     }
@@ -145,7 +145,7 @@ public final class ShardRepair implements Scrubber.Listener {
 
     @Override
     public void onDamage(int partition, Key key, String reason) {
-        if (damaged.found(partition, key)) {
+        if (damaged.enqueue(partition, key)) {
             alarm.accept("a record of partition " + partition + " cannot be read (" + reason
                     + "); it will be restored from the other owners");
             exchanges.markDue(partition);

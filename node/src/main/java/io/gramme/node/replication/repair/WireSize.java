@@ -17,16 +17,16 @@ public final class WireSize {
     private WireSize() {}
 
     public static long of(Object message) {
-        if (message instanceof LeavesRequest ask) {
-            return OTHER_BYTES + ask.leaves().length;
+        if (message instanceof LeavesRequest leavesRequest) {
+            return OTHER_BYTES + leavesRequest.leaves().length;
         } else if (message instanceof TreeNodes nodes) {
             return OTHER_BYTES + nodes.nodes().length;
-        } else if (message instanceof LeafKeysRequest ask) {
-            return OTHER_BYTES + ask.leaves().length;
+        } else if (message instanceof LeafKeysRequest keysRequest) {
+            return OTHER_BYTES + keysRequest.leaves().length;
         } else if (message instanceof KeyList list) {
             return OTHER_BYTES + 2L * Long.BYTES * list.size();
-        } else if (message instanceof RecordsRequest ask) {
-            return OTHER_BYTES + (long) Long.BYTES * ask.keyHashes().length;
+        } else if (message instanceof RecordsRequest recordsRequest) {
+            return OTHER_BYTES + (long) Long.BYTES * recordsRequest.keyHashes().length;
         } else if (message instanceof RecordList list) {
             long bytes = OTHER_BYTES;
             for (Keyed each : list.records()) {

@@ -62,7 +62,7 @@ record KeySpaceRecords(RecordStore records, Space space) implements PurgedRecord
 
         @Override
         public boolean remove(int partition, Key key) {
-            return hints.putAside(partition, key);
+            return hints.removeQuarantined(partition, key);
         }
     }
 }

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeTrust {
     /** Two rounds of gossip to all members, after which every member that is or was recently alive is known. */
-    private static final long HEARING_MILLIS = 10_000;
+    private static final long CONTACT_MILLIS = 10_000;
 
     private final Ports ports;
     private final Membership membership;
     private final List<OfShard> shards;
-    private final UntrustedPartitionStore doubts;
-    private final byte[] left;
+    private final UntrustedPartitionStore untrustedStore;
+    private final byte[] persisted;
     private Consumer<Boolean> onUntrusted = any -> {};
     private boolean damaged;
     private boolean fromSnapshot;
-    private boolean hearing;
+    private boolean awaitingContact;
     /**
      * The term of the first known ring, as seen by the process that detected the restore if there was one; 0 until
      * then.
@@ -56,17 +56,17 @@ public final class NodeTrust {
 
     /**
      * @param shards in the order of their numbers
-     * @param left the cell's content from the previous process
+     * @param persisted the cell's content from the previous process
      */
-    public NodeTrust(Ports ports, Membership membership, List<OfShard> shards, byte[] left) {
+    public NodeTrust(Ports ports, Membership membership, List<OfShard> shards, byte[] persisted) {
         this.ports = ports;
         this.membership = membership;
         this.shards = List.copyOf(shards);
-        this.left = left.clone();
+        this.persisted = persisted.clone();
         // After a restart during the checks, continue with the stored term.
-        this.firstTerm = RestoredTerm.in(left);
+        this.firstTerm = RestoredTerm.in(persisted);
         this.fromSnapshot = firstTerm != 0;
-        this.doubts = new UntrustedPartitionStore(ports.cell(), shards.size(), firstTerm);
+        this.untrustedStore = new UntrustedPartitionStore(ports.cell(), shards.size(), firstTerm);
     }
 
     /** Passes the previous process's untrusted partitions to the shards. Call once the node is assembled. */
@@ -75,13 +75,13 @@ public final class NodeTrust {
             int number = i;
             OfShard shard = shards.get(i);
             Consumer<byte[]> keep = encoded -> ports.control().execute(() -> keep(number, encoded));
-            shard.loop.execute(() -> shard.trust.restore(left, keep));
+            shard.loop.execute(() -> shard.trust.restore(persisted, keep));
         }
     }
 
     private void keep(int shard, byte[] encoded) {
-        doubts.keep(shard, encoded);
-        onUntrusted.accept(doubts.hasUntrusted());
+        untrustedStore.keep(shard, encoded);
+        onUntrusted.accept(untrustedStore.hasUntrusted());
     }
 
     /** Sets the listener that receives whether any partition is untrusted. Call before {@link #begin}. */
@@ -92,18 +92,18 @@ public final class NodeTrust {
     /** Stores the term before a ring of a later term can reach the disk, because one executor writes both. */
     private void keepTerm() {
         if (fromSnapshot && firstTerm != 0) {
-            doubts.keepTerm(firstTerm);
+            untrustedStore.keepTerm(firstTerm);
         }
     }
 
-    private void tell(Consumer<ShardTrust> news) {
-        shards.forEach(shard -> shard.loop.execute(() -> news.accept(shard.trust)));
+    private void forEachShard(Consumer<ShardTrust> action) {
+        shards.forEach(shard -> shard.loop.execute(() -> action.accept(shard.trust)));
     }
 
     /** Handles the loss of part of the log. Keys may be missing, and only the other owners know which. */
     public void onLogDamage() {
         damaged = true;
-        tell(trust -> trust.doubt(Level.NO_ABSENCE));
+        forEachShard(trust -> trust.markUntrusted(Level.NO_ABSENCE));
         membership.onDamage();
     }
 
@@ -113,7 +113,7 @@ public final class NodeTrust {
             fromSnapshot = true;
             keepTerm();
             // The shards serve as replicas before the new generation is durable.
-            tell(trust -> trust.doubt(Level.NOTHING));
+            forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
             membership.onSnapshotRestored();
         }
     }
@@ -127,16 +127,16 @@ public final class NodeTrust {
      */
     public void onIdentityRaised(@Nullable Engine engine) {
         if (engine != null && engine.wasRestored()) {
-            tell(trust -> trust.doubt(Level.NOTHING));
-            onceKept(() -> clearRestored(engine));
+            forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
+            whenPersisted(() -> clearRestored(engine));
         } else if (!damaged) {
-            tell(trust -> trust.doubt(Level.NOTHING));
+            forEachShard(trust -> trust.markUntrusted(Level.NOTHING));
         }
         damaged = false;
     }
 
     /** Runs a task on the blocking executor once all partitions marked untrusted so far are persisted. */
-    void onceKept(Runnable task) {
+    void whenPersisted(Runnable task) {
         Gather.<Boolean>onLoops(
                 shards.stream().map(OfShard::loop).toList(),
                 ports.control(),
@@ -158,15 +158,15 @@ public final class NodeTrust {
         if (firstTerm == 0) {
             firstTerm = term;
             keepTerm();
-        } else if (term > firstTerm && !hearing) {
-            hearing = true;
-            hear(false);
+        } else if (term > firstTerm && !awaitingContact) {
+            awaitingContact = true;
+            awaitContact(false);
         }
         long restoredAt = identity.votesAfter();
         boolean returned = restoredAt > 0
                 && restoredAt != DiskIdentity.VOTES_OPEN
                 && Epoch.unpack(restoredAt).term() < ring.epoch().term();
-        tell(trust -> {
+        forEachShard(trust -> {
             trust.restoredAt(restoredAt);
             trust.onReturn(returned);
         });
@@ -178,15 +178,15 @@ public final class NodeTrust {
      *
      * @param before whether it was in contact with them at the previous check
      */
-    private void hear(boolean before) {
+    private void awaitContact(boolean before) {
         boolean now = reachesVoterMajority();
         if (!before || !now) {
-            ports.timers().schedule(HEARING_MILLIS, () -> hear(now));
+            ports.timers().schedule(CONTACT_MILLIS, () -> awaitContact(now));
             return;
         }
-        hearing = false;
+        awaitingContact = false;
         if (fromSnapshot) {
-            tell(ShardTrust::onLateReturn);
+            forEachShard(ShardTrust::onLateReturn);
         }
     }
 

@@ -18,7 +18,7 @@ final class PartitionSteps {
 
     private final Timers timers;
     private final Supplier<List<Integer>> waiting;
-    private final IntSupplier atOnce;
+    private final IntSupplier concurrency;
     private final IntConsumer onDone;
     private @Nullable Check step;
     private int lanes;
@@ -26,12 +26,12 @@ final class PartitionSteps {
 
     /**
      * @param waiting returns the partitions that need the step, ascending
-     * @param atOnce returns the number of partitions to process at a time
+     * @param concurrency returns the number of partitions to process at a time
      */
-    PartitionSteps(Timers timers, Supplier<List<Integer>> waiting, IntSupplier atOnce, IntConsumer onDone) {
+    PartitionSteps(Timers timers, Supplier<List<Integer>> waiting, IntSupplier concurrency, IntConsumer onDone) {
         this.timers = timers;
         this.waiting = waiting;
-        this.atOnce = atOnce;
+        this.concurrency = concurrency;
         this.onDone = onDone;
     }
 
@@ -48,7 +48,7 @@ final class PartitionSteps {
             return;
         }
         List<Integer> partitions = waiting.get();
-        int count = Math.min(partitions.size(), atOnce.getAsInt());
+        int count = Math.min(partitions.size(), concurrency.getAsInt());
         Iterator<Integer> rest = partitions.iterator();
         lanes = count;
         for (int lane = 0; lane < count; lane++) {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * every change.
  */
 public final class PartitionTrust {
-    private final Map<Integer, UntrustedPartition> doubts = new TreeMap<>();
+    private final Map<Integer, UntrustedPartition> untrusted = new TreeMap<>();
     private Runnable onChange = () -> {};
 
     /** The trust level of a partition. */
@@ -38,23 +38,23 @@ public final class PartitionTrust {
 
     /** Returns a partition's trust level. Cheap, because every read calls it. */
     public Level level(int partition) {
-        if (doubts.isEmpty()) {
+        if (untrusted.isEmpty()) {
             return Level.FULL;
         }
-        UntrustedPartition doubt = doubts.get(partition);
-        return doubt == null ? Level.FULL : doubt.level;
+        UntrustedPartition entry = untrusted.get(partition);
+        return entry == null ? Level.FULL : entry.level;
     }
 
     /** Returns the partitions that are not fully trusted, ascending. */
-    public List<Integer> doubtful() {
-        return List.copyOf(doubts.keySet());
+    public List<Integer> untrusted() {
+        return List.copyOf(untrusted.keySet());
     }
 
     /** Marks partitions as untrusted and discards their completed exchanges. A stricter existing level is kept. */
-    public void doubt(int[] partitions, Level level) {
+    public void markUntrusted(int[] partitions, Level level) {
         for (int partition : partitions) {
             Level before = level(partition);
-            doubts.put(
+            untrusted.put(
                     partition, new UntrustedPartition(level.compareTo(before) > 0 ? level : before, new TreeSet<>()));
         }
         onChange.run();
@@ -62,8 +62,8 @@ public final class PartitionTrust {
 
     /** Whether a partition is untrusted and has not completed an exchange with this peer. */
     boolean lacksRound(int partition, int peer) {
-        UntrustedPartition doubt = doubts.get(partition);
-        return doubt != null && !doubt.done.contains(peer);
+        UntrustedPartition entry = untrusted.get(partition);
+        return entry != null && !entry.done.contains(peer);
     }
 
     /**
@@ -72,8 +72,8 @@ public final class PartitionTrust {
      * @param others the other owners in the current ring
      */
     public void onRound(int partition, int peer, int[] others) {
-        UntrustedPartition doubt = doubts.get(partition);
-        if (doubt != null && doubt.done.add(peer)) {
+        UntrustedPartition entry = untrusted.get(partition);
+        if (entry != null && entry.done.add(peer)) {
             settle(partition, others);
             onChange.run();
         }
@@ -81,38 +81,38 @@ public final class PartitionTrust {
 
     /** Handles a ring change, after which exchanges with former owners are no longer awaited. */
     public void onOwners(int partition, int[] others) {
-        if (doubts.containsKey(partition) && settle(partition, others)) {
+        if (untrusted.containsKey(partition) && settle(partition, others)) {
             onChange.run();
         }
     }
 
     private boolean settle(int partition, int[] others) {
-        UntrustedPartition doubt = doubts.get(partition);
-        if (doubt == null) {
+        UntrustedPartition entry = untrusted.get(partition);
+        if (entry == null) {
             return false;
         }
         List<Integer> row = new ArrayList<>();
         for (int other : others) {
             row.add(other);
         }
-        doubt.done.retainAll(row);
-        if (!doubt.done.containsAll(row)) {
+        entry.done.retainAll(row);
+        if (!entry.done.containsAll(row)) {
             return false;
         }
-        doubts.remove(partition);
+        untrusted.remove(partition);
         return true;
     }
 
     /** Encodes each untrusted partition: its number, its level, and the count and peers of its completed exchanges. */
     public byte[] encode() {
-        ByteBuffer bytes = ByteBuffer.allocate(doubts.values().stream()
-                .mapToInt(doubt -> 4 + 2 * doubt.done.size())
+        ByteBuffer bytes = ByteBuffer.allocate(untrusted.values().stream()
+                .mapToInt(entry -> 4 + 2 * entry.done.size())
                 .sum());
-        doubts.forEach((partition, doubt) -> {
+        untrusted.forEach((partition, state) -> {
             bytes.putShort(partition.shortValue());
-            bytes.put((byte) (doubt.level == Level.NOTHING ? 2 : 1));
-            bytes.put((byte) doubt.done.size());
-            doubt.done.forEach(peer -> bytes.putShort(peer.shortValue()));
+            bytes.put((byte) (state.level == Level.NOTHING ? 2 : 1));
+            bytes.put((byte) state.done.size());
+            state.done.forEach(peer -> bytes.putShort(peer.shortValue()));
         });
         return bytes.array();
     }
@@ -138,7 +138,7 @@ public final class PartitionTrust {
                     done.add((int) bytes.getShort());
                 }
                 if (mine.contains(partition)) {
-                    doubts.put(partition, new UntrustedPartition(level, done));
+                    untrusted.put(partition, new UntrustedPartition(level, done));
                 }
             }
         } catch (java.nio.BufferUnderflowException cut) {

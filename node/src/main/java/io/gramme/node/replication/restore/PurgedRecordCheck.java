@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * to the shard's event loop.
  */
 public final class PurgedRecordCheck {
-    private static final int MOST_KEYS = 256;
+    private static final int MAX_KEYS = 256;
     private static final long ITEM_BYTES = 64;
 
     private final Ports ports;
@@ -103,7 +103,7 @@ public final class PurgedRecordCheck {
     private void next() {
         List<PurgeCheckItem> items = new ArrayList<>();
         try (Cursor cursor = subject.storage().scan(subject.space(), partition, after)) {
-            while (items.size() < MOST_KEYS && cursor.next()) {
+            while (items.size() < MAX_KEYS && cursor.next()) {
                 after = cursor.key();
                 items.add(new PurgeCheckItem(
                         cursor.key(),
@@ -122,13 +122,14 @@ public final class PurgedRecordCheck {
                 .request(
                         Task.PURGE,
                         items.size() * ITEM_BYTES,
-                        () -> unlessStopped(() -> ask(items, answers -> onHashes(items, answers))))) {
+                        () -> unlessStopped(
+                                () -> queryOwners(items, resultsByItem -> onHashes(items, resultsByItem))))) {
             onEnd.accept(false);
         }
     }
 
-    /** Queries all other owners. {@code onAnswers} receives their responses for each item, in any order. */
-    private void ask(List<PurgeCheckItem> items, Consumer<List<List<PurgeCheckResult>>> onAnswers) {
+    /** Queries all other owners. {@code onResults} receives their responses for each item, in any order. */
+    private void queryOwners(List<PurgeCheckItem> items, Consumer<List<List<PurgeCheckResult>>> onResults) {
         Ring ring = ports.views().current().ring();
         if (ring == null) {
             onEnd.accept(false);
@@ -140,57 +141,57 @@ public final class PurgedRecordCheck {
             onEnd.accept(false);
             return;
         }
-        PurgeCheckRequest question = new PurgeCheckRequest(partition, ring.epoch(), items);
+        PurgeCheckRequest request = new PurgeCheckRequest(partition, ring.epoch(), items);
         Gather.<Integer, List<PurgeCheckResult>>each(
                 others,
-                (other, answer) -> ports.peers().ask(ring, other, question, reply -> answer.accept(said(reply))),
-                all -> unlessStopped(() -> onReplies(items.size(), all, onAnswers)));
+                (other, done) -> ports.peers().send(ring, other, request, reply -> done.accept(resultsOf(reply))),
+                all -> unlessStopped(() -> onReplies(items.size(), all, onResults)));
     }
 
     /** Returns an owner's responses, or an empty list if it did not respond. */
-    private static List<PurgeCheckResult> said(@Nullable Reply reply) {
+    private static List<PurgeCheckResult> resultsOf(@Nullable Reply reply) {
         return reply instanceof PurgeCheckReply report ? report.each() : List.of();
     }
 
     private void onReplies(
-            int items, List<List<PurgeCheckResult>> replies, Consumer<List<List<PurgeCheckResult>>> onAnswers) {
+            int items, List<List<PurgeCheckResult>> replies, Consumer<List<List<PurgeCheckResult>>> onResults) {
         if (replies.stream().anyMatch(reply -> reply.size() != items || reply.contains(PurgeCheckResult.NOT_NOW))) {
             onEnd.accept(false);
             return;
         }
-        List<List<PurgeCheckResult>> answers = new ArrayList<>();
+        List<List<PurgeCheckResult>> resultsByItem = new ArrayList<>();
         for (int i = 0; i < items; i++) {
             int item = i;
-            answers.add(replies.stream().map(reply -> reply.get(item)).toList());
+            resultsByItem.add(replies.stream().map(reply -> reply.get(item)).toList());
         }
-        onAnswers.accept(answers);
+        onResults.accept(resultsByItem);
     }
 
-    private void onHashes(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> answers) {
+    private void onHashes(List<PurgeCheckItem> items, List<List<PurgeCheckResult>> resultsByItem) {
         List<PurgeCheckItem> aside = new ArrayList<>();
         List<PurgeCheckItem> unclear = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
-            List<PurgeCheckResult> said = answers.get(i);
-            if (!said.contains(PurgeCheckResult.KNOWN) && said.contains(PurgeCheckResult.OTHER)) {
+            List<PurgeCheckResult> results = resultsByItem.get(i);
+            if (!results.contains(PurgeCheckResult.KNOWN) && results.contains(PurgeCheckResult.OTHER)) {
                 KeyRecord record = read(items.get(i).key());
                 if (record != null) {
                     unclear.add(withDots(items.get(i), record));
                 }
-            } else if (mayBePurged(said)) {
+            } else if (mayBePurged(results)) {
                 aside.add(items.get(i));
             }
         }
         if (unclear.isEmpty()) {
-            putAside(aside);
+            quarantine(aside);
             return;
         }
-        ask(unclear, dotAnswers -> {
+        queryOwners(unclear, dotResults -> {
             for (int i = 0; i < unclear.size(); i++) {
-                if (mayBePurged(dotAnswers.get(i))) {
+                if (mayBePurged(dotResults.get(i))) {
                     aside.add(unclear.get(i));
                 }
             }
-            putAside(aside);
+            quarantine(aside);
         });
     }
 
@@ -205,9 +206,9 @@ public final class PurgedRecordCheck {
         return record;
     }
 
-    private static boolean mayBePurged(List<PurgeCheckResult> said) {
-        return !said.contains(PurgeCheckResult.KNOWN)
-                && (said.contains(PurgeCheckResult.PURGED) || said.contains(PurgeCheckResult.BEHIND_HORIZON));
+    private static boolean mayBePurged(List<PurgeCheckResult> results) {
+        return !results.contains(PurgeCheckResult.KNOWN)
+                && (results.contains(PurgeCheckResult.PURGED) || results.contains(PurgeCheckResult.BEHIND_HORIZON));
     }
 
     private static PurgeCheckItem withDots(PurgeCheckItem item, KeyRecord record) {
@@ -220,7 +221,7 @@ public final class PurgedRecordCheck {
         return new PurgeCheckItem(item.key(), item.versionHash(), item.hlc(), sink.toByteArray());
     }
 
-    private void putAside(List<PurgeCheckItem> items) {
+    private void quarantine(List<PurgeCheckItem> items) {
         List<Keyed> records = new ArrayList<>();
         for (PurgeCheckItem item : items) {
             KeyRecord record = read(item.key());
@@ -232,7 +233,7 @@ public final class PurgedRecordCheck {
             next();
             return;
         }
-        ports.quarantine().keep(partition, records, () -> unlessStopped(() -> takeOut(records)));
+        ports.quarantine().keep(partition, records, () -> unlessStopped(() -> removeRecords(records)));
     }
 
     /** A write may have replaced the record while the owners were queried. The verdict does not apply to that write. */
@@ -241,7 +242,7 @@ public final class PurgedRecordCheck {
                 && found.header().versionHash() == item.versionHash();
     }
 
-    private void takeOut(List<Keyed> records) {
+    private void removeRecords(List<Keyed> records) {
         for (Keyed each : records) {
             KeyRecord now = read(each.key());
             // A record that was written meanwhile is new, and stays.

@@ -75,7 +75,7 @@ final class RegionRestore {
             } else if (!ring.isOwnerOrTarget(partition, view.selfIndex()) && isEmpty.test(partition)) {
                 onEnd.accept(true);
             } else {
-                new Choice(ring, partition, ledgers, onEnd).askLocally();
+                new Choice(ring, partition, ledgers, onEnd).queryLocalOwners();
             }
         };
     }
@@ -98,7 +98,7 @@ final class RegionRestore {
                     ring, partition, new TreeMap<>(), owner -> owner != self && awaits.test(partition, owner));
         }
 
-        void askLocally() {
+        void queryLocalOwners() {
             query(Arrays.stream(ring.current(partition).toArray()).filter(survey.awaited()), () -> {
                 Witnesses local = Witnesses.local(survey);
                 if (!survey.isComplete(ring.region())) {
@@ -112,7 +112,7 @@ final class RegionRestore {
         }
 
         private void query(IntStream owners, Runnable then) {
-            ask(ring, partition, owners, owner -> false, reports -> {
+            requestReports(ring, partition, owners, owner -> false, reports -> {
                 reports.forEach((owner, report) -> survey.states().put(owner, report.state()));
                 horizon = Math.max(horizon, horizonOf(reports));
                 then.run();
@@ -147,16 +147,20 @@ final class RegionRestore {
                 end.accept(true);
                 return;
             }
-            ask(ring, partition, liveRemoteOwners(ring, partition), owner -> !accepted.contains(owner), reports -> {
-                accepted.addAll(reports.keySet());
-                reports.values().removeIf(report -> report.state() != CopyState.TRUSTED);
-                if (reports.isEmpty() || reports.values().stream().anyMatch(WitnessReport::due)) {
-                    end.accept(false);
-                } else {
-                    copyPurges(ledgers, ring, reports.keySet().iterator().next())
-                            .start(partition, end);
-                }
-            });
+            requestReports(
+                    ring, partition, liveRemoteOwners(ring, partition), owner -> !accepted.contains(owner), reports -> {
+                        accepted.addAll(reports.keySet());
+                        reports.values().removeIf(report -> report.state() != CopyState.TRUSTED);
+                        if (reports.isEmpty() || reports.values().stream().anyMatch(WitnessReport::due)) {
+                            end.accept(false);
+                        } else {
+                            copyPurges(
+                                            ledgers,
+                                            ring,
+                                            reports.keySet().iterator().next())
+                                    .start(partition, end);
+                        }
+                    });
         };
     }
 
@@ -169,13 +173,14 @@ final class RegionRestore {
     /** The horizon comes last, so that it covers the entries that the owner drops during the copy. */
     private Check copyPurges(LedgerCopy ledgers, Ring ring, int owner) {
         Check ledger = (partition, onEnd) -> ledgers.start(partition, owner, onEnd);
-        Check horizon = (partition, onEnd) -> ask(ring, partition, IntStream.of(owner), same -> false, reports -> {
-            if (reports.isEmpty()) {
-                onEnd.accept(false);
-            } else {
-                ledgers.adoptHorizon(partition, horizonOf(reports), () -> onEnd.accept(true));
-            }
-        });
+        Check horizon =
+                (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), same -> false, reports -> {
+                    if (reports.isEmpty()) {
+                        onEnd.accept(false);
+                    } else {
+                        ledgers.adoptHorizon(partition, horizonOf(reports), () -> onEnd.accept(true));
+                    }
+                });
         return Check.inOrder(List.of(ledger, horizon));
     }
 
@@ -201,7 +206,7 @@ final class RegionRestore {
      * @param push whether an owner must mark the partition as due to this region
      * @param onReports receives the reports of the owners that responded, unless the node stops
      */
-    private void ask(
+    private void requestReports(
             Ring ring,
             int partition,
             IntStream owners,
@@ -210,12 +215,12 @@ final class RegionRestore {
         Map<Integer, WitnessReport> reports = new TreeMap<>();
         Gather.<Integer, Boolean>each(
                 owners.boxed().toList(),
-                (owner, answer) -> ports.peers()
-                        .ask(ring, owner, new WitnessRequest(partition, ring.epoch(), push.test(owner)), reply -> {
+                (owner, done) -> ports.peers()
+                        .send(ring, owner, new WitnessRequest(partition, ring.epoch(), push.test(owner)), reply -> {
                             if (reply instanceof WitnessReport report) {
                                 reports.put(owner, report);
                             }
-                            answer.accept(true);
+                            done.accept(true);
                         }),
                 all -> {
                     if (!stopped.getAsBoolean()) {

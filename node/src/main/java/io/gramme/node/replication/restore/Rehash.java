@@ -66,8 +66,8 @@ final class Rehash implements RestoredCheck.Check {
             return;
         }
         Key last = keys.get(keys.size() - 1);
-        boolean sound = !(records.lookup(Space.LIVE, oldest) instanceof Held held) || records.isHashed(held);
-        if (!sound) {
+        boolean hashed = !(records.lookup(Space.LIVE, oldest) instanceof Held held) || records.isHashed(held);
+        if (!hashed) {
             keys.forEach(this::storeAgain);
         }
         if (!background.request(Task.PURGE, PAGE, () -> page(partition, last, onEnd))) {

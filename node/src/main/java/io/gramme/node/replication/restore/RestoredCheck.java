@@ -42,13 +42,13 @@ final class RestoredCheck {
     }
 
     /**
-     * @param atOnce returns the number of partitions to check at a time
+     * @param concurrency returns the number of partitions to check at a time
      * @param onChecked called with each partition once anti-entropy may compare it
      */
-    RestoredCheck(PartitionTrust trust, Timers timers, IntSupplier atOnce, IntConsumer onChecked) {
+    RestoredCheck(PartitionTrust trust, Timers timers, IntSupplier concurrency, IntConsumer onChecked) {
         this.trust = trust;
         this.steps = new PartitionSteps(
-                timers, () -> trust.doubtful().stream().filter(this::holdsBack).toList(), atOnce, partition -> {
+                timers, () -> trust.untrusted().stream().filter(this::holdsBack).toList(), concurrency, partition -> {
                     checked.add(partition);
                     onChecked.accept(partition);
                 });

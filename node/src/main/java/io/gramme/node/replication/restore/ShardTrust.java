@@ -58,7 +58,7 @@ public final class ShardTrust implements ReplicaTrust {
     private @Nullable RegionPushes pushes;
     private IntConsumer onDue = partition -> {};
     private IntPredicate unsettled = partition -> false;
-    private int toldUntrusted;
+    private int reportedUntrusted;
     private boolean returned;
     private boolean returnedLate;
     private long restoredAt = DiskIdentity.VOTES_OPEN;
@@ -116,7 +116,7 @@ public final class ShardTrust implements ReplicaTrust {
 
     /** Returns the checked partitions that wait for data from another region. */
     private List<Integer> behind() {
-        return trust.doubtful().stream()
+        return trust.untrusted().stream()
                 .filter(partition -> isBehind(partition) && !holdsBack(partition) && !stopped)
                 .toList();
     }
@@ -231,7 +231,7 @@ public final class ShardTrust implements ReplicaTrust {
 
     /** Returns the partitions that are not fully trusted, ascending. */
     public List<Integer> untrusted() {
-        return trust.doubtful();
+        return trust.untrusted();
     }
 
     @Override
@@ -270,7 +270,7 @@ public final class ShardTrust implements ReplicaTrust {
         OwnerLiveness owners = new OwnerLiveness(view, ring);
         return awaitedOwners(ring, partition)
                 .filter(owner -> trust.lacksRound(partition, owner))
-                .anyMatch(owner -> owners.isGivenUp(owner) || owners.movesWithoutIntactOwner(partition, owner));
+                .anyMatch(owner -> owners.isWrittenOff(owner) || owners.movesWithoutIntactOwner(partition, owner));
     }
 
     /** Sets the test for {@link ReplicaState#UNSETTLED}. Call before use. */
@@ -291,10 +291,10 @@ public final class ShardTrust implements ReplicaTrust {
     }
 
     /** Marks all of the shard's partitions as untrusted until they are repaired. */
-    void doubt(Level level) {
+    void markUntrusted(Level level) {
         copying.clear();
         refills.reset();
-        trust.doubt(partitions, level);
+        trust.markUntrusted(partitions, level);
         if (level == Level.NO_ABSENCE && pushes != null) {
             // This may have been the only owner in the region that had stored a record.
             Arrays.stream(partitions).forEach(pushes::requestPush);
@@ -304,7 +304,7 @@ public final class ShardTrust implements ReplicaTrust {
 
     private void begin() {
         restored.begin();
-        trust.doubtful().forEach(onDue::accept);
+        trust.untrusted().forEach(onDue::accept);
         onView(ports.views().current());
     }
 
@@ -399,7 +399,7 @@ public final class ShardTrust implements ReplicaTrust {
         int[] others = others(partition);
         if (others != null) {
             trust.onRound(partition, peer, others);
-            tellUntrusted();
+            reportUntrusted();
         }
     }
 
@@ -408,7 +408,7 @@ public final class ShardTrust implements ReplicaTrust {
         if (now.ring() == null) {
             return;
         }
-        for (int partition : trust.doubtful()) {
+        for (int partition : trust.untrusted()) {
             int[] others = others(partition);
             if (others != null && mayRegainTrust(partition)) {
                 trust.onOwners(partition, others);
@@ -416,14 +416,14 @@ public final class ShardTrust implements ReplicaTrust {
             }
         }
         catchUp.work();
-        tellUntrusted();
+        reportUntrusted();
     }
 
-    private void tellUntrusted() {
-        int now = trust.doubtful().size();
-        if (now != toldUntrusted) {
-            ports.untrusted().untrusted(now - toldUntrusted);
-            toldUntrusted = now;
+    private void reportUntrusted() {
+        int now = trust.untrusted().size();
+        if (now != reportedUntrusted) {
+            ports.untrusted().untrusted(now - reportedUntrusted);
+            reportedUntrusted = now;
         }
     }
 

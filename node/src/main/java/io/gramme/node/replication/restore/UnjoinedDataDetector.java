@@ -31,17 +31,17 @@ public final class UnjoinedDataDetector {
     }
 
     /** Re-evaluates the condition for a ring. The store must be open. */
-    public void look(Ring ring, Engine engine) {
+    public void check(Ring ring, Engine engine) {
         boolean activeInRing = ring.members().byId(membership.self()).isPresent()
                 || ring.members().hasDeparted(membership.self());
         if (activeInRing) {
-            found(false);
+            onChecked(false);
         } else {
             Gather.onLoops(
                     loops,
                     loops.get(Shards.CONTROL),
                     shard -> holds(engine.storage(shard), shard, ring),
-                    each -> found(each.contains(true)));
+                    each -> onChecked(each.contains(true)));
         }
     }
 
@@ -61,7 +61,7 @@ public final class UnjoinedDataDetector {
         }
     }
 
-    private void found(boolean data) {
+    private void onChecked(boolean data) {
         membership.onCondition(Condition.SEATLESS_DATA, data);
         if (data && !alarmed) {
             events.alarm("this node holds keys but has not joined the ring: it serves no clients, and keys that"

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 final class UntrustedPartitionStore {
     private final CellWriter cell;
     private final int shards;
-    private final Map<Integer, byte[]> doubts = new TreeMap<>();
+    private final Map<Integer, byte[]> entries = new TreeMap<>();
     private int term;
 
     /**
@@ -28,7 +28,7 @@ final class UntrustedPartitionStore {
     /** Replaces a shard's encoded untrusted partitions. */
     void keep(int shard, byte[] encoded) {
         boolean distrusted = hasUntrusted();
-        doubts.put(shard, encoded);
+        entries.put(shard, encoded);
         if (distrusted && !hasUntrusted() && isComplete()) {
             term = 0;
         }
@@ -44,11 +44,11 @@ final class UntrustedPartitionStore {
     }
 
     boolean hasUntrusted() {
-        return doubts.values().stream().anyMatch(each -> each.length > 0);
+        return entries.values().stream().anyMatch(each -> each.length > 0);
     }
 
     private boolean isComplete() {
-        return doubts.size() == shards;
+        return entries.size() == shards;
     }
 
     /** Writes only after all shards have reported, because until then the cell holds the only copy of their state. */
@@ -57,7 +57,7 @@ final class UntrustedPartitionStore {
             return;
         }
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        doubts.values().forEach(all::writeBytes);
+        entries.values().forEach(all::writeBytes);
         all.writeBytes(RestoredTerm.encode(term));
         cell.write(all.toByteArray(), () -> {});
     }

@@ -59,18 +59,18 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     /** @throws IOException if a directory is not a complete snapshot part; the message names it */
-    public static SnapshotMerger open(List<PartDirectory> folders, Clock clock) throws IOException {
+    public static SnapshotMerger open(List<PartDirectory> directories, Clock clock) throws IOException {
         SnapshotMerger all = new SnapshotMerger(clock);
         try {
             List<ClusterManifest> manifests = new ArrayList<>();
-            for (PartDirectory folder : folders) {
+            for (PartDirectory directory : directories) {
                 try {
-                    all.readers.add(SnapshotReader.open(folder.files, MapDbRuns::new));
+                    all.readers.add(SnapshotReader.open(directory.files, MapDbRuns::new));
                 } catch (IOException fault) {
-                    throw new IOException(folder.name + " is not a snapshot part: " + fault.getMessage(), fault);
+                    throw new IOException(directory.name + " is not a snapshot part: " + fault.getMessage(), fault);
                 }
-                ClusterManifest.read(folder.files, "").ifPresent(manifests::add);
-                all.readBuckets(folder);
+                ClusterManifest.read(directory.files, "").ifPresent(manifests::add);
+                all.readBuckets(directory);
             }
             all.compare(manifests);
             return all;
@@ -81,11 +81,11 @@ public final class SnapshotMerger implements AutoCloseable {
     }
 
     /** Loads the bucket settings, which affect reads. Snapshots from earlier releases have none. */
-    private void readBuckets(PartDirectory folder) {
+    private void readBuckets(PartDirectory directory) {
         try {
-            folder.buckets.read().ifPresent(buckets::add);
+            directory.buckets.read().ifPresent(buckets::add);
         } catch (IOException | IllegalArgumentException fault) {
-            warnings.add("the bucket settings in " + folder.name
+            warnings.add("the bucket settings in " + directory.name
                     + " cannot be read: a key of a bucket with siblings: lww may"
                     + " have older values in addition to the newest");
         }

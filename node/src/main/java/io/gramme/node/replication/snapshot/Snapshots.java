@@ -75,7 +75,7 @@ public final class Snapshots {
     /** Starts creating this node's part. Returns {@code null} if too many tasks are running. */
     public @Nullable Task take(String name) {
         Engine engine = ports.engine().get();
-        Task task = ports.tasks().begin(new Task.Start("snapshot", name, Task.Start.GOES_ON));
+        Task task = ports.tasks().begin(new Task.Start("snapshot", name, Task.Start.NOT_INTERRUPTIBLE));
         if (task != null && engine != null) {
             engine.snapshot(name, companions, new Engine.SnapshotListener() {
                 @Override
@@ -90,7 +90,7 @@ public final class Snapshots {
 
                 @Override
                 public void onFailed(IOException fault) {
-                    ports.control().execute(() -> task.failed(FileErrors.words(fault)));
+                    ports.control().execute(() -> task.failed(FileErrors.describe(fault)));
                 }
             });
         }
@@ -100,12 +100,12 @@ public final class Snapshots {
     /** Starts deleting this node's part. Returns {@code null} if too many tasks are running. */
     public @Nullable Task delete(String name) {
         Engine engine = ports.engine().get();
-        Task task = ports.tasks().begin(new Task.Start("snapshot-delete", name, Task.Start.GOES_ON));
+        Task task = ports.tasks().begin(new Task.Start("snapshot-delete", name, Task.Start.NOT_INTERRUPTIBLE));
         if (task != null && engine != null) {
             engine.deleteSnapshot(
                     name,
                     () -> ports.control().execute(() -> task.done("deleted")),
-                    fault -> ports.control().execute(() -> task.failed(FileErrors.words(fault))));
+                    fault -> ports.control().execute(() -> task.failed(FileErrors.describe(fault))));
         }
         return task;
     }
@@ -148,7 +148,7 @@ public final class Snapshots {
     public void describe(String name, String id, List<ClusterManifest.Part> parts, Consumer<Boolean> onEnd) {
         Engine engine = ports.engine().get();
         ClusterManifest manifest = new ClusterManifest(
-                id, ports.membership().shownName(), ports.clock().wallMillis(), parts);
+                id, ports.membership().displayName(), ports.clock().wallMillis(), parts);
         ports.background().execute(() -> {
             boolean found = engine != null && engine.describe(name, manifest);
             ports.control().execute(() -> onEnd.accept(found));

@@ -239,13 +239,13 @@ final class Batch {
         return Leases.isLease(value.content()) && Leases.token(value.content()) == token;
     }
 
-    private StrongResult refused(Refusal why) {
+    private StrongResult refused(Refusal reason) {
         Sibling value = value();
         if (value == null || Leases.isLease(value.content())) {
-            return new StrongResult.Refused(why, value);
+            return new StrongResult.Refused(reason, value);
         }
         Content bare = Content.value(ValueBytes.EMPTY, "", value.content().lastModifiedMillis());
-        return new StrongResult.Refused(why, new Sibling(value.dot(), value.hlc(), bare, null, List.of()));
+        return new StrongResult.Refused(reason, new Sibling(value.dot(), value.hlc(), bare, null, List.of()));
     }
 
     /** Whether the results need a new record. */

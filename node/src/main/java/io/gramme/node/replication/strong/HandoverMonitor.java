@@ -55,8 +55,8 @@ public final class HandoverMonitor {
         ports.transport()
                 .handle(
                         TakeoverRequest.class,
-                        (request, responder) ->
-                                own(request.since(), own -> responder.reply(new TakenOver(own.toByteArray()))));
+                        (request, responder) -> collectLocal(
+                                request.since(), local -> responder.reply(new TakenOver(local.toByteArray()))));
     }
 
     private static boolean isTakingOver(@Nullable Ring ring) {
@@ -82,7 +82,7 @@ public final class HandoverMonitor {
             return;
         }
         Epoch since = Epoch.unpack(ring.regions().homeChange().since());
-        Gather.<Member, Report>each(live, (member, done) -> ask(member, since, done), reports -> {
+        Gather.<Member, Report>each(live, (member, done) -> requestReport(member, since, done), reports -> {
             if (isTakenOver(ring, reports)) {
                 ports.end().accept(ring, this::onPolled);
             } else {
@@ -96,9 +96,9 @@ public final class HandoverMonitor {
         schedule();
     }
 
-    private void ask(Member member, Epoch since, Consumer<Report> done) {
+    private void requestReport(Member member, Epoch since, Consumer<Report> done) {
         if (member.id().equals(ports.views().current().self())) {
-            own(since, own -> done.accept(new Report(member.index(), own)));
+            collectLocal(since, local -> done.accept(new Report(member.index(), local)));
             return;
         }
         ports.transport().request(member.id(), new TakeoverRequest(since), POLL_MILLIS, outcome -> {
@@ -107,7 +107,7 @@ public final class HandoverMonitor {
         });
     }
 
-    private void own(Epoch since, Consumer<BitSet> done) {
+    private void collectLocal(Epoch since, Consumer<BitSet> done) {
         Gather.onLoops(
                 ports.loops(),
                 ports.loops().get(0),

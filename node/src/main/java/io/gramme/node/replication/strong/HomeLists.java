@@ -154,7 +154,7 @@ public final class HomeLists {
             }
             node = nodes.next();
             long budgetMillis = nodes.hasNext() ? leftMillis * 2 / 3 : leftMillis;
-            shard.ask(ring, node, new ListAtHome(ListCodec.encode(request)), budgetMillis, this);
+            shard.send(ring, node, new ListAtHome(ListCodec.encode(request)), budgetMillis, this);
         }
 
         @Override

@@ -87,7 +87,7 @@ final class KeyProposer {
         }
         Queued added = new Queued(proposal, deadlineNanos, onVerdict);
         queue.add(added);
-        judge(added);
+        markIfNew(added);
         if (!busy) {
             busy = true;
             next();
@@ -95,7 +95,7 @@ final class KeyProposer {
     }
 
     /** Of two queued attempts of one request, only the first can count as new. */
-    private void judge(Queued entry) {
+    private void markIfNew(Queued entry) {
         entry.isNew = base != null && entry.proposal.command().isChange() && Batch.isNew(entry.proposal, base);
         for (Iterator<Queued> earlier = queue.iterator(); entry.isNew; ) {
             Queued other = earlier.next();
@@ -131,7 +131,7 @@ final class KeyProposer {
     private void onBase(StrongBallot own, KeyRecord record) {
         ballot = own;
         base = record;
-        queue.forEach(this::judge);
+        queue.forEach(this::markIfNew);
     }
 
     private void prepare(Route route, StrongBallot own) {
@@ -202,7 +202,7 @@ final class KeyProposer {
                 apply(batch, entry);
             }
         }
-        if (batch.addsData() && Owners.lackRoom(route)) {
+        if (batch.addsData() && Owners.lackDiskSpace(route)) {
             // A vote of this node alone would be completed by a rewrite, which full disks accept.
             fail(Obstacle.DISK_FULL);
         } else if (batch.isChanged()) {

@@ -128,8 +128,8 @@ final class ListCodec {
         return new LiveView(List.of(value), context);
     }
 
-    private static byte[] bytes(ByteSource source, int most) throws MalformedRecordException {
-        return source.array(source.upTo(most));
+    private static byte[] bytes(ByteSource source, int maxBytes) throws MalformedRecordException {
+        return source.array(source.upTo(maxBytes));
     }
 
     private static void writePosition(ListPosition position, ByteSink sink) {

@@ -30,7 +30,7 @@ final class Owners {
     private final Shard shard;
     private final Map<Integer, Peer> peers = new HashMap<>();
 
-    private @Nullable Ring seenHere;
+    private @Nullable Ring lastLocalRing;
     private @Nullable Ring atHome;
 
     private static final class Peer {
@@ -57,8 +57,8 @@ final class Owners {
             return local;
         }
         Ring home = atHome;
-        if (home == null || seenHere != local.ring()) {
-            seenHere = local.ring();
+        if (home == null || lastLocalRing != local.ring()) {
+            lastLocalRing = local.ring();
             home = local.ring().atHome();
             atHome = home;
         }
@@ -81,16 +81,16 @@ final class Owners {
         return peer;
     }
 
-    void ask(Route route, int node, Request request, long budgetMillis, Shard.OnAnswer onAnswer) {
+    void send(Route route, int node, Request request, long budgetMillis, Shard.OnAnswer callback) {
         Peer peer = peer(node);
-        shard.ask(route, node, request, budgetMillis, new Shard.OnAnswer() {
+        shard.send(route, node, request, budgetMillis, new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 peer.responses++;
                 peer.respondedNanos = shard.nowNanos();
                 peer.silent = false;
                 peer.refusing.clear(route.partition());
-                onAnswer.onReply(reply);
+                callback.onReply(reply);
             }
 
             @Override
@@ -104,7 +104,7 @@ final class Owners {
                     peer.silent = false;
                     peer.refusing.set(route.partition(), failure.kind() != PeerFailure.Kind.STALE_RING);
                 }
-                onAnswer.onFailure(failure);
+                callback.onFailure(failure);
             }
         });
     }
@@ -168,7 +168,7 @@ final class Owners {
     }
 
     /** Whether full disks leave too few live owners for a quorum. */
-    static boolean lackRoom(Route route) {
+    static boolean lackDiskSpace(Route route) {
         Majority majority = new Majority(
                 route.ring().current(route.partition()), route.ring().target(route.partition()));
         boolean anyFull = false;
@@ -193,7 +193,7 @@ final class Owners {
         peer.probing = true;
         peer.nextProbeNanos = now + PROBE_NANOS;
         Peek peek = new Peek(route.partition(), route.rows(), key, Peek.NOTHING);
-        ask(route, node, peek, shard.settings.replicaMillis(), new Shard.OnAnswer() {
+        send(route, node, peek, shard.settings.replicaMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 peer.probing = false;

@@ -98,7 +98,7 @@ final class ProposalCodec {
                 sink.text(applied.owner());
             }
         } else if (result instanceof StrongResult.Refused refused) {
-            writeValue(refused.current(), sink.raw(REFUSED).raw(refused.why().code()));
+            writeValue(refused.current(), sink.raw(REFUSED).raw(refused.reason().code()));
         } else {
             sink.raw(TOO_LATE).varint(((StrongResult.TooLate) result).since());
         }

@@ -61,7 +61,7 @@ final class Proposer {
                 parts.shard().ports.randomness().nextLong());
         ballots.put(partition, next);
         parts.promises().raise(partition, next);
-        parts.metrics().ballotBegun();
+        parts.metrics().ballotStarted();
         return next;
     }
 

@@ -55,7 +55,7 @@ final class Rejoin {
             boolean owner = current.contains(self);
             OwnerLiveness liveness = new OwnerLiveness(route.view(), ring);
             List<Integer> others = Arrays.stream(new Majority(current, target).members())
-                    .filter(node -> node != self && !ring.isLost(node) && !(accepted && liveness.isGivenUp(node)))
+                    .filter(node -> node != self && !ring.isLost(node) && !(accepted && liveness.isWrittenOff(node)))
                     .filter(node -> owner || target.contains(node) || liveness.isUp(node))
                     .boxed()
                     .toList();
@@ -96,15 +96,16 @@ final class Rejoin {
         Prepare prepare = new Prepare(partition, route.rows(), fresh, null);
         parts.acceptor().prepare(prepare, own -> {
             if (own instanceof Promise) {
-                Gather.<Integer, Result>each(plan.others, (node, done) -> ask(node, prepare, done), this::onPrepared);
+                Gather.<Integer, Result>each(
+                        plan.others, (node, done) -> sendPrepare(node, prepare, done), this::onPrepared);
             } else {
                 onEnd.accept(Result.INTERRUPTED);
             }
         });
     }
 
-    private void ask(int node, Prepare prepare, Consumer<Result> done) {
-        parts.owners().ask(route, node, prepare, parts.shard().settings.replicaMillis(), new Shard.OnAnswer() {
+    private void sendPrepare(int node, Prepare prepare, Consumer<Result> done) {
+        parts.owners().send(route, node, prepare, parts.shard().settings.replicaMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 if (reply instanceof Outbid outbid) {

@@ -19,7 +19,7 @@ import java.util.function.IntFunction;
  * keys are enabled. Confined to the control loop.
  */
 public final class RejoinMonitor {
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 1_000;
 
     private final Ports ports;
     private final IntFunction<Status> shards;
@@ -64,15 +64,15 @@ public final class RejoinMonitor {
             tick();
         } else if (started && before.isDiskConfirmed() != after.isDiskConfirmed()) {
             current = false;
-            look(() -> {});
+            poll(() -> {});
         }
     }
 
     private void tick() {
-        look(() -> ports.timers().schedule(LOOK_MILLIS, this::tick));
+        poll(() -> ports.timers().schedule(POLL_MILLIS, this::tick));
     }
 
-    private void look(Runnable then) {
+    private void poll(Runnable then) {
         boolean confirmed = ports.views().current().isDiskConfirmed();
         Gather.onLoops(ports.loops(), ports.loops().get(0), shards, all -> {
             current = confirmed;

@@ -22,19 +22,19 @@ import java.util.function.Consumer;
  * outside the home region. Confined to the shard's event loop.
  */
 final class Rejoins {
-    private static final long TURN_MILLIS = 500;
+    private static final long TICK_MILLIS = 500;
     /** Each try ends the ballots of the other owners, so one that needs an operator is repeated rarely. */
     private static final long BLOCKED_MILLIS = 5_000;
 
-    private static final int AT_ONCE = 8;
+    private static final int MAX_RUNNING = 8;
     /** A takeover mostly waits for another region, and no strong key is served meanwhile. */
-    private static final int AT_ONCE_IN_HANDOVER = 32;
+    private static final int MAX_RUNNING_IN_HANDOVER = 32;
 
-    private static final int MOST_OUTBID = 3;
+    private static final int MAX_OUTBID_RETRIES = 3;
 
     private final Parts parts;
     private final ShardStrong.Ports ports;
-    private final int[] own;
+    private final int[] owned;
     private final ArrayDeque<Integer> due = new ArrayDeque<>();
     private final Set<Integer> running = new TreeSet<>();
     private final Map<Integer, Blocked> blocked = new TreeMap<>();
@@ -49,14 +49,14 @@ final class Rejoins {
 
     private record Blocked(Epoch ring, long untilMillis) {}
 
-    Rejoins(Parts parts, ShardStrong.Ports ports, int[] own) {
+    Rejoins(Parts parts, ShardStrong.Ports ports, int[] owned) {
         this.parts = parts;
         this.ports = ports;
-        this.own = own.clone();
+        this.owned = owned.clone();
     }
 
     /** Call whenever the ring, the state of the disk or the promises may have changed. */
-    void look() {
+    void check() {
         ClusterView view = parts.shard().ports.views().current();
         if (losses != parts.promises().losses()) {
             losses = parts.promises().losses();
@@ -73,7 +73,7 @@ final class Rejoins {
         }
         if (!scheduled && !stopped && !incomplete().isEmpty()) {
             scheduled = true;
-            parts.shard().ports.timers().schedule(TURN_MILLIS, this::turn);
+            parts.shard().ports.timers().schedule(TICK_MILLIS, this::tick);
         }
     }
 
@@ -88,26 +88,26 @@ final class Rejoins {
         if (ring == null || !ring.hasAcceptors() || parts.shard().store() == null) {
             return List.of();
         }
-        return Arrays.stream(own)
+        return Arrays.stream(owned)
                 .filter(partition -> !parts.promises().isComplete(partition, StrongAcceptor.home(ring))
                         && ring.isOwnerOrTarget(partition, view.selfIndex()))
                 .boxed()
                 .toList();
     }
 
-    private void turn() {
+    private void tick() {
         scheduled = false;
         if (due.isEmpty()) {
             due.addAll(incomplete());
         }
-        look();
+        check();
         startSome();
     }
 
     private void startSome() {
         Ring ring = parts.shard().ports.views().current().ring();
         boolean handover = ring != null && ring.regions().homeChange().isPending();
-        while (!stopped && running.size() < (handover ? AT_ONCE_IN_HANDOVER : AT_ONCE) && !due.isEmpty()) {
+        while (!stopped && running.size() < (handover ? MAX_RUNNING_IN_HANDOVER : MAX_RUNNING) && !due.isEmpty()) {
             int partition = due.remove();
             if (!running.contains(partition)) {
                 start(partition, 0);
@@ -134,7 +134,7 @@ final class Rejoins {
                 result -> parts.shard().ports.timers().schedule(0, () -> {
                     running.remove(partition);
                     onEnd(route, result, takesOver);
-                    if (result == Rejoin.Result.OUTBID && outbid < MOST_OUTBID && !stopped) {
+                    if (result == Rejoin.Result.OUTBID && outbid < MAX_OUTBID_RETRIES && !stopped) {
                         start(partition, outbid + 1);
                     }
                     startSome();
@@ -159,10 +159,10 @@ final class Rejoins {
     private boolean mayStart(Route route) {
         int partition = route.partition();
         Blocked last = blocked.get(partition);
-        boolean resting = last != null
+        boolean backingOff = last != null
                 && last.ring.equals(route.epoch())
                 && parts.shard().ports.clock().monotonicMillis() < last.untilMillis;
-        return !resting
+        return !backingOff
                 && !parts.promises().isComplete(partition, StrongAcceptor.home(route.ring()))
                 && parts.acceptor().takesPart(partition)
                 // Until then, records that others have purged may be left on a restored disk.

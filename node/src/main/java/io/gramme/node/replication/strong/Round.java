@@ -37,7 +37,7 @@ final class Round implements RequestTimer.Timed {
     private final ToOwner request;
     private final Majority majority;
     private final int[] members;
-    private final long beganNanos;
+    private final long startNanos;
     private final Consumer<@Nullable Obstacle> onEnd;
     private Consumer<Promise> onPromise = promise -> {};
     private StrongBallot ballot = StrongBallot.NONE;
@@ -45,7 +45,7 @@ final class Round implements RequestTimer.Timed {
     /** The members before this position have been asked. This node, a current owner, is the first. */
     private int asked = 1;
 
-    private boolean over;
+    private boolean ended;
 
     /** @param onEnd called once, possibly at the start: with {@code null} if a quorum agrees */
     Round(Parts parts, Route route, ToOwner request, Consumer<@Nullable Obstacle> onEnd) {
@@ -55,7 +55,7 @@ final class Round implements RequestTimer.Timed {
         this.onEnd = onEnd;
         this.majority = newMajority();
         this.members = majority.members();
-        this.beganNanos = parts.shard().nowNanos();
+        this.startNanos = parts.shard().nowNanos();
         swap(0, route.ring().current(route.partition()).slotOf(route.view().selfIndex()));
     }
 
@@ -70,8 +70,8 @@ final class Round implements RequestTimer.Timed {
         ballot = ((Prepare) request).ballot();
         parts.shard().timer.add(this);
         parts.acceptor().prepare((Prepare) request, response -> {
-            onOwn(response);
-            askAll();
+            onLocalReply(response);
+            sendToAll();
         });
     }
 
@@ -83,25 +83,25 @@ final class Round implements RequestTimer.Timed {
      */
     void accept(KeyRecord record, Runnable onApplied) {
         ballot = StrongState.of(record).ballot();
-        if (parts.acceptor().accept((Accept) request, record, this::onOwn)) {
+        if (parts.acceptor().accept((Accept) request, record, this::onLocalReply)) {
             onApplied.run();
             parts.shard().timer.add(this);
-            askAll();
+            sendToAll();
         }
     }
 
     /** Asks a bare quorum first. The first owner that differs ends the round, because a rewrite then repairs it. */
     void peek() {
-        parts.acceptor().peek((Peek) request, this::onOwn);
-        if (!over) {
+        parts.acceptor().peek((Peek) request, this::onLocalReply);
+        if (!ended) {
             parts.shard().timer.add(this);
         }
         Majority expected = newMajority();
         expected.count(members[0], true);
-        while (!over && asked < members.length && !expected.isReached()) {
+        while (!ended && asked < members.length && !expected.isReached()) {
             swap(asked, leastBusy());
             expected.count(members[asked], true);
-            ask(members[asked++]);
+            send(members[asked++]);
         }
     }
 
@@ -123,18 +123,18 @@ final class Round implements RequestTimer.Timed {
         members[other] = node;
     }
 
-    private void askAll() {
-        while (!over && asked < members.length) {
-            ask(members[asked++]);
+    private void sendToAll() {
+        while (!ended && asked < members.length) {
+            send(members[asked++]);
         }
     }
 
-    private void ask(int node) {
+    private void send(int node) {
         if (route.ring().isLost(node)) {
             count(node, false);
             return;
         }
-        parts.owners().ask(route, node, request, parts.shard().settings.replicaMillis(), new Shard.OnAnswer() {
+        parts.owners().send(route, node, request, parts.shard().settings.replicaMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 count(node, agrees(reply));
@@ -150,7 +150,7 @@ final class Round implements RequestTimer.Timed {
         });
     }
 
-    private void onOwn(Message response) {
+    private void onLocalReply(Message response) {
         if (response instanceof Reply reply && agrees(reply)) {
             count(members[0], true);
         } else if (response instanceof NotServed refusal) {
@@ -164,7 +164,7 @@ final class Round implements RequestTimer.Timed {
 
     private boolean agrees(Reply reply) {
         if (reply instanceof Promise promise) {
-            if (!over) {
+            if (!ended) {
                 onPromise.accept(promise);
             }
             return true;
@@ -190,26 +190,26 @@ final class Round implements RequestTimer.Timed {
         } else if (!majority.isPossible()) {
             end(obstacle);
         } else if (!yes) {
-            askAll();
+            sendToAll();
         }
     }
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!over && request instanceof Peek && nowNanos - beganNanos >= HEDGE_NANOS) {
-            askAll();
+        if (!ended && request instanceof Peek && nowNanos - startNanos >= HEDGE_NANOS) {
+            sendToAll();
         }
         // The transport times out the requests to other nodes. This covers a stalled local disk.
-        if (!over
-                && (nowNanos - beganNanos) / 1_000_000 > parts.shard().settings.replicaMillis()) {
+        if (!ended
+                && (nowNanos - startNanos) / 1_000_000 > parts.shard().settings.replicaMillis()) {
             end(obstacle);
         }
-        return !over;
+        return !ended;
     }
 
     private void end(@Nullable Obstacle failure) {
-        if (!over) {
-            over = true;
+        if (!ended) {
+            ended = true;
             onEnd.accept(failure);
         }
     }

@@ -23,7 +23,7 @@ public final class ShardStrong {
     private final Parts parts;
     private final Rejoins rejoins;
     private final Tombstones tombstones;
-    private final int[] own;
+    private final int[] owned;
 
     /**
      * The dependencies, all confined to the shard's event loop.
@@ -68,14 +68,14 @@ public final class ShardStrong {
      */
     public record Status(List<Integer> rejoining, List<Integer> waitingForOwner, List<Integer> waitingForRecovery) {}
 
-    /** @param own this shard's partitions */
-    public ShardStrong(ShardCoordinator coordinator, Ports ports, int[] own) {
+    /** @param owned this shard's partitions */
+    public ShardStrong(ShardCoordinator coordinator, Ports ports, int[] owned) {
         Shard shard = coordinator.shard();
         StrongAcceptor acceptor = new StrongAcceptor(shard, ports.promises(), ports.purgeHorizon());
         this.parts = new Parts(
                 shard, ports.promises(), acceptor, new Owners(shard), new HybridClock(0), coordinator.relays());
-        this.own = own.clone();
-        this.rejoins = new Rejoins(parts, ports, own);
+        this.owned = owned.clone();
+        this.rejoins = new Rejoins(parts, ports, owned);
         StrongHandler handler = new StrongHandler(parts, coordinator.replicas());
         this.tombstones = new Tombstones(shard, handler);
         handler.listen();
@@ -89,7 +89,7 @@ public final class ShardStrong {
                             request.key(),
                             command.isChange(),
                             command.content().value().length(),
-                            request.phases().begunNanos());
+                            request.phases().startedNanos());
             RequestFailure full = route.ring().isHome() ? null : parts.relays().admit(request.phases(), route);
             if (full == null) {
                 handler.start(request, route, onResult);
@@ -103,11 +103,11 @@ public final class ShardStrong {
     public void open(int generation) {
         parts.acceptor().open();
         parts.promises().onGeneration(generation);
-        rejoins.look();
+        rejoins.check();
     }
 
     public void onView() {
-        rejoins.look();
+        rejoins.check();
     }
 
     /** Stops background work before the store closes. */
@@ -129,7 +129,7 @@ public final class ShardStrong {
     /** The partitions of this shard in which this node votes under the home region of that ring version. */
     public BitSet takenOver(Epoch since) {
         BitSet partitions = new BitSet();
-        for (int partition : own) {
+        for (int partition : owned) {
             partitions.set(partition, votes(partition) && parts.promises().hasJoined(partition, since.packed()));
         }
         return partitions;
@@ -148,7 +148,7 @@ public final class ShardStrong {
     /** Handles the loss of a strong key's record to damage. */
     public void onVoteLost(int partition) {
         parts.promises().onLoss(partition);
-        rejoins.look();
+        rejoins.check();
     }
 
     public Status status() {

@@ -220,8 +220,8 @@ final class StrongAcceptor {
         RecordStore records = records();
         Storage.Entry entry = records.entryOf(new StoredRecord(Marker.VOTE, record));
         Storage.WriteKind kind = accept.relief() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
-        Storage.ReserveOutcome room = records.storage().reserve(kind, entry.payload().length);
-        if (room instanceof Storage.Refused refused) {
+        Storage.ReserveOutcome outcome = records.storage().reserve(kind, entry.payload().length);
+        if (outcome instanceof Storage.Refused refused) {
             respond.accept(
                     switch (refused.reason()) {
                         case DISK_FULL, TOO_LARGE -> new WriteAck(WriteStatus.DISK_FULL, false);
@@ -237,7 +237,7 @@ final class StrongAcceptor {
             respond.accept(VOTED);
         };
         records.store(
-                ((Storage.Reserved) room).reservation(),
+                ((Storage.Reserved) outcome).reservation(),
                 Cause.CLIENT,
                 accept.key(),
                 entry,

@@ -56,7 +56,7 @@ final class StrongOperation implements RequestTimer.Timed {
     private final Proposer proposer;
     private final Job job;
     private final Consumer<Verdict> onEnd;
-    private final long beganNanos;
+    private final long startNanos;
     private final BitSet tried = new BitSet(0);
     private Proposal proposal;
     private Obstacle obstacle = Obstacle.NO_MAJORITY;
@@ -65,7 +65,7 @@ final class StrongOperation implements RequestTimer.Timed {
     /** Whether an attempt of this operation may have been applied, or may still be. */
     private boolean open;
 
-    private boolean over;
+    private boolean ended;
 
     /**
      * @param hops how often the request has been forwarded: 0, 1 or 2
@@ -80,18 +80,18 @@ final class StrongOperation implements RequestTimer.Timed {
         this.job = job;
         this.proposal = proposal;
         this.onEnd = onEnd;
-        this.beganNanos = parts.shard().nowNanos();
+        this.startNanos = parts.shard().nowNanos();
     }
 
     void start(Route route) {
         parts.shard().timer.add(this);
-        if (proposal.command().kind() != StrongCommand.Kind.GET || !readsHere(route)) {
+        if (proposal.command().kind() != StrongCommand.Kind.GET || !readsLocally(route)) {
             next();
         }
     }
 
     /** Starts to confirm this node's record, unless it is about to change. Returns whether it has started. */
-    private boolean readsHere(Route route) {
+    private boolean readsLocally(Route route) {
         if (!proposer.mayPropose(route) || proposer.isBusy(job.key)) {
             return false;
         }
@@ -122,7 +122,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
     private void next() {
         Route route = parts.owners().route(job.key);
-        if (over || route == null) {
+        if (ended || route == null) {
             return;
         }
         int node = choose(route);
@@ -141,7 +141,7 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private boolean hasPersisted() {
-        return parts.shard().nowNanos() - beganNanos >= PERSIST_NANOS;
+        return parts.shard().nowNanos() - startNanos >= PERSIST_NANOS;
     }
 
     private void startOver() {
@@ -167,7 +167,7 @@ final class StrongOperation implements RequestTimer.Timed {
                 lastResort = lastResort == NO_NODE
                                 && !tried.get(node)
                                 && !route.ring().isLost(node)
-                                && (!Owners.isRemote(route) || parts.owners().hasRespondedSince(node, beganNanos))
+                                && (!Owners.isRemote(route) || parts.owners().hasRespondedSince(node, startNanos))
                         ? node
                         : lastResort;
             } else if (!tried.get(node)) {
@@ -194,7 +194,7 @@ final class StrongOperation implements RequestTimer.Timed {
             this.node = node;
             this.local = node == route.view().selfIndex();
             ReplicaAction own = proposal.command().isChange() ? ReplicaAction.WRITE : ReplicaAction.READ;
-            this.timing = job.phases.ask(
+            this.timing = job.phases.startRequest(
                     local ? own : ReplicaAction.FORWARD,
                     route.view().name(node),
                     parts.shard().nowNanos());
@@ -210,7 +210,7 @@ final class StrongOperation implements RequestTimer.Timed {
             Propose propose =
                     new Propose(route.partition(), route.rows(), job.key, ProposalCodec.encode(proposal), job.hops > 0);
             parts.owners()
-                    .ask(
+                    .send(
                             route,
                             node,
                             propose,
@@ -270,7 +270,7 @@ final class StrongOperation implements RequestTimer.Timed {
         }
 
         private void onVerdict(Verdict verdict) {
-            if (over || !equals(attempt)) {
+            if (ended || !equals(attempt)) {
                 return;
             }
             attempt = null;
@@ -278,7 +278,7 @@ final class StrongOperation implements RequestTimer.Timed {
                 timing.failed(parts.shard().nowNanos(), undecided.obstacle().text());
                 onUndecided(undecided);
             } else {
-                timing.answered(parts.shard().nowNanos());
+                timing.replied(parts.shard().nowNanos());
                 onDecided((Decided) verdict);
             }
         }
@@ -321,14 +321,14 @@ final class StrongOperation implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!over && nowNanos - job.deadlineNanos >= 0) {
+        if (!ended && nowNanos - job.deadlineNanos >= 0) {
             open |= attempt != null && proposal.command().isChange();
             obstacle = Obstacle.TIMED_OUT;
             giveUp();
-        } else if (!over && attempt != null) {
+        } else if (!ended && attempt != null) {
             attempt.onTick();
         }
-        return !over;
+        return !ended;
     }
 
     private void giveUp() {
@@ -336,8 +336,8 @@ final class StrongOperation implements RequestTimer.Timed {
     }
 
     private void end(Verdict verdict) {
-        if (!over) {
-            over = true;
+        if (!ended) {
+            ended = true;
             onEnd.accept(verdict);
         }
     }

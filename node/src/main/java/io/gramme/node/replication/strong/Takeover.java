@@ -39,7 +39,7 @@ final class Takeover {
     private int pending;
     private int witnesses;
     private boolean incomplete;
-    private boolean over;
+    private boolean ended;
 
     /**
      * @param sources the owners to compare with
@@ -63,11 +63,11 @@ final class Takeover {
                     .boxed()
                     .toList();
             boolean takesAll = accepted && change.isPending() && awaited.isEmpty();
-            boolean asksFormer = awaited.isEmpty()
+            boolean includesFormer = awaited.isEmpty()
                     || IntStream.of(former.toArray()).filter(liveness::isUp).count() >= former.witnesses();
             List<Integer> sources = IntStream.of(ring.ownersEverywhere(partition))
                     .filter(node -> node != route.view().selfIndex() && liveness.isUp(node))
-                    .filter(node -> takesAll || ring.isLocal(node) || (asksFormer && former.contains(node)))
+                    .filter(node -> takesAll || ring.isLocal(node) || (includesFormer && former.contains(node)))
                     .boxed()
                     .toList();
             return new Plan(sources, former, awaited, accepted);
@@ -137,7 +137,7 @@ final class Takeover {
     private void join(Rejoin.Result result) {
         int partition = route.partition();
         Ring now = Invariants.present(parts.shard().ports.views().current().ring(), "a ring is known");
-        if (over
+        if (ended
                 || losses != parts.promises().losses()
                 || !parts.acceptor().takesPart(partition)
                 || StrongAcceptor.replicaSets(now, partition) != StrongAcceptor.replicaSets(route.ring(), partition)) {
@@ -149,8 +149,8 @@ final class Takeover {
     }
 
     private void end(Rejoin.Result result) {
-        if (!over) {
-            over = true;
+        if (!ended) {
+            ended = true;
             onEnd.accept(result);
         }
     }

@@ -21,7 +21,7 @@ final class Tombstones {
     /** The next purge finds any overflow again. */
     private static final int MAX_WAITING = 4_096;
 
-    private static final int AT_ONCE = 8;
+    private static final int MAX_RUNNING = 8;
     private static final int BUDGET_MILLIS = 5_000;
 
     private final Shard shard;
@@ -58,7 +58,7 @@ final class Tombstones {
         if (waiting.size() < MAX_WAITING) {
             waiting.put(key, deleted ? StrongCommand.SETTLE : StrongCommand.GET);
         }
-        if (running < AT_ONCE) {
+        if (running < MAX_RUNNING) {
             running++;
             shard.ports.timers().schedule(0, this::next);
         }

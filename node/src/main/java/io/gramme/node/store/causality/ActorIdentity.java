@@ -31,17 +31,17 @@ public record ActorIdentity(int nodeIndex, int generation, long run) {
         return new Marker(Actor.of(nodeIndex, generation, epoch), run);
     }
 
-    /** Whether this node has lost writes: {@code shown} has a dot of its own that the local context does not cover. */
-    public boolean isBehind(CausalContext mine, CausalContext shown) {
-        VersionVector vector = shown.vector();
+    /** Whether this node has lost writes: {@code presented} has a dot of its own that the local context does not cover. */
+    public boolean isBehind(CausalContext mine, CausalContext presented) {
+        VersionVector vector = presented.vector();
         for (int i = 0; i < vector.size(); i++) {
             long actor = vector.actorAt(i);
             if (Actor.nodeIndex(actor) == nodeIndex && mine.vector().counter(actor) < vector.counterAt(i)) {
                 return true;
             }
         }
-        for (int i = 0; i < shown.isolated().size(); i++) {
-            Dot dot = shown.isolated().get(i);
+        for (int i = 0; i < presented.isolated().size(); i++) {
+            Dot dot = presented.isolated().get(i);
             if (Actor.nodeIndex(dot.actor()) == nodeIndex && !mine.covers(dot)) {
                 return true;
             }

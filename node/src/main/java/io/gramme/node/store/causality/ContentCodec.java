@@ -13,9 +13,9 @@ import java.util.TreeMap;
 public final class ContentCodec {
     private static final int TYPE_IN_FULL = 0;
     /** New writes are limited to 255 bytes, but stored records may have up to 255 characters up to U+00FF. */
-    private static final int MOST_TYPE_BYTES = 2 * 255;
+    private static final int MAX_TYPE_BYTES = 2 * 255;
 
-    private static final int MOST_TEXT_BYTES = 1 << 16;
+    private static final int MAX_TEXT_BYTES = 1 << 16;
 
     /** Encoded as 1, 2, ... in this order. Part of the format: only append to this list. */
     private static final List<String> COMMON_TYPES = List.of(
@@ -74,7 +74,7 @@ public final class ContentCodec {
         if (code != TYPE_IN_FULL) {
             return COMMON_TYPES.get(code - 1);
         }
-        String type = source.text(MOST_TYPE_BYTES);
+        String type = source.text(MAX_TYPE_BYTES);
         if (COMMON_TYPES.contains(type)) {
             throw new MalformedRecordException("content type '" + type + "' has a code and is written in full");
         }
@@ -88,11 +88,11 @@ public final class ContentCodec {
         }
         TreeMap<String, String> metadata = new TreeMap<>();
         for (int i = 0; i < count; i++) {
-            String name = source.text(MOST_TEXT_BYTES);
+            String name = source.text(MAX_TEXT_BYTES);
             if (!metadata.isEmpty() && metadata.lastKey().compareTo(name) >= 0) {
                 throw new MalformedRecordException("metadata name '" + name + "' out of order");
             }
-            metadata.put(name, source.text(MOST_TEXT_BYTES));
+            metadata.put(name, source.text(MAX_TEXT_BYTES));
         }
         return java.util.Collections.unmodifiableSortedMap(metadata);
     }

@@ -113,11 +113,11 @@ public final class Coordination {
     }
 
     /** Returns the local marker if it is still usable, and otherwise a marker for a new actor. */
-    public Marker markerFor(StoredRecord local, CausalContext shown) {
+    public Marker markerFor(StoredRecord local, CausalContext presented) {
         Marker marker = local.marker();
         boolean usable = marker != null
                 && identity.isValid(marker)
-                && !identity.isBehind(local.record().context(), shown);
+                && !identity.isBehind(local.record().context(), presented);
         return usable && marker != null ? marker : identity.newMarker(epochs.next());
     }
 

@@ -38,9 +38,9 @@ final class DocumentEntryCodec {
     private static final int REMOVAL = 9;
 
     /** Above the depth that a patch may have. It bounds the recursion of the readers. */
-    private static final int MOST_NAMES = 64;
+    private static final int MAX_NAMES = 64;
 
-    private static final int MOST_WRITES = 1 << 20;
+    private static final int MAX_WRITES = 1 << 20;
     private static final int NUMBERS_BYTES = 48;
     private static final int DOT_BYTES = 24;
 
@@ -133,7 +133,7 @@ final class DocumentEntryCodec {
 
     private static PatchReceipt readReceipt(boolean withSeen, ByteSource source) throws MalformedRecordException {
         PatchTag tag = new PatchTag(source.fixed64(), source.varint(Long.MAX_VALUE), source.fixed64());
-        int writes = (int) source.varint(MOST_WRITES);
+        int writes = (int) source.varint(MAX_WRITES);
         Increment[] increments = new Increment[source.count(2)];
         for (int i = 0; i < increments.length; i++) {
             increments[i] = new Increment(path(source), signed(source));
@@ -142,7 +142,7 @@ final class DocumentEntryCodec {
     }
 
     private static List<String> path(ByteSource source) throws MalformedRecordException {
-        String[] names = new String[(int) source.varint(MOST_NAMES)];
+        String[] names = new String[(int) source.varint(MAX_NAMES)];
         for (int i = 0; i < names.length; i++) {
             names[i] = source.text(source.remaining());
         }

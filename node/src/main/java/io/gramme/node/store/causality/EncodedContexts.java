@@ -27,7 +27,7 @@ public final class EncodedContexts {
 
     private static final int VERSION = 1;
     private static final int MAC_BYTES = 8;
-    private static final int MOST_BYTES = MAX_CHARACTERS / 4 * 3;
+    private static final int MAX_BYTES = MAX_CHARACTERS / 4 * 3;
 
     private final List<Mac> macs = new ArrayList<>();
 
@@ -55,7 +55,7 @@ public final class EncodedContexts {
     /** Encodes a context. One that is too large is first reduced by {@link #fitting}. */
     public String encode(Key key, CausalContext context) {
         ByteSink sink = body(key, context);
-        if (sink.size() > MOST_BYTES - MAC_BYTES) {
+        if (sink.size() > MAX_BYTES - MAC_BYTES) {
             sink = body(key, fitting(context));
         }
         byte[] body = sink.toByteArray();
@@ -151,11 +151,11 @@ public final class EncodedContexts {
      */
     static CausalContext fitting(CausalContext context) {
         CausalContext fitted = context;
-        int excess = encodedLength(fitted) - (MOST_BYTES - 5 - MAC_BYTES);
+        int excess = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
         while (excess > 0) {
             int fewer = Math.max(1, excess / 18);
             fitted = fitted.isolated().isEmpty() ? withFewerActors(fitted, fewer) : withFewerDots(fitted, fewer);
-            excess = encodedLength(fitted) - (MOST_BYTES - 5 - MAC_BYTES);
+            excess = encodedLength(fitted) - (MAX_BYTES - 5 - MAC_BYTES);
         }
         return fitted;
     }

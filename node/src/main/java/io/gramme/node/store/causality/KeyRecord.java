@@ -25,7 +25,7 @@ public record KeyRecord(
     public static final int MAX_RETIRED = 8;
 
     /** A document with at most this many shares, resets and receipts is not folded. */
-    public static final int MOST_UNFOLDED_ENTRIES = 32;
+    public static final int MAX_UNFOLDED_ENTRIES = 32;
 
     /** Copies the lists unless they are already immutable. */
     public KeyRecord {
@@ -134,7 +134,7 @@ public record KeyRecord(
                     ? 1
                     : 0;
         }
-        return count > MOST_UNFOLDED_ENTRIES || (count > 1 && hasDoubledWrites());
+        return count > MAX_UNFOLDED_ENTRIES || (count > 1 && hasDoubledWrites());
     }
 
     /** Whether two receipts belong to one patch that wrote fields or elements. */

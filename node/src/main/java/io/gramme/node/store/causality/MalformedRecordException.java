@@ -6,8 +6,8 @@ package io.gramme.node.store.causality;
  * must never be treated as not-found.
  */
 public final class MalformedRecordException extends Exception {
-    /** @param what the problem, including the offending value and its byte offset */
-    public MalformedRecordException(String what) {
-        super(what);
+    /** @param description the problem, including the offending value and its byte offset */
+    public MalformedRecordException(String description) {
+        super(description);
     }
 }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Receipts(long horizon, List<Receipt> list) {
     /** The number of receipts that are kept at any age. */
-    public static final int LEAST = 8;
+    public static final int MIN_KEPT = 8;
     /** The number of receipts that are kept while they are younger than {@link #KEEP_MILLIS}. */
-    public static final int MOST = 256;
+    public static final int MAX_KEPT = 256;
 
     public static final long KEEP_MILLIS = 60_000;
 
@@ -56,8 +56,8 @@ public record Receipts(long horizon, List<Receipt> list) {
         List<Receipt> all = new ArrayList<>(list.size() + newer.size());
         all.addAll(list);
         all.addAll(newer);
-        int dropped = Math.max(0, all.size() - MOST);
-        while (all.size() - dropped > LEAST
+        int dropped = Math.max(0, all.size() - MAX_KEPT);
+        while (all.size() - dropped > MIN_KEPT
                 && HybridClock.millis(all.get(dropped).version()) < nowMillis - KEEP_MILLIS) {
             dropped++;
         }
@@ -86,7 +86,7 @@ public record Receipts(long horizon, List<Receipt> list) {
     /** @param newest the record's timestamp, which no version exceeds */
     static Receipts read(ByteSource source, long newest) throws MalformedRecordException {
         long horizon = source.varint(newest);
-        Receipt[] all = new Receipt[source.count(MOST, SMALLEST_BYTES)];
+        Receipt[] all = new Receipt[source.count(MAX_KEPT, SMALLEST_BYTES)];
         long version = horizon;
         long before = 0;
         for (int i = 0; i < all.length; i++) {

@@ -21,7 +21,7 @@ public record RecordOutline(
         SortedMap<Dot, Long> revisions,
         SortedSet<Integer> requests,
         boolean aliased) {
-    private static final int LEAST_VERSION_BYTES = 5;
+    private static final int MIN_VERSION_BYTES = 5;
     private static final int LWW = 1;
     private static final int ALIASED = 2;
 
@@ -91,7 +91,7 @@ public record RecordOutline(
         int flags = source.upTo(LWW | ALIASED);
         SortedMap<Dot, Long> revisions = new TreeMap<>();
         long before = 0;
-        for (int left = source.count(LEAST_VERSION_BYTES); left > 0; left--) {
+        for (int left = source.count(MIN_VERSION_BYTES); left > 0; left--) {
             Dot dot = ContextCodec.readDot(before, source);
             revisions.put(dot, source.varint());
             before = dot.actor();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Folding {
     /** The number of entries that folding must be able to remove, eventually, before it starts. */
-    private static final int WORTHWHILE = KeyRecord.MOST_UNFOLDED_ENTRIES;
+    private static final int WORTHWHILE = KeyRecord.MAX_UNFOLDED_ENTRIES;
 
     /** Each owner adds a share again as soon as it coordinates an increment. */
     private static final int USUAL_SHARES = 4;

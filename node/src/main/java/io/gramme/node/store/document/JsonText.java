@@ -23,7 +23,7 @@ final class JsonText {
 
     private static final String SHORT_ESCAPES = "\"\\\b\f\n\r\t";
     private static final String SHORT_LETTERS = "\"\\bfnrt";
-    private static final int LONGEST_SHOWN = 120;
+    private static final int MAX_EXCERPT_LENGTH = 120;
 
     private JsonText() {}
 
@@ -106,12 +106,12 @@ final class JsonText {
         }
         StringBuilder pointer = new StringBuilder();
         path.forEach(name -> pointer.append('/').append(name.replace("~", "~0").replace("/", "~1")));
-        return shown(pointer.toString());
+        return excerpt(pointer.toString());
     }
 
     /** Quotes a client's text for a message, shortened if necessary. */
-    static String shown(String text) {
-        String start = text.length() > LONGEST_SHOWN ? text.substring(0, LONGEST_SHOWN) + "..." : text;
+    static String excerpt(String text) {
+        String start = text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "..." : text;
         return quote(start, new StringBuilder()).toString();
     }
 }

@@ -30,7 +30,7 @@ final class OverwriteCycles {
     private final List<Dropped> removals = new ArrayList<>();
     private final Map<Long, List<Copy>> hidden = new HashMap<>();
     /** The timestamp of each subject's newest entry that is not hidden. */
-    private final Map<Long, Long> newestShown = new HashMap<>();
+    private final Map<Long, Long> newestVisible = new HashMap<>();
 
     /**
      * An entry that one copy of a doubled patch wrote.
@@ -95,7 +95,7 @@ final class OverwriteCycles {
                 long subject = Removals.subjectOf(sibling.entry());
                 Copy copy = Copy.of(sibling, incomplete.getOrDefault(sibling.dot(), List.of()));
                 if (copy == null) {
-                    newestShown.merge(subject, sibling.hlc(), Math::max);
+                    newestVisible.merge(subject, sibling.hlc(), Math::max);
                 } else {
                     hidden.computeIfAbsent(subject, unused -> new ArrayList<>()).add(copy);
                 }
@@ -130,6 +130,7 @@ final class OverwriteCycles {
         return inCycle
                 && drops.stream().allMatch(drop -> drop.yieldsTo(entry))
                 && overwriters.stream().allMatch(rival -> rival.precedes(entry))
-                && newestShown.getOrDefault(subject, 0L) < entry.firstReceipt().hlc();
+                && newestVisible.getOrDefault(subject, 0L)
+                        < entry.firstReceipt().hlc();
     }
 }

@@ -216,22 +216,22 @@ final class PatchEffect {
     private Field open(List<String> path, Kind kind, String verb) {
         Field field = document.root;
         for (int depth = 0; ; depth++) {
-            Kind wanted = depth == path.size() ? kind : Kind.OBJECT;
+            Kind required = depth == path.size() ? kind : Kind.OBJECT;
             Kind found = field.kind();
-            if (found != wanted && found != Kind.ABSENT) {
+            if (found != required && found != Kind.ABSENT) {
                 String other = field.base(Kind.OTHER);
                 boolean huge =
-                        wanted == Kind.COUNTER && found == Kind.OTHER && other != null && JsonText.isInteger(other);
+                        required == Kind.COUNTER && found == Kind.OTHER && other != null && JsonText.isInteger(other);
                 refuse(
                         huge ? Obstacle.COUNTER_OVERFLOW : Obstacle.WRONG_TYPE,
                         "cannot " + verb + " " + JsonText.describe(path) + ", because "
                                 + (depth == path.size() ? "it" : JsonText.describe(path.subList(0, depth))) + " is "
                                 + (huge
                                         ? "outside the range from -2^59 to 2^59"
-                                        : found.description + ", not " + wanted.description));
+                                        : found.description + ", not " + required.description));
                 return new Field();
             }
-            dropOtherKinds(field, wanted);
+            dropOtherKinds(field, required);
             if (depth == path.size()) {
                 return field;
             }

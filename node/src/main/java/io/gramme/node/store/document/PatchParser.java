@@ -74,7 +74,7 @@ final class PatchParser {
     private static String notJson(JsonStreamContext at, JsonProcessingException fault) {
         String pointer = at.pathAsPointer().toString();
         String cause = PARSER_DETAILS.matcher(fault.getOriginalMessage()).replaceAll("");
-        return "the body is not valid JSON" + (pointer.isEmpty() ? "" : " at " + JsonText.shown(pointer)) + ": "
+        return "the body is not valid JSON" + (pointer.isEmpty() ? "" : " at " + JsonText.excerpt(pointer)) + ": "
                 + cause;
     }
 
@@ -109,7 +109,7 @@ final class PatchParser {
                 case "add" -> members(operation, additions);
                 case "inc" -> increments();
                 default ->
-                    throw new InvalidPatchException("unknown operation " + JsonText.shown(operation)
+                    throw new InvalidPatchException("unknown operation " + JsonText.excerpt(operation)
                             + "; use merge, remove, add or inc, or send a merge patch as "
                             + Format.MERGE.mediaType());
             }
@@ -157,7 +157,7 @@ final class PatchParser {
             List<String> path = pointer(in.currentName());
             if (in.nextToken() != JsonToken.VALUE_NUMBER_INT
                     || in.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-                throw invalid("inc", path, "needs a 64-bit integer, not " + JsonText.shown(in.getText()));
+                throw invalid("inc", path, "needs a 64-bit integer, not " + JsonText.excerpt(in.getText()));
             }
             count(path);
             increments.add(new Increment(path, in.getLongValue()));
@@ -176,9 +176,9 @@ final class PatchParser {
 
     private void count(List<String> path) throws InvalidPatchException {
         boolean whole = format == Format.REPLACEMENT;
-        int most = whole ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
-        if (++operations > most) {
-            throw new InvalidPatchException((whole ? "the document has more than " : "the patch has more than ") + most
+        int max = whole ? DocumentEditor.MAX_FIELDS : Patch.MAX_OPERATIONS;
+        if (++operations > max) {
+            throw new InvalidPatchException((whole ? "the document has more than " : "the patch has more than ") + max
                     + (whole ? " fields" : " operations") + ", from " + JsonText.describe(path) + " on; split it");
         }
     }
@@ -189,11 +189,11 @@ final class PatchParser {
         }
         if (pointer.charAt(0) != '/') {
             throw new InvalidPatchException(
-                    "the path " + JsonText.shown(pointer) + " must begin with /, or be empty for the whole document");
+                    "the path " + JsonText.excerpt(pointer) + " must begin with /, or be empty for the whole document");
         }
         for (int at = pointer.indexOf('~'); at >= 0; at = pointer.indexOf('~', at + 1)) {
             if (!pointer.startsWith("~0", at) && !pointer.startsWith("~1", at)) {
-                throw new InvalidPatchException("the path " + JsonText.shown(pointer)
+                throw new InvalidPatchException("the path " + JsonText.excerpt(pointer)
                         + " has an invalid escape; write ~0 for ~ and ~1 for / in a name");
             }
         }

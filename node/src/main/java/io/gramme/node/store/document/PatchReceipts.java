@@ -28,7 +28,7 @@ public final class PatchReceipts {
     private static final long MAX_BYTES = 2 << 20;
 
     /** The number of old receipts that justifies a read from all owners. */
-    private static final int WORTH_A_READ = 16;
+    private static final int READ_THRESHOLD = 16;
 
     /**
      * The sender of eviction marks. A mark is a receipt whose number is the time of the newest evicted receipt, so release
@@ -55,12 +55,12 @@ public final class PatchReceipts {
 
     /** Whether enough receipts could be dropped after a read from all owners. */
     public static boolean areDue(KeyRecord record, long nowMillis) {
-        if (record.siblings().size() < WORTH_A_READ || countOld(record.siblings(), nowMillis) < WORTH_A_READ) {
+        if (record.siblings().size() < READ_THRESHOLD || countOld(record.siblings(), nowMillis) < READ_THRESHOLD) {
             return false;
         }
         Document document = new Document(record, nowMillis);
         document.receipts.removeIf(document.doubled::isDoubled);
-        return countOld(document.receipts, nowMillis) >= WORTH_A_READ;
+        return countOld(document.receipts, nowMillis) >= READ_THRESHOLD;
     }
 
     private static int countOld(List<Sibling> siblings, long nowMillis) {

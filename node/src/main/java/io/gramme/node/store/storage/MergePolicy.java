@@ -3,7 +3,7 @@ package io.gramme.node.store.storage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the sorted runs to merge when a group has more than {@code mostRuns}. It finds the run that is smallest
+ * Chooses the sorted runs to merge when a group has more than {@code maxRuns}. It finds the run that is smallest
  * relative to all newer runs together, and merges it with them. A run is therefore rewritten when the newer data has
  * grown to about its size. The number of runs is bounded, and so is the cost of a miss.
  *
@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
  * in {@code MergePolicyTest}). Size tiers of four runs, with the cheapest neighbours merged beyond 6 runs, give 1.4,
  * 3.0, 5.8 and 13.
  *
- * @param mostRuns the maximum number of runs per group, at least 1
+ * @param maxRuns the maximum number of runs per group, at least 1
  */
-public record MergePolicy(int mostRuns) {
+public record MergePolicy(int maxRuns) {
     /** At most six runs. */
     public static final MergePolicy DEFAULT = new MergePolicy(6);
 
-    private static final int REMOVALS_WORTH_A_MERGE = 16;
+    private static final int MAX_ENTRIES_PER_REMOVAL = 16;
 
     public MergePolicy {
-        if (mostRuns < 1) {
-            throw new IllegalArgumentException(mostRuns + " runs, expected at least 1");
+        if (maxRuns < 1) {
+            throw new IllegalArgumentException(maxRuns + " runs, expected at least 1");
         }
     }
 
     /**
      * Chooses a merge that drops removals, from the oldest run to the newest that has droppable ones, if they make up
-     * at least one in {@value #REMOVALS_WORTH_A_MERGE} of all entries. This bounds the entries rewritten per dropped
+     * at least one in {@value #MAX_ENTRIES_PER_REMOVAL} of all entries. This bounds the entries rewritten per dropped
      * removal, and it ensures that an idle group retains few removals.
      *
      * @param entries the number of entries in each run, oldest first
@@ -43,7 +43,7 @@ public record MergePolicy(int mostRuns) {
             gone += removable[run];
             last = removable[run] > 0 ? run : last;
         }
-        return gone == 0 || gone * REMOVALS_WORTH_A_MERGE < all ? null : new Range(0, last);
+        return gone == 0 || gone * MAX_ENTRIES_PER_REMOVAL < all ? null : new Range(0, last);
     }
 
     /** Adjacent runs from {@code first} to {@code last} inclusive, counted from the oldest. */
@@ -55,7 +55,7 @@ public record MergePolicy(int mostRuns) {
      */
     @Nullable
     Range choose(long[] sizes) {
-        if (sizes.length <= mostRuns) {
+        if (sizes.length <= maxRuns) {
             return null;
         }
         int newest = sizes.length - 1;

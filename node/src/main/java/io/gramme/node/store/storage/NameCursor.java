@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NameCursor implements AutoCloseable {
     /** Fewer dead names than this are cheaper to walk than to jump over, which seeks in every sorted run. */
-    private static final int WORTH_REMEMBERING = 32;
+    private static final int MIN_DEAD_NAMES = 32;
 
     private final IndexGroup index;
     private final DeadStretches stretches;
@@ -92,7 +92,7 @@ public final class NameCursor implements AutoCloseable {
     private void jumpOver(Stretch known) {
         NameRange rest = range.rest(range.reverse() ? known.from : known.to);
         moveTo(rest.start());
-        extend(lastMove(known.deadSinceMillis), WORTH_REMEMBERING);
+        extend(lastMove(known.deadSinceMillis), MIN_DEAD_NAMES);
         entries.close();
         entries = index.scanWithRemovals(rest.from(), rest.to(), rest.reverse());
     }
@@ -115,7 +115,7 @@ public final class NameCursor implements AutoCloseable {
     }
 
     private void remember() {
-        if (dead != null && deadNames >= WORTH_REMEMBERING) {
+        if (dead != null && deadNames >= MIN_DEAD_NAMES) {
             stretches.add(dead);
         }
         dead = null;

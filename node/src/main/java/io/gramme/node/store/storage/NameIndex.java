@@ -114,7 +114,7 @@ public final class NameIndex {
      *
      * @return the number of entries examined
      */
-    public int fill(int mostEntries) {
+    public int fill(int maxEntries) {
         state = State.FILLING;
         boolean resumed = nextHash != 0;
         int examined = 0;
@@ -125,7 +125,7 @@ public final class NameIndex {
             for (; step == IndexCursor.Step.ENTRY; step = cursor.next()) {
                 boolean sameHash = nextHash == IndexKey.hash(cursor.key());
                 nextHash = IndexKey.hash(cursor.key());
-                if (examined >= mostEntries && !sameHash) {
+                if (examined >= maxEntries && !sameHash) {
                     break;
                 }
                 examined++;

@@ -26,7 +26,7 @@ public interface Names {
         }
 
         @Override
-        public Fill fill(int mostEntries) {
+        public Fill fill(int maxEntries) {
             return new Fill(0, true);
         }
     };
@@ -52,7 +52,7 @@ public interface Names {
      * Gives names to some of the plain keys that were stored without one. From the first call on, the index holds
      * entries that releases below feature level 4 cannot read. The progress survives a restart.
      */
-    Fill fill(int mostEntries);
+    Fill fill(int maxEntries);
 
     /**
      * The result of one step of the fill.

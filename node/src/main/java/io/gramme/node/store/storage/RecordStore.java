@@ -280,8 +280,8 @@ public final class RecordStore {
     }
 
     /** Overwrites a live record with an entry from {@link #entryOf}, and consumes the reservation. */
-    public void store(Reservation room, Cause cause, Key key, Entry entry, OnDurable onDurable) {
-        storage.write(room, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
+    public void store(Reservation reservation, Cause cause, Key key, Entry entry, OnDurable onDurable) {
+        storage.write(reservation, Space.LIVE, key, entry, reporting(key, entry.header(), cause, onDurable));
         if (entry.header().expiryMillis() != 0) {
             onExpiring.accept(key, entry);
         }
@@ -296,16 +296,17 @@ public final class RecordStore {
     }
 
     /** Removes a key from a space, and consumes the reservation. */
-    public void remove(Reservation room, Cause cause, Space space, Key key, OnDurable onDurable) {
-        storage.remove(room, space, key, space == Space.LIVE ? reporting(key, null, cause, onDurable) : onDurable);
+    public void remove(Reservation reservation, Cause cause, Space space, Key key, OnDurable onDurable) {
+        storage.remove(
+                reservation, space, key, space == Space.LIVE ? reporting(key, null, cause, onDurable) : onDurable);
     }
 
     /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
     public boolean remove(Cause cause, Space space, Key key, OnDurable onDurable) {
-        if (!(storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved room)) {
+        if (!(storage.reserve(WriteKind.RELIEF, 0) instanceof Reserved reserved)) {
             return false;
         }
-        remove(room.reservation(), cause, space, key, onDurable);
+        remove(reserved.reservation(), cause, space, key, onDurable);
         return true;
     }
 
@@ -464,11 +465,11 @@ public final class RecordStore {
 
     private Received write(WriteKind kind, Cause cause, Key key, StoredRecord stored, OnDurable onDurable) {
         long bytes = RecordCodec.sizeBound(stored.record()) + MARKER_BYTES;
-        ReserveOutcome room = storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, bytes));
-        if (room instanceof Refused refused) {
+        ReserveOutcome outcome = storage.reserve(kind, (int) Math.min(Integer.MAX_VALUE, bytes));
+        if (outcome instanceof Refused refused) {
             return new NoRoom(refused.reason());
         }
-        store(((Reserved) room).reservation(), cause, key, entryOf(stored), onDurable);
+        store(((Reserved) outcome).reservation(), cause, key, entryOf(stored), onDurable);
         return Merged.MERGED;
     }
 }

@@ -73,15 +73,15 @@ public final class RunBuild {
     }
 
     /**
-     * Processes up to {@code mostEntries} entries. The last step also makes the run durable, with two file fsyncs and
+     * Processes up to {@code maxEntries} entries. The last step also makes the run durable, with two file fsyncs and
      * one directory fsync. Once the build has ended, it keeps returning the same result.
      */
-    public Progress step(int mostEntries) {
+    public Progress step(int maxEntries) {
         if (ended != null) {
             return ended;
         }
         try {
-            Progress progress = advance(mostEntries);
+            Progress progress = advance(maxEntries);
             ended = progress instanceof Working ? null : progress;
             return progress;
         } catch (IOException cause) {
@@ -145,9 +145,9 @@ public final class RunBuild {
         return built;
     }
 
-    private Progress advance(int mostEntries) throws IOException {
+    private Progress advance(int maxEntries) throws IOException {
         IndexCursor from = source == null ? begin() : source;
-        for (int i = 0; i < mostEntries; i++) {
+        for (int i = 0; i < maxEntries; i++) {
             switch (from.next()) {
                 case ENTRY -> take(from);
                 case DAMAGED -> {
@@ -162,23 +162,23 @@ public final class RunBuild {
     }
 
     private IndexCursor begin() throws IOException {
-        long most = 0;
+        long maxEntries = 0;
         IndexCursor from;
         if (frozen != null) {
-            most = frozen.entries();
+            maxEntries = frozen.entries();
             from = frozen.scan(new byte[0], null);
         } else {
             List<IndexCursor> newestFirst = new ArrayList<>();
             for (int i = inputs.size() - 1; i >= 0; i--) {
                 IndexRun run = store.open(inputs.get(i));
                 opened.add(run);
-                most += run.entries();
+                maxEntries += run.entries();
                 newestFirst.add(run.scan(new byte[0], null));
             }
             from = new MergedIndexCursor(newestFirst, false);
         }
         source = from;
-        writer = store.create(name, most);
+        writer = store.create(name, maxEntries);
         return from;
     }
 

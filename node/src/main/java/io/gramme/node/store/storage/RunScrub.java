@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Incrementally reads every page of some sorted runs from disk and verifies its checksum. Not thread-safe. */
 public final class RunScrub implements AutoCloseable {
-    private static final int MOST_DAMAGES = 1_000;
+    private static final int MAX_DAMAGES = 1_000;
 
     private final RunStore store;
     private final List<String> names;
@@ -21,13 +21,13 @@ public final class RunScrub implements AutoCloseable {
     }
 
     /**
-     * Verifies up to {@code mostPages} pages. A run that was deleted in the meantime is reported as missing, so the
+     * Verifies up to {@code maxPages} pages. A run that was deleted in the meantime is reported as missing, so the
      * caller should compare with {@link IndexGroup#runs()}.
      *
      * @return whether pages remain
      */
-    public boolean step(int mostPages) {
-        for (int i = 0; i < mostPages && runAt < names.size(); i++) {
+    public boolean step(int maxPages) {
+        for (int i = 0; i < maxPages && runAt < names.size(); i++) {
             IndexRun current = run == null ? store.open(names.get(runAt)) : run;
             run = current;
             if (page < current.pages()) {
@@ -48,7 +48,7 @@ public final class RunScrub implements AutoCloseable {
     }
 
     private void note(@Nullable IndexDamage damage) {
-        if (damage != null && damages.size() < MOST_DAMAGES) {
+        if (damage != null && damages.size() < MAX_DAMAGES) {
             damages.add(damage);
         }
     }

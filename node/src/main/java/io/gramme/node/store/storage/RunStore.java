@@ -15,7 +15,7 @@ public interface RunStore {
     IndexRun open(String name);
 
     /** Begins a run. Fails if the name is in use. */
-    Writer create(String name, long mostEntries) throws IOException;
+    Writer create(String name, long maxEntries) throws IOException;
 
     /** Deletes any files of a run. The deletion is durable only after the directory's next fsync. */
     void delete(String name) throws IOException;

@@ -47,7 +47,7 @@ public interface Storage {
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
 
     /** Describes the free and the required disk space, for disk-full error messages. */
-    default String room() {
+    default String describeDiskSpace() {
         return "the disk is full";
     }
 
@@ -90,7 +90,7 @@ public interface Storage {
     }
 
     /** The start and end of an fsync, on the monotonic clock. */
-    record Fsync(long beganNanos, long endedNanos) {}
+    record Fsync(long startNanos, long endNanos) {}
 
     /** Removes a key from a space immediately and logs the removal. Consumes the reservation. */
     void remove(Reservation reservation, Space space, Key key, OnDurable onDurable);

@@ -121,16 +121,16 @@ public final class PartitionTree {
                 sum += nodes.getLong(at);
                 count += nodes.getInt(at + Long.BYTES);
             }
-            if (!says(1 + branch, sum, count)) {
+            if (!matches(1 + branch, sum, count)) {
                 return false;
             }
             rootSum += sum;
             rootCount += count;
         }
-        return says(0, rootSum, rootCount);
+        return matches(0, rootSum, rootCount);
     }
 
-    private boolean says(int node, long sum, int count) {
+    private boolean matches(int node, long sum, int count) {
         int at = node * Sums.NODE_BYTES;
         return nodes.getLong(at) == sum && nodes.getInt(at + Long.BYTES) == count;
     }

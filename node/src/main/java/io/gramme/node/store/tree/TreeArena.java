@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
  * trees and reused when a tree is dropped. Confined to the shard's event loop.
  */
 public final class TreeArena {
-    private static final int MOST_PER_CHUNK = 16;
+    private static final int MAX_PER_CHUNK = 16;
 
     private final int fanOut;
     private final TreeKey key;
-    private final int mostTrees;
+    private final int maxTrees;
     private final SortedMap<Integer, Slot> trees = new TreeMap<>();
     private final Deque<ByteBuffer> free = new ArrayDeque<>();
 
     /**
      * @param fanOut the number of branches per tree, and of leaves per branch
-     * @param mostTrees the maximum number of trees held at a time
+     * @param maxTrees the maximum number of trees held at a time
      */
-    public TreeArena(int fanOut, int mostTrees, TreeKey key) {
+    public TreeArena(int fanOut, int maxTrees, TreeKey key) {
         this.fanOut = fanOut;
-        this.mostTrees = mostTrees;
+        this.maxTrees = maxTrees;
         this.key = key;
     }
 
@@ -66,12 +66,12 @@ public final class TreeArena {
     }
 
     private Slot newSlot() {
-        if (trees.size() >= mostTrees) {
-            throw new IllegalStateException("more than " + mostTrees + " partition trees");
+        if (trees.size() >= maxTrees) {
+            throw new IllegalStateException("more than " + maxTrees + " partition trees");
         }
         if (free.isEmpty()) {
             int size = PartitionTree.bytes(fanOut);
-            int count = Math.min(MOST_PER_CHUNK, mostTrees - trees.size());
+            int count = Math.min(MAX_PER_CHUNK, maxTrees - trees.size());
             ByteBuffer chunk = ByteBuffer.allocateDirect(count * size);
             for (int i = 0; i < count; i++) {
                 free.add(chunk.slice(i * size, size));

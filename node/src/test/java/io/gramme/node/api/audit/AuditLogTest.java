@@ -10,28 +10,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Lines that stay. */
+/** Durability and retention of the audit log. */
 class AuditLogTest {
-    private static final SerialExecutor AT_ONCE = Runnable::run;
+    private static final SerialExecutor DIRECT = Runnable::run;
 
     private static List<String> all(AuditLog log) {
         return newest(log, Integer.MAX_VALUE);
     }
 
-    private static List<String> newest(AuditLog log, int most) {
+    private static List<String> newest(AuditLog log, int max) {
         List<String> read = new ArrayList<>();
-        log.read(line -> true, most, read::addAll);
+        log.read(line -> true, max, read::addAll);
         return read;
     }
 
     @Test
-    void whatWasWrittenIsThereAfterACrashAndInTheNextProcess() {
+    void writtenLinesSurviveCrashesAndRestarts() {
         for (long seed = 1; seed <= 200; seed++) {
             SimFiles disk = SimFiles.empty();
             SeededRandomness random = new SeededRandomness(seed);
             List<String> written = new ArrayList<>();
             for (int process = 0; process < 4; process++) {
-                AuditLog log = new AuditLog(disk, AT_ONCE, 64);
+                AuditLog log = new AuditLog(disk, DIRECT, 64);
                 for (int i = random.nextInt(5); i > 0; i--) {
                     String line = "line " + written.size() + " of process " + process;
                     written.add(line);
@@ -44,19 +44,19 @@ class AuditLogTest {
     }
 
     @Test
-    void aLineThatWasCutOffIsNone() throws Exception {
+    void ignoresATruncatedLine() throws Exception {
         SimFiles disk = SimFiles.empty();
-        new AuditLog(disk, AT_ONCE).append("whole");
+        new AuditLog(disk, DIRECT).append("whole");
         disk.truncate("audit/0000000001.jsonl", 6);
         disk.truncate("audit/0000000001.jsonl", 3);
-        AuditLog next = new AuditLog(disk, AT_ONCE);
+        AuditLog next = new AuditLog(disk, DIRECT);
         next.append("after");
         assertThat(all(next)).containsExactly("after");
     }
 
     @Test
-    void theNewestAreReadBackToTheFirstThatIsNotWanted() {
-        AuditLog log = new AuditLog(SimFiles.empty(), AT_ONCE, 8);
+    void readsTheNewestLinesUpToTheLimitOrTheFirstMismatch() {
+        AuditLog log = new AuditLog(SimFiles.empty(), DIRECT, 8);
         for (int i = 0; i < 10; i++) {
             log.append("line " + i);
         }
@@ -67,25 +67,25 @@ class AuditLogTest {
     }
 
     @Test
-    void theOldestMakeRoom() {
+    void deletesTheOldestFiles() {
         SimFiles disk = SimFiles.empty();
-        AuditLog log = new AuditLog(disk, AT_ONCE, 100);
+        AuditLog log = new AuditLog(disk, DIRECT, 100);
         for (int i = 0; i < 1_000; i++) {
             log.append("line " + i);
         }
         List<String> kept = all(log);
         assertThat(kept).endsWith("line 998", "line 999").doesNotContain("line 0");
         assertThat(kept.stream().mapToInt(line -> line.length() + 1).sum()).isBetween(1_400, 1_800);
-        for (int process = 0; process < 2 * AuditLog.MOST_FILES; process++) {
-            new AuditLog(disk, AT_ONCE).append("x");
+        for (int process = 0; process < 2 * AuditLog.MAX_FILES; process++) {
+            new AuditLog(disk, DIRECT).append("x");
         }
-        assertThat(disk.list(AuditLog.DIRECTORY)).hasSize(AuditLog.MOST_FILES);
+        assertThat(disk.list(AuditLog.DIRECTORY)).hasSize(AuditLog.MAX_FILES);
     }
 
     @Test
-    void afterAFullDiskItGoesOn() {
+    void resumesAfterAFullDisk() {
         SimFiles disk = SimFiles.empty();
-        AuditLog log = new AuditLog(disk, AT_ONCE);
+        AuditLog log = new AuditLog(disk, DIRECT);
         log.append("before");
         disk.capacity(8);
         log.append("lost");

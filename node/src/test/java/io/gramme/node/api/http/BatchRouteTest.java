@@ -19,9 +19,9 @@ class BatchRouteTest {
     }
 
     private JsonNode results(String... operations) {
-        Response answer = batch("{\"operations\":[" + String.join(",", operations) + "]}");
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
-        return answer.json().path("results");
+        Response response = batch("{\"operations\":[" + String.join(",", operations) + "]}");
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        return response.json().path("results");
     }
 
     private static String op(String op, String key, String more) {
@@ -115,10 +115,11 @@ class BatchRouteTest {
     void acceptsAndReturnsJsonLines() throws IOException {
         String body = op("put", "line", ",\"text\":\"v\"") + "\n\n" + op("get", "line", "") + "\n";
         Map<String, String> headers = Map.of("Content-Type", "application/x-ndjson");
-        Response answer = cluster.data(0).request("POST", "/v1/batch", headers, body.getBytes(StandardCharsets.UTF_8));
-        assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
+        Response response =
+                cluster.data(0).request("POST", "/v1/batch", headers, body.getBytes(StandardCharsets.UTF_8));
+        assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
         List<Integer> statuses = new ArrayList<>();
-        for (String line : answer.text().split("\n")) {
+        for (String line : response.text().split("\n")) {
             statuses.add(new ObjectMapper().readTree(line).path("status").asInt());
         }
         assertThat(statuses).containsExactly(204, 200);

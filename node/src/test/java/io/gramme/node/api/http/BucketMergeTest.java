@@ -78,7 +78,7 @@ class BucketMergeTest {
 
     @Test
     void keepsTheOldFormatAtLevel4AndMergesOldEntriesPerSettingAfterTheUpgrade() {
-        cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(4), 3, Map.of());
+        cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(4), 3, Map.of());
         Set<Integer> formats = new HashSet<>();
         cluster.nodes().intercept((node, message) -> {
             if (message instanceof SettingsPush push) {
@@ -93,7 +93,7 @@ class BucketMergeTest {
 
         for (int node = 0; node < 3; node++) {
             cluster.nodes().stop(node);
-            cluster.nodes().speaks(node, FeatureLevel.SPOKEN);
+            cluster.nodes().setMaxLevel(node, FeatureLevel.SUPPORTED);
             cluster.startNodes(node);
         }
         new StrongClient(cluster.admin(0)).expect(200, "POST /v1/admin/upgrade");

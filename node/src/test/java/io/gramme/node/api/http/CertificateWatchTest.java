@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Files of certificates that change, or break, under a node that serves. */
+/** Certificate files that change or become invalid while a node is running. */
 class CertificateWatchTest {
     private static final long DAY_SECONDS = 86_400;
     private static final TestAuthority CA = new TestAuthority("ca");
@@ -58,7 +58,7 @@ class CertificateWatchTest {
         return Math.round((double) watch.secondsLeft() / DAY_SECONDS);
     }
 
-    private List<String> news(boolean alarms) {
+    private List<String> eventTexts(boolean alarms) {
         return events.since(0).stream()
                 .filter(event -> event.alarm() == alarms)
                 .map(ClusterEvents.Event::text)
@@ -66,123 +66,127 @@ class CertificateWatchTest {
     }
 
     @Test
-    void takesUpARenewedCertificate() throws Exception {
+    void loadsARenewedCertificate() throws Exception {
         write(CA.server(30, "a"));
         watch.begin();
-        watch.look();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(30);
         assertThat(events.since(0)).isEmpty();
         write(CA.server(90, "a"));
-        watch.look();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(90);
-        assertThat(news(false)).singleElement().asString().startsWith("the certificate was renewed");
-        watch.look();
+        assertThat(eventTexts(false)).singleElement().asString().startsWith("the certificate was renewed");
+        watch.poll();
         assertThat(events.since(0)).hasSize(1);
         assertThat(state).isEmpty();
     }
 
-    /** Whoever renews writes one file after the other: that is no news for anybody. */
+    /** A renewal writes the files one at a time, which must not raise an alarm. */
     @Test
-    void saysNothingWhileFilesAreBeingWritten() throws Exception {
+    void raisesNoAlarmWhileFilesAreBeingWritten() throws Exception {
         write(CA.server(30, "a"));
         watch.begin();
         Issued next = CA.server(90, "a");
         files.put("cert", next.chain().substring(0, 200));
-        watch.look();
+        watch.poll();
         files.put("cert", next.chain());
-        watch.look();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(30);
         files.put("key", next.key());
-        watch.look();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(90);
-        assertThat(news(true)).isEmpty();
+        assertThat(eventTexts(true)).isEmpty();
         assertThat(state).isEmpty();
     }
 
     @Test
-    void keepsTheOldOneAndSaysSoUntilTheFilesAreMended() throws Exception {
+    void keepsTheOldCertificateAndAlarmsUntilTheFilesAreFixed() throws Exception {
         Issued first = CA.server(30, "a");
         write(first);
         watch.begin();
         files.remove("key");
-        watch.look();
-        watch.look();
-        watch.look();
+        watch.poll();
+        watch.poll();
+        watch.poll();
         assertThat(state).containsExactly(Condition.CERTIFICATE_FILES);
         assertThat(daysLeft()).isEqualTo(30);
-        assertThat(news(true)).singleElement().asString().contains("tls.key").contains("key does not exist");
+        assertThat(eventTexts(true))
+                .singleElement()
+                .asString()
+                .contains("tls.key")
+                .contains("key does not exist");
         files.put("key", first.key());
-        watch.look();
+        watch.poll();
         assertThat(state).isEmpty();
-        assertThat(news(false)).singleElement().asString().startsWith("resolved: ");
+        assertThat(eventTexts(false)).singleElement().asString().startsWith("resolved: ");
     }
 
     @Test
-    void anEndedCertificateDoesNotReplaceAGoodOne() throws Exception {
+    void anExpiredCertificateDoesNotReplaceAValidOne() throws Exception {
         write(CA.server(30, "a"));
         watch.begin();
         write(CA.server(-2, "a"));
-        watch.look();
-        watch.look();
+        watch.poll();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(30);
-        assertThat(news(true)).singleElement().asString().contains("tls.cert expired at");
+        assertThat(eventTexts(true)).singleElement().asString().contains("tls.cert expired at");
     }
 
     @Test
-    void saysTwoWeeksBeforeThatItEnds() throws Exception {
+    void warnsTwoWeeksBeforeExpiry() throws Exception {
         write(CA.server(13, "a"));
         watch.begin();
-        watch.look();
-        watch.look();
+        watch.poll();
+        watch.poll();
         assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
-        assertThat(news(true)).singleElement().asString().contains("expires at");
+        assertThat(eventTexts(true)).singleElement().asString().contains("expires at");
         write(CA.server(15, "a"));
-        watch.look();
+        watch.poll();
         assertThat(state).isEmpty();
     }
 
     @Test
-    void doesNotBeginWithoutACertificate() {
+    void failsToStartIfTheKeyDoesNotMatchTheCertificate() {
         write(CA.server(30, "a"));
         files.put("key", CA.server(30, "a").key());
         assertThatThrownBy(watch::begin).isInstanceOf(IOException.class).hasMessageContaining("does not belong");
     }
 
     @Test
-    void aChainThatIsNotValidDoesNotReplaceAGoodOne() throws Exception {
+    void anInvalidChainDoesNotReplaceAValidOne() throws Exception {
         write(CA.server(30, "a"));
         watch.begin();
         for (TestAuthority issuer : List.of(CA.below("old", -1), CA.notYetValid("early"))) {
             write(issuer.server(90, "a"));
-            watch.look();
-            watch.look();
+            watch.poll();
+            watch.poll();
             assertThat(daysLeft()).isEqualTo(30);
             assertThat(state).containsExactly(Condition.CERTIFICATE_FILES);
         }
-        assertThat(news(true)).singleElement().asString().contains("the issuer CN=old in tls.cert expired at");
+        assertThat(eventTexts(true)).singleElement().asString().contains("the issuer CN=old in tls.cert expired at");
     }
 
     @Test
-    void theChainEndsWithItsEarliestCertificate() throws Exception {
+    void theChainExpiresWithItsEarliestCertificate() throws Exception {
         write(CA.below("ending", 2).server(300, "a"));
         watch.begin();
-        watch.look();
+        watch.poll();
         assertThat(daysLeft()).isEqualTo(2);
         assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
-        assertThat(news(true)).singleElement().asString().contains("CN=ending");
+        assertThat(eventTexts(true)).singleElement().asString().contains("CN=ending");
     }
 
     @Test
     void reportsAChainThatIsNotYetValid() throws Exception {
         write(CA.notYetValid("early").server(300, "a"));
         watch.begin();
-        watch.look();
+        watch.poll();
         assertThat(state).containsExactly(Condition.CERTIFICATE_ENDS);
-        assertThat(news(true)).singleElement().asString().contains("not valid before");
+        assertThat(eventTexts(true)).singleElement().asString().contains("not valid before");
     }
 
     @Test
-    void reportsTheClientCasWhenTheLastOneEnds() throws Exception {
+    void reportsTheClientCasWhenTheLastOneExpires() throws Exception {
         CertificateWatch mutual = new CertificateWatch(
                 new Tls(TlsMode.ON, Optional.of("cert"), Optional.of("key"), Optional.of("ca")),
                 new HttpTls(TlsMode.ON),
@@ -190,11 +194,11 @@ class CertificateWatchTest {
         write(CA.server(30, "a"));
         files.put("ca", CA.below("clients", 2).certificate());
         mutual.begin();
-        mutual.look();
+        mutual.poll();
         assertThat(mutual.secondsLeft()).isBetween(DAY_SECONDS, 2 * DAY_SECONDS);
-        assertThat(news(true)).singleElement().asString().contains("CN=clients in tls.clientCa");
+        assertThat(eventTexts(true)).singleElement().asString().contains("CN=clients in tls.clientCa");
         files.put("ca", files.get("ca") + CA.certificate());
-        mutual.look();
+        mutual.poll();
         assertThat(state).isEmpty();
     }
 }

@@ -93,12 +93,12 @@ class ChangeRouteTest {
 
     @Test
     void anIdleFeedSendsACursorEveryHeartbeatAndNamesSilentMembers() {
-        SimFeed usual = new SimFeed(cluster, "/v1/changes/shop");
+        SimFeed withDefaults = new SimFeed(cluster, "/v1/changes/shop");
         SimFeed quick = new SimFeed(cluster, "/v1/changes/shop?heartbeat=1s");
 
         cluster.run(Duration.ofSeconds(20));
 
-        assertThat(usual.ofType("cursor")).hasSizeBetween(4, 6);
+        assertThat(withDefaults.ofType("cursor")).hasSizeBetween(4, 6);
         assertThat(quick.ofType("cursor")).hasSizeBetween(19, 22);
         assertThat(quick.ofType("cursor").stream()
                         .map(line -> line.path("elapsedMillis").asLong())
@@ -238,7 +238,7 @@ class ChangeRouteTest {
         }
         assertProblem(port.get(ONCE + "&prefix=" + "p".repeat(1_025)), 414, "key-too-long", "none");
         assertThat(port.send("POST", ONCE, "").header("Allow")).isEqualTo("GET");
-        assertThat(cluster.stream(0, null).ask("GET", ONCE, "").status()).isEqualTo(406);
+        assertThat(cluster.stream(0, null).call("GET", ONCE, "").status()).isEqualTo(406);
     }
 
     private void assertInvalid(String target, String detail) {

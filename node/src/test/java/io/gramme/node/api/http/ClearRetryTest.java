@@ -22,8 +22,8 @@ class ClearRetryTest {
     private StrongClient eu;
     private StrongClient us;
 
-    private void found(String layout, String writeRegions) {
-        scene = RegionScene.found(layout, Duration.ofMillis(50));
+    private void startCluster(String layout, String writeRegions) {
+        scene = RegionScene.bootstrap(layout, Duration.ofMillis(50));
         eu = new StrongClient(scene.http.data(0));
         us = new StrongClient(scene.http.data(scene.in("us")[0]));
         eu.expect(201, DocumentClient.json("PUT /v1/buckets/chat {'writeRegions':'" + writeRegions + "'}"));
@@ -53,7 +53,7 @@ class ClearRetryTest {
     @ParameterizedTest
     @ValueSource(strings = {BUCKET, COLLECTION})
     void aRerunFailsWhileARequiredRegionIsCutOff(String target) {
-        found("eu:3,us:3", "each");
+        startCluster("eu:3,us:3", "each");
         scene.cut("us");
         assertThat(clear(scene.http, target)).isNegative();
         assertThat(clear(scene.http, target)).isNegative();
@@ -70,7 +70,7 @@ class ClearRetryTest {
 
     @Test
     void deletesKeysThatOnlyAnotherRegionHolds() {
-        found("eu:3,us:3", "each");
+        startCluster("eu:3,us:3", "each");
         SimRoom room = new SimRoom(scene.http);
         room.store(List.of("missed", "new"), SimRoom.value(1, "old"), scene.in("us"));
         room.store(List.of("missed"), SimRoom.tombstone(2), scene.in("eu"));
@@ -81,7 +81,7 @@ class ClearRetryTest {
 
     @Test
     void clearsEachRegionWhileOneIsFilling() {
-        scene = RegionScene.found("eu:3", Duration.ofMillis(10));
+        scene = RegionScene.bootstrap("eu:3", Duration.ofMillis(10));
         new StrongClient(scene.http.data(0)).expect(204, "PUT " + ITEM + " v");
         int added = scene.start("us");
         scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
@@ -95,7 +95,7 @@ class ClearRetryTest {
 
     @Test
     void aMajorityClearNeedsTwoOfThreeRegions() {
-        found("eu:3,us:1,ap:1", "majority");
+        startCluster("eu:3,us:1,ap:1", "majority");
         scene.cut("ap");
         assertThat(clear(scene.http, BUCKET)).isOne();
         us.expect(404, "GET " + ITEM);
@@ -106,7 +106,7 @@ class ClearRetryTest {
     @ParameterizedTest
     @ValueSource(strings = {"PUT /v1/kv/chat/k?regions=%s v", "DELETE " + ITEM + "?force&regions=%s"})
     void aRepeatedWriteWaitsForTheRegionsAgain(String request) {
-        found("eu:3,us:3", "each");
+        startCluster("eu:3,us:3", "each");
         scene.cut("us");
         eu.expect(204, request.formatted("local"), "Idempotency-Key", "once");
         assertThat(eu.send(request.formatted("each"), "Idempotency-Key", "once").status())
@@ -121,8 +121,8 @@ class ClearRetryTest {
         room.store(List.of("a"), SimRoom.tombstone(2), 0);
 
         assertThat(clear(room.cluster, target + "&r=1&w=3")).isZero();
-        assertThat(room.held(1, "a").holdsOnlyTombstones()).isTrue();
-        assertThat(room.held(2, "a").holdsOnlyTombstones()).isTrue();
+        assertThat(room.localRecord(1, "a").holdsOnlyTombstones()).isTrue();
+        assertThat(room.localRecord(2, "a").holdsOnlyTombstones()).isTrue();
         room.cluster.nodes().stop(2);
         assertThat(clear(room.cluster, target + "&r=1&w=3")).isNegative();
     }

@@ -131,8 +131,8 @@ class CollectionMoveTest {
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         cluster.runUntil(
                 "the first owner is repaired",
-                () -> room.held(owners[0], "c") != null
-                        && room.held(owners[0], "a").holdsOnlyTombstones());
+                () -> room.localRecord(owners[0], "c") != null
+                        && room.localRecord(owners[0], "a").holdsOnlyTombstones());
         assertThat(ownItems(owners[0])).containsExactly("b", "c");
     }
 
@@ -148,7 +148,8 @@ class CollectionMoveTest {
         cluster.await(
                 "all owners have purged both",
                 () -> IntStream.of(owners)
-                        .allMatch(owner -> room.held(owner, "deleted") == null && room.held(owner, "expired") == null),
+                        .allMatch(owner -> room.localRecord(owner, "deleted") == null
+                                && room.localRecord(owner, "expired") == null),
                 purged -> purged);
 
         assertThat(room.sortKeys(other, "r=3")).containsExactly("kept");

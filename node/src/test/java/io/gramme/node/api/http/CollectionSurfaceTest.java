@@ -67,7 +67,7 @@ class CollectionSurfaceTest {
             assertThat(status(route, writer) == 403).as(route).isEqualTo(needs.contains("read"));
         });
 
-        assertThat(room.held(0, "kept").holdsOnlyTombstones()).isFalse();
+        assertThat(room.localRecord(0, "kept").holdsOnlyTombstones()).isFalse();
         ROUTES.keySet()
                 .forEach(route -> assertThat(status(route, own)).as(route).isIn(200, 204));
     }
@@ -87,18 +87,18 @@ class CollectionSurfaceTest {
     @Test
     void clientStreamsServeEachRoute() {
         SimStream stream = cluster.stream(0, null);
-        assertThat(stream.ask("PUT", PATH + "/a%2Fb", "v").status()).isEqualTo(204);
-        assertThat(stream.ask("PUT", PATH + "/c", "v").status()).isEqualTo(204);
+        assertThat(stream.call("PUT", PATH + "/a%2Fb", "v").status()).isEqualTo(204);
+        assertThat(stream.call("PUT", PATH + "/c", "v").status()).isEqualTo(204);
 
-        assertThat(stream.ask("GET", PATH + "?limit=1", "").fields().get("link"))
+        assertThat(stream.call("GET", PATH + "?limit=1", "").fields().get("link"))
                 .contains("cursor=");
         for (String target : List.of(PATH + "/a%2Fb", PATH + "?limit=1", "/v1/count/chat", "/v1/count/chat/room7")) {
-            assertThat(stream.ask("GET", target, "").body())
+            assertThat(stream.call("GET", target, "").body())
                     .as(target)
                     .isEqualTo(cluster.data(0).get(target).body());
         }
-        assertThat(stream.ask("DELETE", PATH + "/c?force=true", "").status()).isEqualTo(204);
-        assertThat(new String(stream.ask("POST", "/v1/clear/chat", "").body(), UTF_8))
+        assertThat(stream.call("DELETE", PATH + "/c?force=true", "").status()).isEqualTo(204);
+        assertThat(new String(stream.call("POST", "/v1/clear/chat", "").body(), UTF_8))
                 .contains("\"deleted\":1,\"complete\":true");
     }
 

@@ -49,7 +49,7 @@ class ConnectionTimeoutsIT {
 
     private final Vertx vertx = Vertx.vertx();
     private final AtomicLong skippedMillis = new AtomicLong();
-    /** Stands still unless a test advances it. The idle timeout does not use it. */
+    /** Advances only when a test advances it. The idle timeout does not use it. */
     private final Clock clock = new Clock() {
         @Override
         public long monotonicNanos() {
@@ -82,7 +82,7 @@ class ConnectionTimeoutsIT {
         HttpTls tls = new HttpTls(TlsMode.ON);
         if (encrypted) {
             TestAuthority.Issued issued = CA.server("127.0.0.1");
-            tls.show(new TlsFiles(
+            tls.install(new TlsFiles(
                     new Credentials(List.of(issued.certificate()), issued.keys().getPrivate()), List.of()));
         }
         Context loop = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
@@ -140,7 +140,7 @@ class ConnectionTimeoutsIT {
         return above;
     }
 
-    private static void ask(Socket socket) throws Exception {
+    private static void sendRequest(Socket socket) throws Exception {
         socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
     }
 
@@ -156,7 +156,7 @@ class ConnectionTimeoutsIT {
         byte[] piece = new byte[LARGE / 40];
         List<Long> readNanos = new ArrayList<>(List.of(System.nanoTime()));
         try (Socket socket = connect(port, encrypted)) {
-            ask(socket);
+            sendRequest(socket);
             for (int i = 0; i < 40; i++) {
                 assertThat(socket.getInputStream().readNBytes(piece, 0, piece.length))
                         .isEqualTo(piece.length);
@@ -209,7 +209,7 @@ class ConnectionTimeoutsIT {
         idleMillis = NEVER_MILLIS;
         int port = listen(request -> request.response().end("x"), 1, encrypted);
         try (Socket first = connect(port, encrypted)) {
-            ask(first);
+            sendRequest(first);
             assertThat(first.getInputStream().read()).isEqualTo('H');
             ServerTimeout.race(
                     ServerTimeout.EXCESS_CONNECTION_MILLIS,
@@ -224,7 +224,7 @@ class ConnectionTimeoutsIT {
         idleMillis = NEVER_MILLIS;
         int port = port(servers(ConnectionTimeoutsIT::endOnlyProbes, 1, false).listenAdmin("127.0.0.1", 0));
         try (Socket busy = connect(port, false)) {
-            ask(busy);
+            sendRequest(busy);
             assertThat(busy.getInputStream().read()).isEqualTo('H');
             skippedMillis.addAndGet(NEVER_MILLIS);
             for (String path : List.of("/health/live", "/health/ready", "/metrics")) {

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 
 /** How a node serves the console. {@code build/try-console} tests it in a browser. */
 class ConsoleTest {
-    private static final long MOST_BYTES = 225_000;
+    private static final long MAX_BYTES = 225_000;
     private static final byte[] NOTHING = {};
 
     private final SimHttp cluster = SimHttp.start(1);
 
     private static List<Path> files() throws Exception {
-        URI folder = Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.FOLDER))
+        URI directory = Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.DIRECTORY))
                 .toURI();
-        try (Stream<Path> all = Files.walk(Path.of(folder))) {
+        try (Stream<Path> all = Files.walk(Path.of(directory))) {
             return all.filter(Files::isRegularFile).toList();
         }
     }
@@ -37,22 +37,23 @@ class ConsoleTest {
         for (Path file : files()) {
             bytes += Files.size(file);
         }
-        assertThat(bytes).isBetween(20_000L, MOST_BYTES);
+        assertThat(bytes).isBetween(20_000L, MAX_BYTES);
     }
 
     @Test
     void servesEveryFileWithItsType() throws Exception {
-        Path folder = Path.of(Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.FOLDER))
+        Path directory = Path.of(Objects.requireNonNull(ConsoleRoutes.class.getResource(ConsoleRoutes.DIRECTORY))
                 .toURI());
         Map<String, String> types =
                 Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
         assertThat(files()).anyMatch(file -> file.endsWith("lib/preact.module.js"));
         for (Path file : files()) {
-            String name = folder.relativize(file).toString();
-            Response answer = get("/ui/" + name, Map.of());
-            assertThat(answer.status()).as(name).isEqualTo(200);
-            assertThat(answer.header("Content-Type")).startsWith(types.get(name.substring(name.lastIndexOf('.') + 1)));
-            assertThat(answer.body()).isEqualTo(Files.readAllBytes(file));
+            String name = directory.relativize(file).toString();
+            Response response = get("/ui/" + name, Map.of());
+            assertThat(response.status()).as(name).isEqualTo(200);
+            assertThat(response.header("Content-Type"))
+                    .startsWith(types.get(name.substring(name.lastIndexOf('.') + 1)));
+            assertThat(response.body()).isEqualTo(Files.readAllBytes(file));
         }
     }
 
@@ -76,7 +77,7 @@ class ConsoleTest {
     }
 
     @Test
-    void noPathLeadsOutOfItsFolder() {
+    void noPathEscapesItsDirectory() {
         for (String path : List.of(
                 "/ui/../io/gramme/node/api/http/openapi.yaml",
                 "/ui/..%2fui/main.js",
@@ -92,9 +93,9 @@ class ConsoleTest {
     @Test
     void redirectsTheRootToTheConsole() {
         for (String path : List.of("/", "/ui")) {
-            Response answer = get(path, Map.of());
-            assertThat(answer.status()).isEqualTo(307);
-            assertThat(answer.header("Location")).isEqualTo("ui/");
+            Response response = get(path, Map.of());
+            assertThat(response.status()).isEqualTo(307);
+            assertThat(response.header("Location")).isEqualTo("ui/");
         }
     }
 

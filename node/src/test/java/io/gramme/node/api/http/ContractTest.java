@@ -122,31 +122,33 @@ class ContractTest {
         if (example.containsKey("waits")) {
             await(port, path, example.get("waits").toString());
         }
-        Response answer = port.request(operation.method.toUpperCase(Locale.ROOT), path, headers, body);
-        String what = operation.name() + " " + path + " answers " + answer.status() + " " + answer.text();
-        assertThat(answer.status()).as(what).isEqualTo(example.get("status"));
-        assertThat(answer.header("Gramme-Request-Id")).as(what).isNotEmpty();
+        Response response = port.request(operation.method.toUpperCase(Locale.ROOT), path, headers, body);
+        String description = operation.name() + " " + path + " answers " + response.status() + " " + response.text();
+        assertThat(response.status()).as(description).isEqualTo(example.get("status"));
+        assertThat(response.header("Gramme-Request-Id")).as(description).isNotEmpty();
         if (example.containsKey("problem")) {
-            assertThat(answer.header("Content-Type")).as(what).isEqualTo("application/problem+json");
-            assertThat(answer.problem()).as(what).isEqualTo(example.get("problem"));
+            assertThat(response.header("Content-Type")).as(description).isEqualTo("application/problem+json");
+            assertThat(response.problem()).as(description).isEqualTo(example.get("problem"));
         }
         if (example.containsKey("type")) {
-            assertThat(answer.header("Content-Type")).as(what).isEqualTo(example.get("type"));
+            assertThat(response.header("Content-Type")).as(description).isEqualTo(example.get("type"));
         }
         if (example.containsKey("contains")) {
-            assertThat(answer.text()).as(what).contains(example.get("contains").toString());
+            assertThat(response.text())
+                    .as(description)
+                    .contains(example.get("contains").toString());
         }
         map(example.get("save")).forEach((name, header) -> {
-            String value = answer.header(header.toString());
-            assertThat(value).as("%s of %s", header, what).isNotEmpty();
+            String value = response.header(header.toString());
+            assertThat(value).as("%s of %s", header, description).isNotEmpty();
             saved.put(name, value);
         });
         map(example.get("saveJson")).forEach((name, field) -> {
-            String value = answer.json().path(field.toString()).asText();
-            assertThat(value).as("%s of %s", field, what).isNotEmpty();
+            String value = response.json().path(field.toString()).asText();
+            assertThat(value).as("%s of %s", field, description).isNotEmpty();
             saved.put(name, value);
         });
-        return Integer.toString(answer.status());
+        return Integer.toString(response.status());
     }
 
     private void await(SimHttp.Port port, String path, String state) {
@@ -199,9 +201,9 @@ class ContractTest {
         for (Operation operation : gated) {
             String path = samplePath(operation.path) + (operation.method.equals("delete") ? "?force=true" : "");
             Map<String, String> type = Map.of("Content-Type", "application/merge-patch+json");
-            Response answer =
+            Response response =
                     older.data(0).request(operation.method.toUpperCase(Locale.ROOT), path, type, new byte[] {'{', '}'});
-            StatusTableTest.assertProblem(answer, 409, "older-members", "none");
+            StatusTableTest.assertProblem(response, 409, "older-members", "none");
             assertThat(map(operation.body.get("responses")))
                     .as(operation.name())
                     .containsKey("409");
@@ -241,9 +243,9 @@ class ContractTest {
         for (Map.Entry<String, Set<String>> entry : described.entrySet()) {
             String path = samplePath(entry.getKey());
             SimHttp.Port port = admin.get(entry.getKey()) ? cluster.admin(0) : cluster.data(0);
-            Response answer = port.request("BREW", path, Map.of(), new byte[0]);
-            assertThat(answer.status()).as(path).isEqualTo(405);
-            Set<String> allowed = new TreeSet<>(List.of(answer.header("Allow").split(", ")));
+            Response response = port.request("BREW", path, Map.of(), new byte[0]);
+            assertThat(response.status()).as(path).isEqualTo(405);
+            Set<String> allowed = new TreeSet<>(List.of(response.header("Allow").split(", ")));
             if (admin.get(entry.getKey())) {
                 allowed.remove("HEAD");
             }

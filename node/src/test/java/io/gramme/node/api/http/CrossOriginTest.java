@@ -42,10 +42,10 @@ class CrossOriginTest {
         SimHttp.Port port = cluster.data(0);
         Response put = port.request("PUT", "/v1/kv/pages/k", page, "v".getBytes());
         assertThat(put.status()).isEqualTo(204);
-        Response got = port.request("GET", "/v1/kv/pages/k", page, NOTHING);
-        assertThat(got.header("Access-Control-Allow-Origin")).isEqualTo(PAGE);
-        assertThat(got.header("Access-Control-Expose-Headers")).isEqualTo("*");
-        assertThat(got.header("Vary")).isEqualToIgnoringCase("Origin");
+        Response response = port.request("GET", "/v1/kv/pages/k", page, NOTHING);
+        assertThat(response.header("Access-Control-Allow-Origin")).isEqualTo(PAGE);
+        assertThat(response.header("Access-Control-Expose-Headers")).isEqualTo("*");
+        assertThat(response.header("Vary")).isEqualToIgnoringCase("Origin");
         Response other = port.request("GET", "/v1/kv/pages/k", Map.of("Origin", "https://evil.example"), NOTHING);
         assertThat(other.headers()).doesNotContainKey("access-control-allow-origin");
         assertThat(port.request("GET", "/v1/kv/pages/none", page, NOTHING).header("Access-Control-Allow-Origin"))
@@ -56,8 +56,8 @@ class CrossOriginTest {
     @Test
     void allowsNoOriginByDefault() {
         SimHttp.Port port = SimHttp.start(1).data(0);
-        Response asked = preflight(port, PAGE);
-        assertThat(asked.headers()).doesNotContainKey("access-control-allow-origin");
+        Response preflight = preflight(port, PAGE);
+        assertThat(preflight.headers()).doesNotContainKey("access-control-allow-origin");
         assertThat(port.request("GET", "/v1/ring", Map.of("Origin", PAGE), NOTHING)
                         .headers())
                 .doesNotContainKey("access-control-allow-origin");

@@ -147,9 +147,9 @@ class DocumentSurfaceTest {
         for (String target : List.of(KEY, KEY, ITEM, ITEM)) {
             stream.send(new Frame.Request(
                     1, "PATCH", target + "?returnbody=true", fields, json(VIEW).getBytes(UTF_8)));
-            assertThat(new String(stream.answer(1).body(), UTF_8)).isEqualTo(json("{'views':1}"));
+            assertThat(new String(stream.awaitResponse(1).body(), UTF_8)).isEqualTo(json("{'views':1}"));
         }
-        Frame.Response untyped = stream.ask("PATCH", KEY, "{}");
+        Frame.Response untyped = stream.call("PATCH", KEY, "{}");
         assertThat(untyped.status()).isEqualTo(415);
         assertThat(untyped.fields().get("accept-patch")).contains(OPERATIONS);
     }

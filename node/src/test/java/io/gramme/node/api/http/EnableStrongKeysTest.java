@@ -57,7 +57,7 @@ class EnableStrongKeysTest {
 
     @Test
     void refusesBelowFeatureLevelFour() {
-        SimHttp cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), 3, Map.of());
+        SimHttp cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of());
         Response refused = cluster.admin(0).send("POST", ENABLE, "");
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.problem()).isEqualTo("older-members");

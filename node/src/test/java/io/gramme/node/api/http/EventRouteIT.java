@@ -17,7 +17,7 @@ class EventRouteIT {
     @RegisterExtension
     static final ClassCluster NODES = new ClassCluster(1);
 
-    /** Reads until the third event; a wrong stream would end or wait for ever. */
+    /** Reads until the third event; a faulty stream would end or block forever. */
     @Test
     void streamsAsServerSentEvents() throws IOException {
         try (Socket socket = new Socket("127.0.0.1", NODES.admin())) {

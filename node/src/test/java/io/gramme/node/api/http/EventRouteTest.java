@@ -45,15 +45,15 @@ class EventRouteTest {
     }
 
     /** Waits until a node reports the conditions of n3, which its peers learn by gossip. */
-    private void awaitConditionOfTheThird(SimHttp.Port admin, String wanted) {
+    private void awaitConditionOfTheThird(SimHttp.Port admin, String expected) {
 
         cluster.await(
-                "conditions " + wanted,
+                "conditions " + expected,
                 () -> admin.get("/v1/admin/members").json().path("members"),
                 members -> {
                     for (JsonNode member : members) {
                         if (member.path("name").asText().equals("n3")) {
-                            return member.path("conditions").toString().equals(wanted);
+                            return member.path("conditions").toString().equals(expected);
                         }
                     }
                     return false;

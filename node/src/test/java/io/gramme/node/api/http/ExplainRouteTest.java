@@ -19,9 +19,9 @@ class ExplainRouteTest {
         cluster.data(0).send("PUT", "/v1/kv/explained/k", "one");
         cluster.data(0)
                 .request("PUT", "/v1/kv/explained/k?w=3", Map.of("Content-Type", "text/plain"), "two!".getBytes());
-        Response answer = cluster.admin(0).get("/v1/admin/explain/explained/k");
-        assertThat(answer.status()).isEqualTo(200);
-        JsonNode json = answer.json();
+        Response response = cluster.admin(0).get("/v1/admin/explain/explained/k");
+        assertThat(response.status()).isEqualTo(200);
+        JsonNode json = response.json();
         assertThat(json.path("replicas")).hasSize(3);
         for (JsonNode replica : json.path("replicas")) {
             assertThat(replica.path("role").asText()).isEqualTo("owner");

@@ -8,14 +8,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HandshakeLogTest {
-    /** In the words of BoringSSL and of the JDK. */
+    /** The error messages of BoringSSL and of the JDK. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "error:100000f0:SSL routines:OPENSSL_internal:UNSUPPORTED_PROTOCOL",
                 "The client supported protocol versions [TLSv1.1] are not accepted by server preferences [TLSv1.3, TLSv1.2]"
             })
-    void aClientThatIsTooOldIsToldFromOneThatRefuses(String fault) {
+    void anUnsupportedProtocolNamesTheMinimumVersion(String fault) {
         assertThat(HandshakeLog.reason(new SSLHandshakeException(fault))).contains("the minimum is 1.2");
     }
 

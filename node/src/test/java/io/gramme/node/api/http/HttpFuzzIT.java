@@ -14,25 +14,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Malformed requests against real nodes: each is answered, with a status of the table, and nothing is left behind: no
- * request under way, no connection, no buffer, no heap. The build sends some hundreds; {@code -Dgramme.fuzz.requests=10000 -Dgramme.fuzz.seed=7} sends more.
+ * Sends malformed requests to real nodes. Each must get a response with a status from the status table, and must not
+ * leak an in-flight request, a connection, a buffer or heap. The build sends a few hundred; {@code
+ * -Dgramme.fuzz.requests=10000 -Dgramme.fuzz.seed=7} sends more.
  */
 class HttpFuzzIT {
     private static final Set<Integer> FIVE_HUNDREDS = Set.of(503, 504, 507);
 
     private static final int REQUESTS = Integer.getInteger("gramme.fuzz.requests", 600);
-    /** Less than a kilobyte for each of ten thousand; what caches and counters of the JVM take is about two megabytes. */
-    private static final long MOST_GROWN = 8L << 20;
+    /** Less than 1 KB for each of 10,000 requests. The JVM's caches and counters use about 2 MB. */
+    private static final long MAX_GROWTH_BYTES = 8L << 20;
 
     @RegisterExtension
     static final ClassCluster NODES = new ClassCluster(3);
 
     @Test
-    void everyMalformedRequestIsAnsweredAndLeavesNothingBehind() throws Exception {
+    void everyMalformedRequestGetsAResponseAndLeaksNothing() throws Exception {
         long seed = Long.getLong("gramme.fuzz.seed", 20_261_126L);
         TreeMap<Integer, Integer> statuses = new TreeMap<>();
         try (Leaks leaks = new Leaks()) {
-            // What is made once, by the first requests of a kind, is no leak.
+            // One-time allocations by the first requests of each kind are not leaks.
             attack(seed, 0, REQUESTS / 4, statuses);
             long heap = Leaks.heap();
             attack(seed, REQUESTS / 4, REQUESTS, statuses);
@@ -44,13 +45,13 @@ class HttpFuzzIT {
             }
             Response put = RawHttp.send(NODES.data(), "PUT", "/v1/kv/fuzzed/after?w=3", "v");
             assertThat(put.status()).isEqualTo(204);
-            awaitNothingUnderWay();
-            assertThat(leaks.buffers()).as("buffers that nobody released").isEmpty();
+            awaitIdle();
+            assertThat(leaks.buffers()).as("leaked buffers").isEmpty();
             long grown = Leaks.heap() - heap;
             System.out.printf(
                     "fuzz: %d requests from seed %d, statuses %s, heap grown by %d KiB%n",
                     REQUESTS, seed, statuses, grown >> 10);
-            assertThat(grown).as("bytes of heap").isLessThan(MOST_GROWN);
+            assertThat(grown).as("bytes of heap").isLessThan(MAX_GROWTH_BYTES);
         }
     }
 
@@ -58,28 +59,33 @@ class HttpFuzzIT {
         for (int i = from; i < to; i++) {
             byte[] request = new MalformedRequests(new Random(seed + i)).next();
             int port = i % 3 == 0 ? NODES.admin() : NODES.data();
-            statuses.merge(answer(port, request, seed + i), 1, Integer::sum);
+            statuses.merge(statusOf(port, request, seed + i), 1, Integer::sum);
         }
     }
 
-    private static int answer(int port, byte[] request, long seed) {
+    private static int statusOf(int port, byte[] request, long seed) {
         try (RawHttp http = new RawHttp(port)) {
             http.write(request);
-            Response answer = http.read(isHead(request));
-            String what = "seed " + seed + ", " + answer.status() + " for " + shown(request);
-            assertThat(answer.header("Gramme-Request-Id")).as(what).matches("[0-9a-f]{16}");
-            if (answer.status() >= 400 && !isHead(request)) {
-                assertThat(answer.header("Content-Type")).as(what).isEqualTo("application/problem+json");
-                assertThat(answer.json().path("type").asText()).as(what).startsWith(Problem.TYPE_BASE);
-                assertThat(answer.text()).as(what).doesNotContain("Exception").doesNotContain("at io.");
+            Response response = http.read(isHead(request));
+            String description = "seed " + seed + ", " + response.status() + " for " + excerpt(request);
+            assertThat(response.header("Gramme-Request-Id")).as(description).matches("[0-9a-f]{16}");
+            if (response.status() >= 400 && !isHead(request)) {
+                assertThat(response.header("Content-Type")).as(description).isEqualTo("application/problem+json");
+                assertThat(response.json().path("type").asText())
+                        .as(description)
+                        .startsWith(Problem.TYPE_BASE);
+                assertThat(response.text())
+                        .as(description)
+                        .doesNotContain("Exception")
+                        .doesNotContain("at io.");
             }
-            return answer.status();
+            return response.status();
         } catch (IOException | RuntimeException silent) {
-            throw new AssertionError("seed " + seed + " was not answered: " + shown(request), silent);
+            throw new AssertionError("seed " + seed + " was not answered: " + excerpt(request), silent);
         }
     }
 
-    private static String shown(byte[] request) {
+    private static String excerpt(byte[] request) {
         return new String(request, 0, Math.min(request.length, 300), StandardCharsets.ISO_8859_1);
     }
 
@@ -87,9 +93,9 @@ class HttpFuzzIT {
         return new String(request, 0, Math.min(5, request.length), StandardCharsets.ISO_8859_1).equals("HEAD ");
     }
 
-    private static void awaitNothingUnderWay() throws Exception {
+    private static void awaitIdle() throws Exception {
         Awaiting.until(
-                "nothing is under way",
+                "no request is in flight",
                 ClassCluster.WAIT,
                 () -> RawHttp.once(NODES.admin(), "GET", "/metrics", Map.of(), new byte[0])
                         .text(),
@@ -101,7 +107,7 @@ class HttpFuzzIT {
                 .filter(line -> line.startsWith("gramme_inflight"))
                 .filter(line -> !line.startsWith("gramme_inflight_limit"))
                 .allMatch(line -> line.endsWith(" 0") || line.endsWith(" 0.0"));
-        // This question's own connection is one.
+        // The count includes this request's own connection.
         boolean alone = metrics.lines()
                 .filter(line -> line.startsWith("gramme_http_connections "))
                 .anyMatch(line -> line.endsWith(" 1") || line.endsWith(" 1.0"));

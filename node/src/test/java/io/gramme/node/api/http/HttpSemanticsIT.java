@@ -13,7 +13,7 @@ class HttpSemanticsIT {
     @RegisterExtension
     static final ClassCluster NODES = new ClassCluster(1);
 
-    /** Sends lines as they are, in UTF-8, with an empty line after them. */
+    /** Sends the lines verbatim in UTF-8, followed by an empty line. */
     private static Response raw(String... lines) throws IOException {
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write((String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
@@ -30,10 +30,10 @@ class HttpSemanticsIT {
         }
     }
 
-    private static void assertRefused(Response answer, int status, String type, String names) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.problem()).isEqualTo(type);
-        assertThat(answer.json().path("detail").asText()).contains(names);
+    private static void assertRefused(Response response, int status, String type, String names) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.problem()).isEqualTo(type);
+        assertThat(response.json().path("detail").asText()).contains(names);
     }
 
     @Test
@@ -122,9 +122,9 @@ class HttpSemanticsIT {
     void setsDateAndCacheControl() throws Exception {
         put("/v1/kv/semantics/cached", "v");
         for (String path : new String[] {"/v1/kv/semantics/cached", "/v1/kv/semantics/none", "/v1/ring", "/nowhere"}) {
-            Response answer = RawHttp.get(NODES.data(), path);
-            assertThat(answer.header("Date")).as(path).matches("[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} .* GMT");
-            assertThat(answer.header("Cache-Control")).as(path).isEqualTo("no-cache");
+            Response response = RawHttp.get(NODES.data(), path);
+            assertThat(response.header("Date")).as(path).matches("[A-Z][a-z]{2}, \\d\\d [A-Z][a-z]{2} \\d{4} .* GMT");
+            assertThat(response.header("Cache-Control")).as(path).isEqualTo("no-cache");
         }
         for (String path : new String[] {"/v1/admin/cluster", "/health/ready", "/metrics", "/nowhere"}) {
             assertThat(RawHttp.get(NODES.admin(), path).header("Cache-Control"))
@@ -146,13 +146,13 @@ class HttpSemanticsIT {
         }
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write((String.join("\r\n", lines) + "1\r\n\r\n").getBytes());
-            assertThat(http.isWaitedFor()).isTrue();
+            assertThat(http.readContinue()).isTrue();
             http.write(new byte[] {'v'});
             assertThat(http.read(false).status()).isEqualTo(204);
         }
     }
 
-    /** The body that was announced may never come: the next request would be taken for it. */
+    /** The announced body may never arrive, so the next request could be mistaken for it. */
     @Test
     void closesTheConnectionAfterRejectingAnExpectedBody() throws Exception {
         String lines = "PUT /nowhere HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n";
@@ -173,13 +173,13 @@ class HttpSemanticsIT {
         }
     }
 
-    /** Clients of HTTP/1.0 know no answer before the answer (RFC 9110 §10.1.1). */
+    /** HTTP/1.0 clients do not support interim responses (RFC 9110 §10.1.1). */
     @Test
     void ignoresExpectInHttp10() throws Exception {
         String[] lines = {"PUT /v1/kv/semantics/older HTTP/1.0", "Expect: 100-continue", "Content-Length: 1", "", "v"};
         try (RawHttp http = new RawHttp(NODES.data())) {
             http.write(String.join("\r\n", lines).getBytes(StandardCharsets.US_ASCII));
-            assertThat(http.isWaitedFor()).isFalse();
+            assertThat(http.readContinue()).isFalse();
         }
     }
 
@@ -213,7 +213,7 @@ class HttpSemanticsIT {
     @Test
     void deliversARejectionWhileTheBodyIsInFlight() throws Exception {
         try (RawHttp http = new RawHttp(NODES.data())) {
-            Response rejected = ServerTimeout.race(ProtocolGuard.ConnectionTimeouts.USUAL.farewellMillis(), () -> {
+            Response rejected = ServerTimeout.race(ProtocolGuard.ConnectionTimeouts.DEFAULTS.lingerMillis(), () -> {
                 http.write("PUT /v1/kv/semantics/late HTTP/1.1\r\nHost: a\r\nHost: b\r\nContent-Length: 9000000\r\n\r\n"
                         .getBytes());
                 http.write(new byte[6_000_000]);
@@ -223,17 +223,17 @@ class HttpSemanticsIT {
         }
     }
 
-    /** A letter beyond ASCII takes two bytes where it is stored. */
+    /** A non-ASCII character takes two bytes in storage. */
     @Test
     void parsesAndReturnsTheLargestAcceptedMetadata() throws Exception {
         String path = "/v1/kv/semantics/bounds";
         String tooLong = "Content-Type: text/" + "\u00e9".repeat(100);
         assertRefused(put(path, "v", tooLong), 431, "headers-too-large", "Content-Type");
-        String[] most = new String[680];
-        for (int i = 0; i < most.length; i++) {
-            most[i] = "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8);
+        String[] maxHeaders = new String[680];
+        for (int i = 0; i < maxHeaders.length; i++) {
+            maxHeaders[i] = "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8);
         }
-        assertThat(put(path, "v", most).status()).isEqualTo(204);
+        assertThat(put(path, "v", maxHeaders).status()).isEqualTo(204);
 
         Response read = RawHttp.get(NODES.data(), path);
         assertThat(read.status()).isEqualTo(200);

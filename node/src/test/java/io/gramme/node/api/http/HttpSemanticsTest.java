@@ -27,10 +27,10 @@ class HttpSemanticsTest {
         return send("PUT", path, value, headerLines);
     }
 
-    private static void assertRefused(Response answer, int status, String type, String names) {
-        assertThat(answer.status()).as(answer.text()).isEqualTo(status);
-        assertThat(answer.problem()).isEqualTo(type);
-        assertThat(answer.json().path("detail").asText()).contains(names);
+    private static void assertRefused(Response response, int status, String type, String names) {
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+        assertThat(response.problem()).isEqualTo(type);
+        assertThat(response.json().path("detail").asText()).contains(names);
     }
 
     @Test
@@ -109,9 +109,9 @@ class HttpSemanticsTest {
     @Test
     void everyNodeReturnsTheLargestAcceptedMetadata() {
         String path = "/v1/kv/semantics/bounds";
-        String[] most = new String[680];
-        Arrays.setAll(most, i -> "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8));
-        assertThat(put(path, "v", most).status()).isEqualTo(204);
+        String[] maxHeaders = new String[680];
+        Arrays.setAll(maxHeaders, i -> "Gramme-Meta-" + (1000 + i) + ": " + "x".repeat(8));
+        assertThat(put(path, "v", maxHeaders).status()).isEqualTo(204);
         for (int node = 0; node < 3; node++) {
             Response read = cluster.data(node).get(path);
             assertThat(read.status()).isEqualTo(200);

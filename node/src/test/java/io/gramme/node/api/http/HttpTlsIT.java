@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One port for TLS and plain HTTP: what clients of either kind meet. */
+/** TLS and plain HTTP on one port, as seen by clients of each kind. */
 class HttpTlsIT {
     private static final TestAuthority CA = new TestAuthority("ca");
     private static final int WAIT_MILLIS = (int) ClassCluster.WAIT.toMillis();
@@ -53,7 +53,7 @@ class HttpTlsIT {
 
     private static final int LARGE = 6 << 20;
 
-    private ConnectionTimeouts patience = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
+    private ConnectionTimeouts timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
     private final Vertx vertx = Vertx.vertx();
     private final Clock clock = new SystemClock();
     private int port;
@@ -70,14 +70,14 @@ class HttpTlsIT {
 
     private HttpTls listen(TlsMode mode) throws Exception {
         HttpTls tls = new HttpTls(mode);
-        tls.show(files(CA.server("127.0.0.1"), List.of()));
+        tls.install(files(CA.server("127.0.0.1"), List.of()));
         listen(tls);
         return tls;
     }
 
-    /** Answers with the length of the body, or with one as long as the query says. */
+    /** Responds with the length of the request body, or with a body of the length given in the query. */
     private void listen(HttpTls tls) throws Exception {
-        Consumer<HttpServerRequest> answer = request -> {
+        Consumer<HttpServerRequest> handler = request -> {
             HttpExchange exchange = new HttpExchange(request, "1", HttpMetrics.NONE, clock);
             if (exchange.query() != null) {
                 exchange.send(200, new byte[Integer.parseInt(exchange.query())]);
@@ -91,22 +91,22 @@ class HttpTlsIT {
             }
         };
         Context loop = ((io.vertx.core.internal.VertxInternal) vertx).createEventLoopContext();
-        port = new HttpServers(vertx, List.of(loop), new Parts(answer, clock), 16, tls)
-                .with(patience)
+        port = new HttpServers(vertx, List.of(loop), new Parts(handler, clock), 16, tls)
+                .with(timeouts)
                 .listenData("127.0.0.1", 0)
                 .toCompletableFuture()
                 .get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private record Parts(Consumer<HttpServerRequest> answer, Clock clock) implements HttpServers.HttpParts {
+    private record Parts(Consumer<HttpServerRequest> handler, Clock clock) implements HttpServers.HttpParts {
         @Override
         public Consumer<HttpServerRequest> data(int shard) {
-            return answer;
+            return handler;
         }
 
         @Override
         public Consumer<HttpServerRequest> admin() {
-            return answer;
+            return handler;
         }
 
         @Override
@@ -130,7 +130,7 @@ class HttpTlsIT {
         }
     }
 
-    private HttpResponse<byte[]> ask(@Nullable SSLContext tls, String query, byte[] body) throws Exception {
+    private HttpResponse<byte[]> send(@Nullable SSLContext tls, String query, byte[] body) throws Exception {
         HttpClient.Builder client = HttpClient.newBuilder();
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create((tls == null ? "http" : "https") + "://127.0.0.1:" + port + "/" + query))
@@ -156,9 +156,9 @@ class HttpTlsIT {
     void servesWhatPlainHttpServes() throws Exception {
         listen(TlsMode.ON);
         SSLContext trusting = CA.trusting(null);
-        assertThat(text(ask(trusting, "", new byte[0]))).isEqualTo("https 0 true");
-        assertThat(text(ask(trusting, "", new byte[LARGE]))).isEqualTo("https " + LARGE + " true");
-        assertThat(ask(trusting, "?" + LARGE, new byte[0]).body()).hasSize(LARGE);
+        assertThat(text(send(trusting, "", new byte[0]))).isEqualTo("https 0 true");
+        assertThat(text(send(trusting, "", new byte[LARGE]))).isEqualTo("https " + LARGE + " true");
+        assertThat(send(trusting, "?" + LARGE, new byte[0]).body()).hasSize(LARGE);
         HttpsURLConnection old = (HttpsURLConnection)
                 URI.create("https://127.0.0.1:" + port + "/").toURL().openConnection();
         old.setSSLSocketFactory(trusting.getSocketFactory());
@@ -182,9 +182,9 @@ class HttpTlsIT {
     }
 
     @Test
-    void tellsAPlainClientToUseHttps() throws Exception {
+    void directsAPlainClientToHttps() throws Exception {
         listen(TlsMode.ON);
-        HttpResponse<byte[]> refused = ask(null, "", new byte[0]);
+        HttpResponse<byte[]> refused = send(null, "", new byte[0]);
         assertThat(refused.statusCode()).isEqualTo(400);
         assertThat(text(refused)).contains("https-required").contains("use https://");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -201,14 +201,14 @@ class HttpTlsIT {
     @Test
     void optionalModeAcceptsBothProtocols() throws Exception {
         listen(TlsMode.OPTIONAL);
-        assertThat(text(ask(null, "", new byte[5]))).isEqualTo("http 5 false");
-        assertThat(text(ask(CA.trusting(null), "", new byte[5]))).isEqualTo("https 5 true");
+        assertThat(text(send(null, "", new byte[5]))).isEqualTo("http 5 false");
+        assertThat(text(send(CA.trusting(null), "", new byte[5]))).isEqualTo("https 5 true");
     }
 
     @Test
     void closesATlsConnectionIfThereIsNoCertificate() throws Exception {
         listen(new HttpTls(TlsMode.ON));
-        assertThat(text(ask(null, "", new byte[0]))).isEqualTo("http 0 false");
+        assertThat(text(send(null, "", new byte[0]))).isEqualTo("http 0 false");
         try (SSLSocket socket = connect(CA.trusting(null))) {
 
             assertThatThrownBy(socket::startHandshake)
@@ -224,14 +224,14 @@ class HttpTlsIT {
         TestAuthority next = new TestAuthority("next");
         try (SSLSocket socket = connect(CA.trusting(null))) {
             get(socket);
-            tls.show(files(next.server("127.0.0.1"), List.of()));
+            tls.install(files(next.server("127.0.0.1"), List.of()));
             get(socket);
         }
-        assertThat(ask(next.trusting(null), "", new byte[0]).statusCode()).isEqualTo(200);
-        assertThatThrownBy(() -> ask(CA.trusting(null), "", new byte[0])).isInstanceOf(SSLException.class);
+        assertThat(send(next.trusting(null), "", new byte[0]).statusCode()).isEqualTo(200);
+        assertThatThrownBy(() -> send(CA.trusting(null), "", new byte[0])).isInstanceOf(SSLException.class);
     }
 
-    /** What a request costs with TLS: no second handshake, and no record or packet for the head alone. */
+    /** Checks the cost of a request over TLS: no second handshake, and no separate record or packet for the head. */
     @Test
     void sendsOneTlsRecordPerResponse() throws Exception {
         listen(TlsMode.ON);
@@ -260,16 +260,16 @@ class HttpTlsIT {
     private static void get(Socket socket) throws IOException {
         socket.getOutputStream().write("GET /?3 HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
         InputStream in = socket.getInputStream();
-        StringBuilder answer = new StringBuilder();
-        while (!answer.toString().endsWith("\r\n\r\n\0\0\0")) {
+        StringBuilder response = new StringBuilder();
+        while (!response.toString().endsWith("\r\n\r\n\0\0\0")) {
             int next = in.read();
-            assertThat(next).as("after %s", answer).isNotNegative();
-            answer.append((char) next);
+            assertThat(next).as("after %s", response).isNotNegative();
+            response.append((char) next);
         }
-        assertThat(answer).startsWith("HTTP/1.1 200");
+        assertThat(response).startsWith("HTTP/1.1 200");
     }
 
-    /** A client that sends on when it is refused reads the refusal, and an end that it knows for one. */
+    /** A client that keeps sending after a rejection reads the response, followed by a clean TLS close. */
     @Test
     void sendsCloseNotifyAfterARejection() throws Exception {
         listen(TlsMode.ON);
@@ -293,7 +293,7 @@ class HttpTlsIT {
         }
     }
 
-    /** A connection that remembers what came over it, encrypted as it is. */
+    /** A connection that records the encrypted bytes that it receives. */
     private static final class Recorded extends Socket {
         private final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
@@ -312,10 +312,10 @@ class HttpTlsIT {
                 }
 
                 @Override
-                public int read(byte[] into, int at, int most) throws IOException {
-                    int got = super.read(into, at, most);
-                    received.write(into, at, Math.max(0, got));
-                    return got;
+                public int read(byte[] into, int at, int length) throws IOException {
+                    int count = super.read(into, at, length);
+                    received.write(into, at, Math.max(0, count));
+                    return count;
                 }
             };
         }
@@ -340,7 +340,7 @@ class HttpTlsIT {
 
     @Test
     void timesOutAnIncompleteHandshake() throws Exception {
-        patience = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
+        timeouts = new ConnectionTimeouts(NEVER_MILLIS, NEVER_MILLIS, 1_500);
         listen(TlsMode.ON);
         for (byte[] begin : List.of(new byte[0], new byte[] {22, 3, 1})) {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -351,11 +351,11 @@ class HttpTlsIT {
         }
         SSLContext trusting = CA.trusting(null);
         long start = System.nanoTime();
-        try (SSLSocket socket = ServerTimeout.race(patience.handshakeMillis(), () -> established(trusting))) {
+        try (SSLSocket socket = ServerTimeout.race(timeouts.handshakeMillis(), () -> established(trusting))) {
             // The server completes its side of the handshake after the client, so allow it half of the timeout.
-            ServerTimeout.skipIfExceeded(patience.handshakeMillis() / 2, System.nanoTime() - start);
+            ServerTimeout.skipIfExceeded(timeouts.handshakeMillis() / 2, System.nanoTime() - start);
             // The timeout must not apply once the handshake is complete.
-            TimeUnit.MILLISECONDS.sleep(patience.handshakeMillis() + 500);
+            TimeUnit.MILLISECONDS.sleep(timeouts.handshakeMillis() + 500);
             get(socket);
         }
     }
@@ -365,15 +365,15 @@ class HttpTlsIT {
         HttpTls tls = new HttpTls(TlsMode.ON);
         Issued server = CA.server("127.0.0.1");
         TestAuthority clients = new TestAuthority("clients");
-        tls.show(files(server, io.gramme.common.pem.Pem.certificates(clients.certificate())));
+        tls.install(files(server, io.gramme.common.pem.Pem.certificates(clients.certificate())));
         listen(tls);
-        HttpResponse<byte[]> refused = ask(CA.trusting(null), "", new byte[0]);
+        HttpResponse<byte[]> refused = send(CA.trusting(null), "", new byte[0]);
         assertThat(refused.statusCode()).isEqualTo(401);
         assertThat(text(refused)).contains("requires a client certificate");
         assertThat(refused.headers().firstValue("WWW-Authenticate")).isPresent();
         SSLContext known = CA.trusting(clients.client("app", 3));
         for (String version : List.of("TLSv1.2", "TLSv1.3")) {
-            // From the second on, the client takes up its session again and shows nothing.
+            // From the second connection on, the client resumes its session and presents no certificate.
             for (int i = 0; i < 3; i++) {
                 try (SSLSocket socket = connect(known)) {
                     socket.setEnabledProtocols(new String[] {version});
@@ -382,13 +382,13 @@ class HttpTlsIT {
             }
         }
         try (SSLSocket socket = connect(CA.trusting(null))) {
-            // Browsers ask for a page what it may send, and show no certificate for that.
+            // Browsers send CORS preflight requests without a client certificate.
             socket.getOutputStream().write("OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n".getBytes());
             assertThat(new String(socket.getInputStream().readNBytes(12))).isEqualTo("HTTP/1.1 204");
         }
-        assertThatThrownBy(() -> ask(CA.trusting(clients.client("app", -1)), "", new byte[0]))
+        assertThatThrownBy(() -> send(CA.trusting(clients.client("app", -1)), "", new byte[0]))
                 .isInstanceOf(IOException.class);
-        assertThatThrownBy(() -> ask(CA.trusting(new TestAuthority("others").client("app", 3)), "", new byte[0]))
+        assertThatThrownBy(() -> send(CA.trusting(new TestAuthority("others").client("app", 3)), "", new byte[0]))
                 .isInstanceOf(IOException.class);
     }
 

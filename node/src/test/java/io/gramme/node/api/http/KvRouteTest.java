@@ -13,17 +13,17 @@ class KvRouteTest {
 
     private final SimHttp cluster = SimHttp.start(3);
 
-    private Response ask(String method, String key, Map<String, String> headers, String body) {
+    private Response send(String method, String key, Map<String, String> headers, String body) {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         return cluster.data(0).request(method, "/v1/kv/values/" + key, headers, bytes);
     }
 
     private Response put(String key, String body) {
-        return ask("PUT", key, Map.of("Content-Type", "text/plain"), body);
+        return send("PUT", key, Map.of("Content-Type", "text/plain"), body);
     }
 
     private Response get(String key, Map<String, String> headers) {
-        return ask("GET", key, headers, "");
+        return send("GET", key, headers, "");
     }
 
     @Test
@@ -34,41 +34,41 @@ class KvRouteTest {
         assertThat(put.header("Gramme-Replies")).matches("[23]/3");
         assertThat(put.header("Gramme-Context")).isNotEmpty();
         assertThat(put.header("ETag")).matches("\"[0-9a-f]{16}\"");
-        Response got = get("told", Map.of());
-        assertThat(got.text()).isEqualTo("v");
-        assertThat(got.header("Content-Type")).isEqualTo("text/plain");
-        assertThat(got.header("ETag")).isEqualTo(put.header("ETag"));
-        assertThat(got.header("Gramme-Siblings")).isEqualTo("1");
-        assertThat(got.header("Gramme-Ring-Epoch")).isEqualTo("1");
-        assertThat(got.header("Gramme-Request-Id")).matches("[0-9a-f]{16}");
-        assertThat(got.header("Last-Modified")).endsWith("GMT");
-        assertThat(got.header("Vary")).isEqualTo("Accept");
-        Response head = ask("HEAD", "told", Map.of(), "");
+        Response response = get("told", Map.of());
+        assertThat(response.text()).isEqualTo("v");
+        assertThat(response.header("Content-Type")).isEqualTo("text/plain");
+        assertThat(response.header("ETag")).isEqualTo(put.header("ETag"));
+        assertThat(response.header("Gramme-Siblings")).isEqualTo("1");
+        assertThat(response.header("Gramme-Ring-Epoch")).isEqualTo("1");
+        assertThat(response.header("Gramme-Request-Id")).matches("[0-9a-f]{16}");
+        assertThat(response.header("Last-Modified")).endsWith("GMT");
+        assertThat(response.header("Vary")).isEqualTo("Accept");
+        Response head = send("HEAD", "told", Map.of(), "");
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Content-Length")).isEqualTo("1");
-        assertThat(head.header("Gramme-Context")).isEqualTo(got.header("Gramme-Context"));
+        assertThat(head.header("Gramme-Context")).isEqualTo(response.header("Gramme-Context"));
     }
 
     @Test
     void preservesMetadataTypesAndUnusualKeys() {
         for (String key : new String[] {".", "..", "%2F", "a%2Fb", "%FF%00", "%", "%C3%A9"}) {
             if (key.equals("%")) {
-                assertThat(ask("PUT", key, Map.of(), "x").problem()).isEqualTo("invalid-parameter");
+                assertThat(send("PUT", key, Map.of(), "x").problem()).isEqualTo("invalid-parameter");
                 continue;
             }
             Map<String, String> headers = Map.of("Content-Type", "image/x-odd", "Gramme-Meta-Colour", "red, blue");
-            assertThat(ask("PUT", key, headers, "v " + key).status()).isEqualTo(204);
-            Response got = get(key, Map.of());
-            assertThat(got.text()).isEqualTo("v " + key);
-            assertThat(got.header("Content-Type")).isEqualTo("image/x-odd");
-            assertThat(got.header("Gramme-Meta-Colour")).isEqualTo("red, blue");
+            assertThat(send("PUT", key, headers, "v " + key).status()).isEqualTo(204);
+            Response response = get(key, Map.of());
+            assertThat(response.text()).isEqualTo("v " + key);
+            assertThat(response.header("Content-Type")).isEqualTo("image/x-odd");
+            assertThat(response.header("Gramme-Meta-Colour")).isEqualTo("red, blue");
         }
     }
 
     @Test
     void showsConcurrentWritesAsSiblingsAndResolvesThemByContext() {
         put("twice", "one");
-        ask("PUT", "twice", Map.of("Content-Type", "application/json"), "{\"n\":2}");
+        send("PUT", "twice", Map.of("Content-Type", "application/json"), "{\"n\":2}");
         Response both = get("twice", Map.of());
         assertThat(both.status()).isEqualTo(300);
         assertThat(both.header("Content-Type")).isEqualTo(SIBLINGS);
@@ -85,13 +85,13 @@ class KvRouteTest {
         assertThat(get("twice?sibling=" + tag, Map.of("Accept", "image/png")).status())
                 .isEqualTo(406);
         assertThat(get("twice?sibling=none", Map.of()).problem()).isEqualTo("invalid-parameter");
-        ask("PUT", "twice", Map.of("Gramme-Context", one.header("Gramme-Context")), "third");
+        send("PUT", "twice", Map.of("Gramme-Context", one.header("Gramme-Context")), "third");
         assertThat(get("twice", Map.of()).header("Gramme-Siblings"))
                 .as("one replaced, one kept")
                 .isEqualTo("2");
         assertThat(get("twice?sibling=" + tag, Map.of()).problem()).isEqualTo("key-not-found");
         String context = get("twice", Map.of()).header("Gramme-Context");
-        Response merged = ask("PUT", "twice?returnbody=true", Map.of("Gramme-Context", context), "merged");
+        Response merged = send("PUT", "twice?returnbody=true", Map.of("Gramme-Context", context), "merged");
         assertThat(merged.status()).isEqualTo(200);
         assertThat(merged.text()).isEqualTo("merged");
         assertThat(get("twice", Map.of()).text()).isEqualTo("merged");
@@ -100,10 +100,10 @@ class KvRouteTest {
     @Test
     void returnbodyIncludesTheRemainingSiblings() {
         put("body", "one");
-        Response both = ask("PUT", "body?returnbody=true", Map.of(), "two");
+        Response both = send("PUT", "body?returnbody=true", Map.of(), "two");
         assertThat(both.status()).isEqualTo(300);
         assertThat(both.json().path("siblings")).hasSize(2);
-        Response document = ask("PUT", "body?returnbody=true", Map.of("Accept", SIBLINGS), "three");
+        Response document = send("PUT", "body?returnbody=true", Map.of("Accept", SIBLINGS), "three");
         assertThat(document.status()).isEqualTo(200);
         assertThat(document.json().path("siblings")).hasSize(3);
     }
@@ -120,24 +120,24 @@ class KvRouteTest {
         assertThat(get("if", Map.of("If-Match", "\"0000000000000000\"")).problem())
                 .isEqualTo("precondition-failed");
         assertThat(get("if", Map.of("If-Match", etag)).status()).isEqualTo(200);
-        Response exists = ask("PUT", "if", Map.of("If-None-Match", "*"), "two");
+        Response exists = send("PUT", "if", Map.of("If-None-Match", "*"), "two");
         assertThat(exists.status()).isEqualTo(412);
         assertThat(exists.header("ETag")).isEqualTo(etag);
         assertThat(exists.header("Gramme-Context")).isNotEmpty();
         assertThat(exists.json().path("outcome").asText()).isEqualTo("none");
         Map<String, String> match = Map.of("If-Match", etag, "Gramme-Context", first.header("Gramme-Context"));
-        assertThat(ask("PUT", "if", match, "two").status()).isEqualTo(204);
-        assertThat(ask("PUT", "if", match, "three").status()).isEqualTo(412);
-        assertThat(ask("PUT", "never", Map.of("If-Match", "*"), "v").status()).isEqualTo(412);
-        assertThat(ask("PUT", "new", Map.of("If-None-Match", "*"), "v").status())
+        assertThat(send("PUT", "if", match, "two").status()).isEqualTo(204);
+        assertThat(send("PUT", "if", match, "three").status()).isEqualTo(412);
+        assertThat(send("PUT", "never", Map.of("If-Match", "*"), "v").status()).isEqualTo(412);
+        assertThat(send("PUT", "new", Map.of("If-None-Match", "*"), "v").status())
                 .isEqualTo(204);
-        assertThat(ask("PUT", "if", Map.of("If-None-Match", etag), "v").problem())
+        assertThat(send("PUT", "if", Map.of("If-None-Match", etag), "v").problem())
                 .isEqualTo("invalid-parameter");
-        assertThat(ask("PUT", "if", Map.of("If-Match", ""), "v").problem()).isEqualTo("invalid-parameter");
-        assertThat(ask("PUT", "if", Map.of("If-Match", "\"" + "t".repeat(300) + "\""), "v")
+        assertThat(send("PUT", "if", Map.of("If-Match", ""), "v").problem()).isEqualTo("invalid-parameter");
+        assertThat(send("PUT", "if", Map.of("If-Match", "\"" + "t".repeat(300) + "\""), "v")
                         .status())
                 .isEqualTo(412);
-        assertThat(ask("DELETE", "if?force=true", Map.of("If-Match", "\"x\""), "")
+        assertThat(send("DELETE", "if?force=true", Map.of("If-Match", "\"x\""), "")
                         .status())
                 .isEqualTo(412);
     }
@@ -145,17 +145,18 @@ class KvRouteTest {
     @Test
     void conflictsAndTombstonesReturnAContext() {
         put("reject", "one");
-        Response conflict = ask("PUT", "reject?siblings=reject", Map.of(), "two");
+        Response conflict = send("PUT", "reject?siblings=reject", Map.of(), "two");
         assertThat(conflict.status()).isEqualTo(409);
         assertThat(conflict.problem()).isEqualTo("conflict");
         String context = conflict.header("Gramme-Context");
-        assertThat(ask("PUT", "reject?siblings=reject", Map.of("Gramme-Context", context), "two")
+        assertThat(send("PUT", "reject?siblings=reject", Map.of("Gramme-Context", context), "two")
                         .status())
                 .isEqualTo(204);
-        assertThat(ask("DELETE", "reject", Map.of(), "").problem()).isEqualTo("context-required");
-        assertThat(ask("DELETE", "reject", Map.of(), "").status()).isEqualTo(428);
-        String shown = get("reject", Map.of()).header("Gramme-Context");
-        assertThat(ask("DELETE", "reject", Map.of("Gramme-Context", shown), "").status())
+        assertThat(send("DELETE", "reject", Map.of(), "").problem()).isEqualTo("context-required");
+        assertThat(send("DELETE", "reject", Map.of(), "").status()).isEqualTo(428);
+        String issued = get("reject", Map.of()).header("Gramme-Context");
+        assertThat(send("DELETE", "reject", Map.of("Gramme-Context", issued), "")
+                        .status())
                 .isEqualTo(204);
         Response gone = get("reject", Map.of());
         assertThat(gone.problem()).isEqualTo("key-not-found");
@@ -165,13 +166,13 @@ class KvRouteTest {
     @Test
     void rejectsAForgedContextOrThatOfAnotherKey() {
         String context = put("mine", "v").header("Gramme-Context");
-        assertThat(ask("PUT", "yours", Map.of("Gramme-Context", context), "v").problem())
+        assertThat(send("PUT", "yours", Map.of("Gramme-Context", context), "v").problem())
                 .isEqualTo("invalid-context");
         char[] forged = context.toCharArray();
         forged[forged.length / 2] = forged[forged.length / 2] == 'A' ? 'B' : 'A';
-        Response answer = ask("PUT", "mine", Map.of("Gramme-Context", new String(forged)), "v");
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.problem()).isEqualTo("invalid-context");
+        Response response = send("PUT", "mine", Map.of("Gramme-Context", new String(forged)), "v");
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.problem()).isEqualTo("invalid-context");
         assertThat(get("mine", Map.of("Gramme-Read-After", "!!")).problem()).isEqualTo("invalid-context");
         assertThat(get("mine?r=3", Map.of("Gramme-Read-After", context)).status())
                 .isEqualTo(200);
@@ -191,17 +192,18 @@ class KvRouteTest {
     @Test
     void showsCurlsDefaultContentTypeAsText() {
         Map<String, String> form = Map.of("Content-Type", "application/x-www-form-urlencoded");
-        assertThat(ask("PUT", "form", form, "apples").status()).isEqualTo(204);
-        Response shown = get("form", Map.of("Accept", SIBLINGS));
-        assertThat(shown.json().path("siblings").get(0).path("text").asText()).isEqualTo("apples");
+        assertThat(send("PUT", "form", form, "apples").status()).isEqualTo(204);
+        Response document = get("form", Map.of("Accept", SIBLINGS));
+        assertThat(document.json().path("siblings").get(0).path("text").asText())
+                .isEqualTo("apples");
     }
 
     @Test
     void anExpiredValueIsNotFound() {
-        assertThat(ask("PUT", "short?ttl=1ms", Map.of(), "v").status()).isEqualTo(204);
+        assertThat(send("PUT", "short?ttl=1ms", Map.of(), "v").status()).isEqualTo(204);
         cluster.await("the value's time is over", () -> get("short", Map.of()).status(), status -> status == 404);
-        assertThat(ask("PUT", "short?ttl=0", Map.of(), "v").problem()).isEqualTo("invalid-parameter");
-        Response bare = ask("PUT", "short?ttl=3600", Map.of(), "v");
+        assertThat(send("PUT", "short?ttl=0", Map.of(), "v").problem()).isEqualTo("invalid-parameter");
+        Response bare = send("PUT", "short?ttl=3600", Map.of(), "v");
         assertThat(bare.problem()).isEqualTo("invalid-parameter");
         assertThat(bare.json().path("detail").asText()).contains("ttl=3600").contains("unit");
     }
@@ -213,8 +215,8 @@ class KvRouteTest {
         Response again = cluster.data(0).request("POST", "/v1/kv/posted", id, "v".getBytes());
         assertThat(first.status()).isEqualTo(201);
         assertThat(first.header("Location")).isEqualTo(again.header("Location")).startsWith("/v1/kv/posted/");
-        Response got = cluster.data(0).get(first.header("Location"));
-        assertThat(got.header("Gramme-Siblings")).isEqualTo("1");
+        Response response = cluster.data(0).get(first.header("Location"));
+        assertThat(response.header("Gramme-Siblings")).isEqualTo("1");
         assertThat(cluster.data(0).send("POST", "/v1/kv/posted", "v").header("Location"))
                 .isNotEqualTo(first.header("Location"));
     }
@@ -223,15 +225,15 @@ class KvRouteTest {
     void inlinesJsonVerbatimAndFallsBackToBase64() {
         Map<String, String> json = Map.of("Content-Type", "application/json");
         Map<String, String> siblings = Map.of("Accept", SIBLINGS);
-        ask("PUT", "digits", json, "{\"a\": 0.12345678901234567890123,\n \"b\": 1e400, \"b\": 12345678901234567890}");
+        send("PUT", "digits", json, "{\"a\": 0.12345678901234567890123,\n \"b\": 1e400, \"b\": 12345678901234567890}");
         assertThat(get("digits", siblings).text())
                 .contains("\"value\":{\"a\": 0.12345678901234567890123,  \"b\": 1e400, \"b\": 12345678901234567890}");
         for (int depth : new int[] {400, 999, 5_000}) {
             String deep = "[".repeat(depth) + "]".repeat(depth);
-            ask("PUT", "deep" + depth, json, deep);
-            Response shown = get("deep" + depth, siblings);
-            assertThat(shown.status()).isEqualTo(200);
-            assertThat(shown.text()).contains(depth == 400 ? "\"value\":[[" : "\"base64\":");
+            send("PUT", "deep" + depth, json, deep);
+            Response document = get("deep" + depth, siblings);
+            assertThat(document.status()).isEqualTo(200);
+            assertThat(document.text()).contains(depth == 400 ? "\"value\":[[" : "\"base64\":");
             String batch = "{\"operations\":[{\"op\":\"get\",\"bucket\":\"values\",\"key\":\"deep" + depth + "\"}]}";
             assertThat(cluster.data(0).send("POST", "/v1/batch", batch).status())
                     .isEqualTo(200);

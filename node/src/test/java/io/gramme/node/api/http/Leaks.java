@@ -15,66 +15,68 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /**
- * What requests leave behind in this process: buffers that nobody released, by Netty's own detector at its most thorough,
- * and heap. The detector tells of a buffer only when the collector has taken it and another one is made.
+ * Detects leaks in this process: unreleased buffers, using Netty's detector at its paranoid level, and heap. The
+ * detector reports a buffer only after it has been garbage collected and another one is allocated.
  */
 final class Leaks implements AutoCloseable {
     private static final int TRIES = 100;
 
     private final ResourceLeakDetector.Level before = ResourceLeakDetector.getLevel();
     private final Logger logger = (Logger) LoggerFactory.getLogger(ResourceLeakDetector.class);
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    private final AppenderBase<ILoggingEvent> ear = new AppenderBase<>() {
+    private final List<String> reports = new CopyOnWriteArrayList<>();
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent event) {
-            told.add(event.getFormattedMessage());
+            reports.add(event.getFormattedMessage());
         }
     };
 
     Leaks() {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
-        ear.setContext(logger.getLoggerContext());
-        ear.start();
-        logger.addAppender(ear);
+        appender.setContext(logger.getLoggerContext());
+        appender.start();
+        logger.addAppender(appender);
     }
 
-    /** What the detector says after collections, once it has told of a buffer that is lost here on purpose. */
+    /**
+     * Returns the detector's reports. Collects garbage until the detector has reported a deliberately leaked buffer.
+     */
     List<String> buffers() throws InterruptedException {
         String mark = "lost on purpose";
-        lose(mark);
-        for (int tries = 0; told.stream().noneMatch(one -> one.contains(mark)); tries++) {
+        leak(mark);
+        for (int tries = 0; reports.stream().noneMatch(one -> one.contains(mark)); tries++) {
             assertThat(tries).as("the detector tells of no buffer").isLessThan(TRIES);
             System.gc();
             Thread.sleep(20);
             PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
         }
-        return told.stream().filter(one -> !one.contains(mark)).toList();
+        return reports.stream().filter(one -> !one.contains(mark)).toList();
     }
 
-    private static void lose(String mark) {
+    private static void leak(String mark) {
         ByteBuf lost = PooledByteBufAllocator.DEFAULT.directBuffer(16);
         lost.touch(mark);
     }
 
     /** Returns the bytes of heap that survive a full collection, without anything that is allocated after it. */
     static long heap() throws InterruptedException {
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (int i = 0; i < 4; i++) {
             System.gc();
             Thread.sleep(20);
-            least = Math.min(
-                    least,
+            min = Math.min(
+                    min,
                     ManagementFactory.getMemoryPoolMXBeans().stream()
                             .filter(pool -> pool.getType() == MemoryType.HEAP)
                             .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                             .sum());
         }
-        return least;
+        return min;
     }
 
     @Override
     public void close() {
-        logger.detachAppender(ear);
+        logger.detachAppender(appender);
         ResourceLeakDetector.setLevel(before);
     }
 }

@@ -42,10 +42,10 @@ class ListRouteTest {
         int pages = 0;
         String cursor = "";
         do {
-            Response answer = list("?limit=7" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.header("Gramme-Coverage")).isEqualTo("full");
-            JsonNode json = answer.json();
+            Response response = list("?limit=7" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.header("Gramme-Coverage")).isEqualTo("full");
+            JsonNode json = response.json();
             assertThat(json.path("keys").size()).isLessThanOrEqualTo(7);
             for (JsonNode key : json.path("keys")) {
                 assertThat(seen.add(
@@ -55,7 +55,7 @@ class ListRouteTest {
                         .isTrue();
             }
             cursor = json.path("cursor").asText("");
-            assertThat(cursor.isEmpty() ? null : answer.header("Link"))
+            assertThat(cursor.isEmpty() ? null : response.header("Link"))
                     .isEqualTo(cursor.isEmpty() ? null : "</v1/kv/listed?limit=7&cursor=" + cursor + ">; rel=\"next\"");
             pages++;
         } while (!cursor.isEmpty());
@@ -83,12 +83,12 @@ class ListRouteTest {
     @Test
     void jsonLinesEndWithASummary() throws IOException {
         Map<String, String> lines = Map.of("Accept", "application/x-ndjson");
-        Response answer = cluster.data(0).request("GET", "/v1/kv/listed", lines, new byte[0]);
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.header("Content-Type")).isEqualTo("application/x-ndjson");
-        assertThat(answer.header("Gramme-Coverage")).as("the trailer").isEqualTo("full");
+        Response response = cluster.data(0).request("GET", "/v1/kv/listed", lines, new byte[0]);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.header("Content-Type")).isEqualTo("application/x-ndjson");
+        assertThat(response.header("Gramme-Coverage")).as("the trailer").isEqualTo("full");
         List<JsonNode> documents = new ArrayList<>();
-        for (String line : answer.text().split("\n")) {
+        for (String line : response.text().split("\n")) {
             documents.add(new ObjectMapper().readTree(line));
         }
         JsonNode end = documents.remove(documents.size() - 1);

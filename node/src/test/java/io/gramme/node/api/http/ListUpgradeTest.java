@@ -33,7 +33,7 @@ class ListUpgradeTest {
     private static final byte[] NONE = {};
 
     private final SimHttp cluster =
-            SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), 3, Map.of("repair.throttle", "64KiB/s"));
+            SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), 3, Map.of("repair.throttle", "64KiB/s"));
     private final SimNodes nodes = cluster.nodes();
     private final SimRoom room = new SimRoom(cluster);
     private final List<String> keys = new ArrayList<>(SimRoom.numbered("k", 1_000));
@@ -82,7 +82,7 @@ class ListUpgradeTest {
         room.storeKeys(keys.stream().map(key -> Key.of("chat", key)).toList(), SimRoom.value(1, "v"), 0, 1, 2);
         for (int node = 0; node < 3; node++) {
             nodes.stop(node);
-            nodes.speaks(node, FeatureLevel.SPOKEN);
+            nodes.setMaxLevel(node, FeatureLevel.SUPPORTED);
         }
         cluster.startNodes(0, 1, 2);
     }

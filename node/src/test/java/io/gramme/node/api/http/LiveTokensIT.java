@@ -50,14 +50,14 @@ class LiveTokensIT {
                             new RawStream(RawStream.plain(port, 0), "Authorization: Bearer " + app + "\r\n", EMPTY)) {
                 assertThat(http.request("GET", "/v1/kv/b/k", bearer(app), EMPTY).status())
                         .isEqualTo(404);
-                assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(404);
+                assertThat(stream.call("GET", "/v1/kv/b/k", "").status()).isEqualTo(404);
 
                 assertThat(RawHttp.once(cluster.adminPort(0), "DELETE", TOKENS + "/app", root, EMPTY)
                                 .status())
                         .isEqualTo(200);
                 assertThat(http.request("GET", "/v1/kv/b/k", bearer(app), EMPTY).status())
                         .isEqualTo(401);
-                assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
+                assertThat(stream.call("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
                 assertThat(http.request("GET", "/v1/kv/b/k", root, EMPTY).status())
                         .isEqualTo(404);
             }

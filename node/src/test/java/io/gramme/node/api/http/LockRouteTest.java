@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** {@code /v1/locks/{bucket}/{name}}. */
 class LockRouteTest {
     private static final String LOCK = "/v1/locks/jobs/a%2Fb";
-    private static final String ITS_KEY = "/v1/strong/jobs/a%2Fb";
+    private static final String LOCK_KEY = "/v1/strong/jobs/a%2Fb";
 
     private final SimHttp cluster = SimHttp.start(3).withStrongKeys();
     private final StrongClient holder = new StrongClient(cluster.data(0));
@@ -84,11 +84,11 @@ class LockRouteTest {
     @Test
     void locksAndValuesExcludeEachOther() {
         holder.expect(201, "POST " + LOCK);
-        rival.refused(409, "conflict", "PUT " + ITS_KEY + " v");
-        rival.refused(409, "conflict", "POST " + ITS_KEY + "?add=1");
+        rival.refused(409, "conflict", "PUT " + LOCK_KEY + " v");
+        rival.refused(409, "conflict", "POST " + LOCK_KEY + "?add=1");
 
-        rival.expect(204, "DELETE " + ITS_KEY);
-        rival.expect(204, "PUT " + ITS_KEY + " v", "Gramme-Meta-Token", "5");
+        rival.expect(204, "DELETE " + LOCK_KEY);
+        rival.expect(204, "PUT " + LOCK_KEY + " v", "Gramme-Meta-Token", "5");
 
         holder.refused(409, "conflict", "POST " + LOCK);
         holder.refused(409, "lock-lost", "DELETE " + LOCK + "?token=5");

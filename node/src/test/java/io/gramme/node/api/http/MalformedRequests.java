@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 /**
- * Requests that no honest client sends, each whole: a head that ends, and as much body as it promises. So each can be
- * answered at once, and a node that stays silent has a fault.
+ * Generates malformed but complete requests: the head is terminated, and the body has its declared length. A node can
+ * therefore respond to each immediately, and a missing response is a bug.
  */
 final class MalformedRequests {
     private static final String[] METHODS = {
@@ -156,9 +156,9 @@ final class MalformedRequests {
         return of[random.nextInt(of.length)];
     }
 
-    /** Sane in nine of ten cases: a request with one fault gets further than one with five. */
-    private String mostly(String[] sane, String[] odd) {
-        return any(random.nextInt(10) == 0 ? odd : sane);
+    /** Returns a valid value nine times in ten, because a request with one fault gets further than one with five. */
+    private String mostly(String[] sane, String[] invalid) {
+        return any(random.nextInt(10) == 0 ? invalid : sane);
     }
 
     byte[] next() {
@@ -201,7 +201,7 @@ final class MalformedRequests {
         return head;
     }
 
-    /** A head whose every bit may have turned, so that its end is made sure of. */
+    /** Flips random bits in the head, and appends empty lines so that the head is still terminated. */
     private byte[] flipped(byte[] request) {
         byte[] bytes = request.clone();
         for (int flips = 1 + random.nextInt(8); flips > 0; flips--) {

@@ -52,10 +52,10 @@ class MergeBucketTest {
 
     /** Returns a cluster at level 3 whose nodes support the next level. */
     static SimHttp upgradedButNotFinalized(int nodes) {
-        SimHttp cluster = SimHttp.startAt(FeatureLevel.SPOKEN.atMost(3), nodes, Map.of());
+        SimHttp cluster = SimHttp.startAt(FeatureLevel.SUPPORTED.atMost(3), nodes, Map.of());
         for (int node = 0; node < nodes; node++) {
             cluster.nodes().stop(node);
-            cluster.nodes().speaks(node, FeatureLevel.SPOKEN);
+            cluster.nodes().setMaxLevel(node, FeatureLevel.SUPPORTED);
         }
         cluster.startNodes(IntStream.range(0, nodes).toArray());
         return cluster;

@@ -16,8 +16,8 @@ class OperatorRouteTest {
         Logging.level("", LogLevel.WARN);
     }
 
-    private Response post(String what, String body) {
-        return cluster.admin(0).send("POST", "/v1/admin/" + what, body);
+    private Response post(String action, String body) {
+        return cluster.admin(0).send("POST", "/v1/admin/" + action, body);
     }
 
     private JsonNode ended(Response accepted) {

@@ -67,9 +67,9 @@ class RangeDivergenceTest {
         assertThat(page.findValuesAsText("sort")).containsExactly("equal", "missing", "stale");
         assertThat(page.findValuesAsText("text")).containsExactly("old", "new", "new");
         cluster.run(Duration.ofMillis(100));
-        assertThat(room.held(0, "missing")).isEqualTo(NEW);
-        assertThat(room.held(0, "stale")).isEqualTo(NEW);
-        assertThat(room.held(0, "deleted")).isEqualTo(DELETED);
+        assertThat(room.localRecord(0, "missing")).isEqualTo(NEW);
+        assertThat(room.localRecord(0, "stale")).isEqualTo(NEW);
+        assertThat(room.localRecord(0, "deleted")).isEqualTo(DELETED);
 
         room.forgetMessages();
         assertThat(room.page(0, "r=3")).isEqualTo(page);

@@ -63,7 +63,7 @@ class RangeQuorumTest {
     }
 
     @Test
-    void asksOnlyROwnersAndOneOfThemForTheRecords() {
+    void queriesOnlyROwnersAndOneOfThemForTheRecords() {
         assertCompleteWithoutReads();
 
         assertThat(room.sent(ScanNames.class)).extracting(ScanNames::records).containsExactlyInAnyOrder(true, false);
@@ -127,12 +127,12 @@ class RangeQuorumTest {
             case OVERLOADED -> overload(owners[0]);
         }
 
-        int most = 0;
+        int maxQueried = 0;
         for (int query = 0; query < 8; query++) {
             assertCompleteWithoutReads();
-            most = Math.max(most, room.sent(ScanNames.class).size());
+            maxQueried = Math.max(maxQueried, room.sent(ScanNames.class).size());
         }
-        assertThat(most).as("owners asked").isGreaterThanOrEqualTo(fault == Fault.STOPPED ? 2 : 3);
+        assertThat(maxQueried).as("owners asked").isGreaterThanOrEqualTo(fault == Fault.STOPPED ? 2 : 3);
         assertThat(room.get(coordinator, "r=3&timeout=200ms").status()).isIn(503, 504);
     }
 
@@ -147,11 +147,11 @@ class RangeQuorumTest {
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
     void replacesTheOwnerThatSendsTheRecordsOrTheOtherOne(boolean sendsRecords, boolean late) {
-        AtomicBoolean struck = new AtomicBoolean();
+        AtomicBoolean injected = new AtomicBoolean();
         room.intercept((node, message) -> {
             if (!(message instanceof Scanned page)
                     || new String(page.body(), UTF_8).contains("the value") != sendsRecords
-                    || struck.getAndSet(true)) {
+                    || injected.getAndSet(true)) {
                 return message;
             }
             if (late) {
@@ -163,7 +163,7 @@ class RangeQuorumTest {
 
         assertCompleteWithoutReads();
 
-        assertThat(struck).isTrue();
+        assertThat(injected).isTrue();
         assertThat(room.sent(ScanNames.class)).hasSize(3);
     }
 

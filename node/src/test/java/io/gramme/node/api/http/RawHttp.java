@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** One connection to a node that sends what it is told, byte by byte, and reads answers. */
+/** A connection to a node that sends exactly the given bytes and reads responses. */
 public final class RawHttp implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 120_000;
 
@@ -28,7 +28,7 @@ public final class RawHttp implements AutoCloseable {
         in = new BufferedInputStream(socket.getInputStream());
     }
 
-    /** One request on a connection of its own. */
+    /** Sends one request on a new connection. */
     public static Response once(int port, String method, String target, Map<String, String> headers, byte[] body)
             throws IOException {
         try (RawHttp http = new RawHttp(port)) {
@@ -61,7 +61,7 @@ public final class RawHttp implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** Says that nothing more will be sent. */
+    /** Signals that nothing more will be sent. */
     void endOfRequests() throws IOException {
         socket.shutdownOutput();
     }
@@ -128,14 +128,14 @@ public final class RawHttp implements AutoCloseable {
         return line.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether the other side says that the body may come. */
-    boolean isWaitedFor() throws IOException {
+    /** Reads an interim response, and returns whether it is 100 Continue. */
+    boolean readContinue() throws IOException {
         boolean go = line().startsWith("HTTP/1.1 100");
         line();
         return go;
     }
 
-    /** Whether the other side has closed. */
+    /** Whether the server has closed the connection. */
     boolean isClosed() throws IOException {
         return in.read() < 0;
     }

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A client stream that sends what it is told and reads frame by frame. */
+/** A client stream that sends exactly the given frames and reads one frame at a time. */
 public final class RawStream implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 120_000;
 
@@ -25,22 +25,22 @@ public final class RawStream implements AutoCloseable {
     private final FrameReader reader = new FrameReader(1 << 30);
     private final byte[] chunk;
 
-    /** Opens one. */
+    /** Opens a stream. */
     public RawStream(int port) throws IOException {
         this(plain(port, 0), "", new byte[0]);
     }
 
     /**
-     * Opens one.
+     * Opens a stream.
      *
-     * @param headers lines of the request, each with its end
-     * @param more bytes that follow the request at once
+     * @param headers header lines of the request, each with its line ending
+     * @param more bytes that immediately follow the request
      */
     RawStream(Socket socket, String headers, byte[] more) throws IOException {
         this(socket, headers, more, 1 << 16);
     }
 
-    /** @param chunkBytes read at a time */
+    /** @param chunkBytes the number of bytes to read at a time */
     RawStream(Socket socket, String headers, byte[] more, int chunkBytes) throws IOException {
         this.socket = socket;
         this.chunk = new byte[chunkBytes];
@@ -54,16 +54,16 @@ public final class RawStream implements AutoCloseable {
         System.arraycopy(head, 0, all, 0, head.length);
         System.arraycopy(more, 0, all, head.length, more.length);
         write(all);
-        StringBuilder answer = new StringBuilder();
-        while (answer.indexOf("\r\n\r\n") < 0) {
+        StringBuilder response = new StringBuilder();
+        while (response.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
-            assertThat(next).as("the end after: %s", answer).isNotNegative();
-            answer.append((char) next);
+            assertThat(next).as("the end after: %s", response).isNotNegative();
+            response.append((char) next);
         }
-        assertThat(answer).startsWith("HTTP/1.1 101 ").containsIgnoringCase("upgrade: gramme/1");
+        assertThat(response).startsWith("HTTP/1.1 101 ").containsIgnoringCase("upgrade: gramme/1");
     }
 
-    /** @param receiveBytes the system takes so much for it while it reads nothing; 0 for the usual */
+    /** @param receiveBytes the size of the socket's receive buffer; 0 for the default */
     static Socket plain(int port, int receiveBytes) throws IOException {
         Socket socket = new Socket();
         if (receiveBytes > 0) {
@@ -90,12 +90,12 @@ public final class RawStream implements AutoCloseable {
         socket.getOutputStream().flush();
     }
 
-    /** Waits so long for a frame from now on. */
-    void patience(int millis) throws IOException {
+    /** Sets how long later reads wait for a frame. */
+    void setTimeout(int millis) throws IOException {
         socket.setSoTimeout(millis);
     }
 
-    /** Sends frames in one piece. */
+    /** Sends frames in one write. */
     public void send(Frame... frames) throws IOException {
         for (Frame frame : frames) {
             writer.write(frame);
@@ -103,7 +103,7 @@ public final class RawStream implements AutoCloseable {
         write(writer.take());
     }
 
-    /** The next frame, {@code null} at the end. */
+    /** Returns the next frame, or {@code null} at the end of the stream. */
     @Nullable
     Frame next() throws IOException {
         while (true) {
@@ -119,30 +119,30 @@ public final class RawStream implements AutoCloseable {
         }
     }
 
-    /** The next frame that fits; those before it are passed over. */
-    Frame await(Predicate<Frame> wanted) throws IOException {
+    /** Returns the next matching frame, and skips those before it. */
+    Frame await(Predicate<Frame> condition) throws IOException {
         while (true) {
             Frame frame = next();
             assertThat(frame).as("the stream has ended").isNotNull();
-            if (wanted.test(frame)) {
+            if (condition.test(frame)) {
                 return frame;
             }
         }
     }
 
-    /** The answer to a request. */
-    Frame.Response answer(int id) throws IOException {
-        return (Frame.Response) await(frame -> frame instanceof Frame.Response answer && answer.id() == id);
+    /** Waits for the response to a request. */
+    Frame.Response awaitResponse(int id) throws IOException {
+        return (Frame.Response) await(frame -> frame instanceof Frame.Response response && response.id() == id);
     }
 
-    /** Asks and waits for the answer. */
-    public Frame.Response ask(String method, String target, String body) throws IOException {
+    /** Sends a request and waits for its response. */
+    public Frame.Response call(String method, String target, String body) throws IOException {
         send(request(77, method, target, body));
-        return answer(77);
+        return awaitResponse(77);
     }
 
-    static String text(Frame.Response answer) {
-        return new String(answer.body(), StandardCharsets.UTF_8);
+    static String text(Frame.Response response) {
+        return new String(response.body(), StandardCharsets.UTF_8);
     }
 
     @Override

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** What health and {@code /v1/ring} report about other regions. */
 class RegionHealthTest {
-    private static RegionScene found(String layout) {
-        return RegionScene.found(layout, Duration.ofMillis(100), Map.of("regions.maxLag", "40s"));
+    private static RegionScene startCluster(String layout) {
+        return RegionScene.bootstrap(layout, Duration.ofMillis(100), Map.of("regions.maxLag", "40s"));
     }
 
     private static JsonNode json(String text) {
@@ -33,8 +33,8 @@ class RegionHealthTest {
         return health(scene, node)
                 .path("troubles")
                 .valueStream()
-                .map(trouble -> trouble.path("member").asText() + " "
-                        + trouble.path("reason").asText())
+                .map(reason -> reason.path("member").asText() + " "
+                        + reason.path("reason").asText())
                 .toList();
     }
 
@@ -44,7 +44,7 @@ class RegionHealthTest {
 
     @Test
     void aCutIsOneReasonAndItsLagAnotherUntilTheRegionHasCaughtUp() {
-        RegionScene scene = found("eu:3,us:3");
+        RegionScene scene = startCluster("eu:3,us:3");
         scene.runUntil("healthy", () -> reasons(scene, 0).isEmpty());
         scene.cut("us");
         new StrongClient(scene.http.data(0)).expect(204, "PUT /v1/kv/b/k v");
@@ -75,7 +75,7 @@ class RegionHealthTest {
 
     @Test
     void aSingleNodeOfAnotherRegionKeepsItsOwnReason() {
-        RegionScene scene = found("eu:3,us:3");
+        RegionScene scene = startCluster("eu:3,us:3");
         scene.nodes.kill(4);
         scene.runUntil("n5 is dead", () -> reasons(scene, 0).contains("n5 dead"));
         assertThat(reasons(scene, 0)).containsExactly("n5 dead");
@@ -83,15 +83,15 @@ class RegionHealthTest {
         scene.cut("us");
         scene.run(Duration.ofSeconds(25));
         assertThat(health(scene, 3).path("troubles"))
-                .filteredOn(trouble -> trouble.path("member").asText().equals("n5"))
+                .filteredOn(reason -> reason.path("member").asText().equals("n5"))
                 .singleElement()
                 .as("the remedy must not suggest that the nodes behind the cut are lost")
-                .satisfies(trouble -> assertThat(trouble.path("next").asText()).doesNotContain("--lost"));
+                .satisfies(match -> assertThat(match.path("next").asText()).doesNotContain("--lost"));
     }
 
     @Test
     void aRegionIsReportedWhileItFillsAndWhileItLeaves() {
-        RegionScene scene = found("eu:3");
+        RegionScene scene = startCluster("eu:3");
         int added = scene.start("us");
         scene.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(scene.joining(added)));
         assertThat(reasons(scene, 0)).containsExactly("us region-filling");

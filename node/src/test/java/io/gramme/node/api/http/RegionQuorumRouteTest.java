@@ -33,8 +33,8 @@ class RegionQuorumRouteTest {
     private StrongClient eu;
     private StrongClient us;
 
-    private void found() {
-        scene = RegionScene.found("eu:3,us:3", ROUND_TRIP);
+    private void startCluster() {
+        scene = RegionScene.bootstrap("eu:3,us:3", ROUND_TRIP);
         eu = new StrongClient(scene.http.data(0));
         us = new StrongClient(scene.http.data(3));
     }
@@ -53,7 +53,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void localRequestsWaitForNoOtherRegionAndWiderOnesForOneRoundTrip() {
-        found();
+        startCluster();
         eu.expect(204, "PUT " + KEY + "?regions=each&timeout=5s a");
 
         assertThat(millisOf(() -> assertThat(
@@ -76,7 +76,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void everyKindOfWriteCrossesOnceWithLessThan100BytesOfOverhead() {
-        found();
+        startCluster();
         DocumentClient documents = documents();
         scene.crossings.reset();
 
@@ -108,7 +108,7 @@ class RegionQuorumRouteTest {
     /** scylladb#15652: a dead forwarder in another data centre failed writes until the failure detector noticed. */
     @Test
     void anEachWriteSucceedsInTimeWhenItsGatewayHasJustDied() {
-        found();
+        startCluster();
         eu.expect(204, "PUT " + KEY + "?regions=each&timeout=5s a");
         Ring seenFromUs = scene.ring(3);
         int gateway = seenFromUs.lookup(Key.of("cart", "alice")).owner(0);
@@ -126,7 +126,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void duringACutAFailureNamesTheRegionAndLocalPatchesDoNotWaitBehindWiderOnes() {
-        found();
+        startCluster();
         DocumentClient documents = documents();
         scene.cut("us");
 
@@ -145,7 +145,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void patchesShareACommitOnlyIfTheyNeedTheSameRegions() {
-        found();
+        startCluster();
         DocumentClient documents = documents();
         documents.patch(204, POST + "?regions=each&timeout=5s", VIEW);
 
@@ -161,7 +161,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void aRemovalWithAContextFromAnotherRegionRemovesWhatItHasSeenThere() {
-        found();
+        startCluster();
         DocumentClient documents = documents();
         documents.patch(204, POST + "?regions=each&timeout=5s", "{'add':{'/tags':['a']}}");
         String seen = new DocumentClient(us)
@@ -176,7 +176,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void aBucketsDefaultsApplyToKeysButNotToListsOrWatches() {
-        found();
+        startCluster();
         eu.expect(201, DocumentClient.json("PUT /v1/buckets/cart {'readRegions':'each','writeRegions':'majority'}"));
         scene.run(Duration.ofSeconds(3));
         assertThat(eu.expect(204, "PUT " + KEY + "?timeout=5s a").header(REGIONS))
@@ -192,7 +192,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void waitingForOtherRegionsDoesNotThrottleBackgroundWork() {
-        found();
+        startCluster();
         readFor(8, KEY);
         long allowed = allowedBackgroundRate();
 
@@ -213,7 +213,7 @@ class RegionQuorumRouteTest {
         assertThat(allowedBackgroundRate()).isGreaterThanOrEqualTo(allowed);
     }
 
-    /** Begins 50 requests per second. */
+    /** Starts 50 requests per second. */
     private void readFor(double seconds, String target) {
         for (int i = 0; i < seconds * 50; i++) {
             eu.port().begin("GET", target, Map.of(), new byte[0]);
@@ -232,7 +232,7 @@ class RegionQuorumRouteTest {
 
     @Test
     void batchesAndStreamsTakeTheParameter() {
-        found();
+        startCluster();
         JsonNode results = eu.batch(
                 "?timeout=5s",
                 List.of(
@@ -249,7 +249,7 @@ class RegionQuorumRouteTest {
                 .containsExactly(204, 204, 200, 400, 400);
         assertThat(scene.crossings.count(RelayRead.class)).isEqualTo(1);
         assertThat(scene.http.stream(0, null)
-                        .ask("GET", "/v1/kv/b/k?regions=each", "")
+                        .call("GET", "/v1/kv/b/k?regions=each", "")
                         .status())
                 .isEqualTo(200);
         assertThat(scene.crossings.count(RelayRead.class)).isEqualTo(2);
@@ -306,7 +306,7 @@ class RegionQuorumRouteTest {
     /** scylladb#17575: reads in a new data centre found nothing. */
     @Test
     void aFillingRegionRejectsEveryRequestForData() {
-        scene = RegionScene.found("eu:3", ROUND_TRIP);
+        scene = RegionScene.bootstrap("eu:3", ROUND_TRIP);
         eu = new StrongClient(scene.http.data(0));
         eu.expect(204, "PUT " + KEY + " a");
         int added = scene.start("us");

@@ -24,9 +24,9 @@ class RequestRouteTest {
         assertThat(cluster.data(0).get("/v1/kv/timing/a").header("Server-Timing"))
                 .isNull();
         SimStream stream = cluster.stream(0, null);
-        Fields asks = new Fields().add("gramme-timing", "1");
-        stream.send(new Frame.Request(1, "GET", "/v1/kv/timing/a", asks, new byte[0]));
-        assertThat(stream.answer(1).fields().get("server-timing")).contains("read;desc=\"n1\";dur=");
+        Fields timingHeader = new Fields().add("gramme-timing", "1");
+        stream.send(new Frame.Request(1, "GET", "/v1/kv/timing/a", timingHeader, new byte[0]));
+        assertThat(stream.awaitResponse(1).fields().get("server-timing")).contains("read;desc=\"n1\";dur=");
     }
 
     @Test
@@ -72,13 +72,13 @@ class RequestRouteTest {
                 .isEqualTo(400);
         cluster.data(0).get("/v1/kv/promised");
         JsonNode all = cluster.admin(0).get("/v1/admin/objectives").json();
-        JsonNode answered = find(all.path("objectives"), "bucket", "promised");
-        assertThat(answered.path("objective").asText()).isEqualTo("availability");
-        assertThat(answered.path("allowed").asDouble()).isEqualTo(0.01);
-        assertThat(answered.path("requests").asInt())
+        JsonNode availability = find(all.path("objectives"), "bucket", "promised");
+        assertThat(availability.path("objective").asText()).isEqualTo("availability");
+        assertThat(availability.path("allowed").asDouble()).isEqualTo(0.01);
+        assertThat(availability.path("requests").asInt())
                 .as("ten puts, a mistake and a list")
                 .isEqualTo(12);
-        assertThat(answered.path("budgetLeft").asDouble()).isEqualTo(1);
+        assertThat(availability.path("budgetLeft").asDouble()).isEqualTo(1);
         assertThat(all.path("objectives"))
                 .filteredOn(row -> row.path("bucket").asText().equals("promised"))
                 .last()

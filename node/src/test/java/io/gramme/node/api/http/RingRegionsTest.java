@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** What clients learn about a cluster of several regions from {@code /v1/ring} and from batches. */
 class RingRegionsTest {
-    private final RegionScene scene = RegionScene.found("eu:3,us:3", Duration.ofMillis(100));
+    private final RegionScene scene = RegionScene.bootstrap("eu:3,us:3", Duration.ofMillis(100));
 
     private JsonNode ring(int node) {
         return Json.parse(scene.http.data(node).get("/v1/ring").text().getBytes(StandardCharsets.UTF_8));

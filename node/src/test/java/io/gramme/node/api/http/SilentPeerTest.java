@@ -44,7 +44,7 @@ class SilentPeerTest {
                 });
     }
 
-    private JsonNode answer(String method, Outcome outcome) {
+    private JsonNode responseTo(String method, Outcome outcome) {
         Node node = cluster.node(0);
         AdminServices services = new AdminServices(
                 node.views(0),
@@ -60,16 +60,16 @@ class SilentPeerTest {
                 new HttpSettings("shop", 1_000, 1_000, "9.9", List.of()),
                 cluster.clock(0),
                 new SeededRandomness(1));
-        AtomicReference<ForwardedAdminReply> answer = new AtomicReference<>();
+        AtomicReference<ForwardedAdminReply> response = new AtomicReference<>();
         ForwardedCall call = new ForwardedCall(
                 new ForwardedCall.Head(method, "/v1/admin/drain", MultiMap.caseInsensitiveMultiMap()),
                 new ForwardedAdminRequest(new byte[0], new byte[0]),
-                answer::set);
+                response::set);
         HttpExchange exchange = new HttpExchange(call, "id", HttpMetrics.NONE, services.clock());
-        assertThat(new AdminForwarder(services, ending(outcome)).passedOn(exchange, "n2"))
+        assertThat(new AdminForwarder(services, ending(outcome)).tryForward(exchange, "n2"))
                 .isTrue();
         return Objects.requireNonNull(
-                Json.parse(Objects.requireNonNull(answer.get()).body()));
+                Json.parse(Objects.requireNonNull(response.get()).body()));
     }
 
     private static void expect(JsonNode problem, int status, String type, String outcome) {
@@ -82,18 +82,22 @@ class SilentPeerTest {
     /** An older release cannot decode the message, and reports it as malformed. */
     @Test
     void anOlderReleaseIsNamed() {
-        JsonNode problem = answer("POST", new Failure.Refused(new NotServed(Refusal.Reason.MALFORMED)));
+        JsonNode problem = responseTo("POST", new Failure.Refused(new NotServed(Refusal.Reason.MALFORMED)));
         expect(problem, 501, "older-release", "none");
         assertThat(problem.path("detail").asText()).contains("older release than 9.9");
     }
 
     @Test
     void theOutcomeIsUnknownOnlyIfAChangeWasSent() {
-        expect(answer("POST", Failure.Unreachable.UNREACHABLE), 503, "node-unreachable", "none");
-        expect(answer("POST", Failure.TimedOut.TIMED_OUT), 504, "node-timeout", "unknown");
-        expect(answer("POST", Failure.Lost.LOST), 504, "node-timeout", "unknown");
-        expect(answer("GET", Failure.Lost.LOST), 504, "node-timeout", "none");
-        expect(answer("POST", Failure.Overloaded.OVERLOADED), 503, "overloaded", "none");
-        expect(answer("POST", new Failure.Refused(new NotServed(Refusal.Reason.UNSUPPORTED))), 503, "starting", "none");
+        expect(responseTo("POST", Failure.Unreachable.UNREACHABLE), 503, "node-unreachable", "none");
+        expect(responseTo("POST", Failure.TimedOut.TIMED_OUT), 504, "node-timeout", "unknown");
+        expect(responseTo("POST", Failure.Lost.LOST), 504, "node-timeout", "unknown");
+        expect(responseTo("GET", Failure.Lost.LOST), 504, "node-timeout", "none");
+        expect(responseTo("POST", Failure.Overloaded.OVERLOADED), 503, "overloaded", "none");
+        expect(
+                responseTo("POST", new Failure.Refused(new NotServed(Refusal.Reason.UNSUPPORTED))),
+                503,
+                "starting",
+                "none");
     }
 }

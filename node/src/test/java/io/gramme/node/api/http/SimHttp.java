@@ -79,7 +79,7 @@ public final class SimHttp {
     /** Starts a cluster whose nodes support only the given feature level. */
     static SimHttp startAt(FeatureLevel level, int size, Map<String, String> settings) {
         SimHttp cluster = new SimHttp(size, settings);
-        IntStream.range(0, size).forEach(node -> cluster.nodes.speaks(node, level));
+        IntStream.range(0, size).forEach(node -> cluster.nodes.setMaxLevel(node, level));
         cluster.startNodes(IntStream.range(0, size).toArray());
         return cluster;
     }
@@ -107,8 +107,8 @@ public final class SimHttp {
         SerialExecutor loop = node(node).control();
         Port data =
                 new Port(loop, new RequestPreprocessor(parts, "data0", RequestPreprocessor.VALIDATE), assembly.data(0));
-        Port admin = new Port(
-                loop, new RequestPreprocessor(parts, "admin", RequestPreprocessor.KEEP_NOTHING), assembly.admin());
+        Port admin =
+                new Port(loop, new RequestPreprocessor(parts, "admin", RequestPreprocessor.NO_STORE), assembly.admin());
         servers.put(node, new Server(inputs, assembly, data, admin));
     }
 
@@ -210,8 +210,8 @@ public final class SimHttp {
                 preprocessor.stamp(http);
                 Problem invalid = request.validate();
                 if (invalid != null) {
-                    HttpExchange.bare(http, invalid, preprocessor.requestId());
-                } else if (!preprocessor.answers(http)) {
+                    HttpExchange.reject(http, invalid, preprocessor.requestId());
+                } else if (!preprocessor.handleOptions(http)) {
                     routes.accept(http);
                 }
             }));

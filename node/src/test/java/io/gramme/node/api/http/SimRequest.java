@@ -74,7 +74,7 @@ final class SimRequest {
                 io.netty.handler.codec.http.HttpMethod.valueOf(method),
                 target);
         requestHeaders.forEach((name, value) -> head.headers().add(name, value));
-        return RequestHead.judge(head);
+        return RequestHead.validate(head);
     }
 
     /** Passes the head to the server, and then the body in chunks. */

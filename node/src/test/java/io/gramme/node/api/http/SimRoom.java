@@ -138,17 +138,16 @@ final class SimRoom {
 
     /** A node's own record of an item, or {@code null}. */
     @Nullable
-    KeyRecord held(int node, String sort) {
-        return records(node).lookup(Space.LIVE, KEY.item(sort)) instanceof RecordStore.Held held
-                ? held.stored().record()
+    KeyRecord localRecord(int node, String sort) {
+        return records(node).lookup(Space.LIVE, KEY.item(sort)) instanceof RecordStore.Held record
+                ? record.stored().record()
                 : null;
     }
 
     /** The nodes that own the collection, according to a node's ring. */
-    List<Integer> owners(int asked) {
+    List<Integer> owners(int node) {
         List<Integer> owners = new ArrayList<>();
-        for (JsonNode name :
-                ok(cluster.data(asked).get("/v1/locate/chat/room7")).path("owners")) {
+        for (JsonNode name : ok(cluster.data(node).get("/v1/locate/chat/room7")).path("owners")) {
             owners.add(Integer.parseInt(name.asText().substring(1)) - 1);
         }
         return owners;

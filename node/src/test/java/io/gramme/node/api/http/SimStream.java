@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** A client stream to a node of a {@link SimHttp} cluster. The client reads all output immediately. */
 final class SimStream {
-    private static final int ASK_ID = 77;
+    private static final int CALL_ID = 77;
 
     private final SimHttp cluster;
     private final SerialExecutor loop;
@@ -32,15 +32,15 @@ final class SimStream {
     }
 
     /** Advances virtual time until the response to a request has arrived. */
-    Frame.Response answer(int id) {
+    Frame.Response awaitResponse(int id) {
         cluster.runUntil("response " + id + " arrives", () -> responses.containsKey(id));
         return responses.remove(id);
     }
 
     /** Sends a request and returns its response. */
-    Frame.Response ask(String method, String target, String body) {
-        send(RawStream.request(ASK_ID, method, target, body));
-        return answer(ASK_ID);
+    Frame.Response call(String method, String target, String body) {
+        send(RawStream.request(CALL_ID, method, target, body));
+        return awaitResponse(CALL_ID);
     }
 
     private final class Connection implements StreamPort {

@@ -20,9 +20,9 @@ class SlowReadsTest {
     private final List<String> items = numbered("s", 40);
 
     private long millisOf(Runnable request) {
-        long began = cluster.clock(1).monotonicMillis();
+        long startMillis = cluster.clock(1).monotonicMillis();
         request.run();
-        return cluster.clock(1).monotonicMillis() - began;
+        return cluster.clock(1).monotonicMillis() - startMillis;
     }
 
     @Test

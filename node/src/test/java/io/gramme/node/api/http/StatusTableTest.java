@@ -24,8 +24,8 @@ class StatusTableTest {
     }
 
     /** Repeats a request until it returns the expected response. */
-    private Response until(Predicate<Response> wanted, Supplier<Response> asking) {
-        return cluster.await("the expected response arrives", asking, wanted);
+    private Response until(Predicate<Response> condition, Supplier<Response> request) {
+        return cluster.await("the expected response arrives", request, condition);
     }
 
     static void assertProblem(Response answer, int status, String type, String outcome) {
@@ -131,8 +131,8 @@ class StatusTableTest {
         assertThat(failed.json().path("retryable").asBoolean()).isTrue();
         Response again = put(port, "/v1/kv/t/again", Map.of());
         assertProblem(again, 503, "quorum-failed", "partial");
-        Response shown = port.get("/v1/kv/t/again?r=1");
-        assertThat(shown.status()).as("a part was left: " + shown.text()).isEqualTo(200);
+        Response read = port.get("/v1/kv/t/again?r=1");
+        assertThat(read.status()).as("a part was left: " + read.text()).isEqualTo(200);
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The store of a real node counts into the exposition of its admin port. */
+/** A real node exposes the metrics of its store on the admin port. */
 class StoreMetricsIT {
     @RegisterExtension
     static final ClassCluster NODES = new ClassCluster(1);
@@ -23,7 +23,7 @@ class StoreMetricsIT {
     }
 
     @Test
-    void whatClientsWriteAndReadShowsInTheFiguresOfTheStore() throws Exception {
+    void clientWritesAndReadsAppearInTheStoreMetrics() throws Exception {
         double synced = value("gramme_log_fsync_records_sum");
         double reads = value("gramme_storage_read_seconds_count");
         for (int i = 0; i < 10; i++) {

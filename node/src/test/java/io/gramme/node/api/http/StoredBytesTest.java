@@ -117,8 +117,8 @@ class StoredBytesTest {
         send("DELETE", "/v1/kv/bytes/batch?force=true", Map.of(), new byte[0]);
         String operation = "{\"op\":\"put\",\"value\": " + value
                 + " ,\"bucket\":\"bytes\",\"metadata\":{\"value\":\"m\"},\"key\":\"batch\"}";
-        Response answer = cluster.data(0).send("POST", "/v1/batch", "[" + operation + "]");
-        assertThat(answer.text()).contains("\"status\":204");
+        Response response = cluster.data(0).send("POST", "/v1/batch", "[" + operation + "]");
+        assertThat(response.text()).contains("\"status\":204");
         assertThat(value("batch")).isEqualTo(value);
         assertThat(cluster.data(0).get("/v1/kv/bytes/batch").header("Gramme-Meta-Value"))
                 .isEqualTo("m");
@@ -145,11 +145,11 @@ class StoredBytesTest {
         }) {
             String mark = number == 0 ? "" : "\ufeff";
             String name = "d" + number;
-            Response answer = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
-            assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
+            Response response = send("POST", "/v1/batch", JSON, marked(mark, document.replace("K", name), charset));
+            assertThat(response.text()).as(charset + mark).contains("\"status\":204");
             assertThat(cluster.data(0).get("/v1/kv/saved/" + name).text()).isEqualTo("Äpfel 🍏");
-            answer = send("POST", "/v1/batch", LINES, marked(mark, lines.replace("K", "l" + number), charset));
-            assertThat(answer.text()).as(charset + mark).contains("\"status\":204");
+            response = send("POST", "/v1/batch", LINES, marked(mark, lines.replace("K", "l" + number), charset));
+            assertThat(response.text()).as(charset + mark).contains("\"status\":204");
             assertThat(cluster.data(0).get("/v1/kv/saved/l" + number).text()).isEqualTo("Äpfel 🍏");
             assertThat(cluster.data(0).get("/v1/kv/saved/l" + number + "2").text())
                     .isEqualTo("Äpfel 🍏");
@@ -162,15 +162,15 @@ class StoredBytesTest {
         String operation = "{\"op\":\"put\",\"bucket\":\"saved\",\"key\":\"no\",\"text\":\"Äpfel\"}";
         byte[] windows = ("{\"op\":\"get\",\"bucket\":\"saved\",\"key\":\"no\"}\n" + operation)
                 .getBytes(Charset.forName("windows-1252"));
-        Response answer = send("POST", "/v1/batch", LINES, windows);
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains("line 2").contains("UTF-8");
-        answer = send("POST", "/v1/batch", LINES, utf8(operation + "\n" + operation + operation));
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains("line 2");
-        answer = send("POST", "/v1/batch", JSON, utf8("[" + operation.replace("}", ",\"text\":\"b\"}") + "]"));
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.json().path("detail").asText()).contains("text").contains("twice");
+        Response response = send("POST", "/v1/batch", LINES, windows);
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("detail").asText()).contains("line 2").contains("UTF-8");
+        response = send("POST", "/v1/batch", LINES, utf8(operation + "\n" + operation + operation));
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("detail").asText()).contains("line 2");
+        response = send("POST", "/v1/batch", JSON, utf8("[" + operation.replace("}", ",\"text\":\"b\"}") + "]"));
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.json().path("detail").asText()).contains("text").contains("twice");
         assertThat(cluster.data(0).get("/v1/kv/saved/no").status()).isEqualTo(404);
     }
 }

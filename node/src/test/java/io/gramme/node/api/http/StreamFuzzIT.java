@@ -14,11 +14,11 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Hostile bytes and clients on real client streams: nothing of it stops a node, holds up others or stays behind. */
+/** Hostile input and clients on real client streams must not stop a node, block other clients or leak resources. */
 class StreamFuzzIT {
     private static final int STREAMS = Integer.getInteger("gramme.fuzz.streams", 60);
     private static final long SEED = Long.getLong("gramme.fuzz.seed", 20261218);
-    private static final long MOST_GROWN = 24 << 20;
+    private static final long MAX_GROWTH_BYTES = 24 << 20;
     private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
     private static final List<String> TARGETS = List.of(
             "/v1/kv/fuzz/a",
@@ -35,18 +35,19 @@ class StreamFuzzIT {
     static final ClassCluster NODES = new ClassCluster(1);
 
     @Test
-    void nothingThatAClientSendsStopsANodeOrStaysBehind() throws Exception {
+    void noClientInputStopsANodeOrLeaks() throws Exception {
         try (Leaks leaks = new Leaks()) {
             attack(0, 20);
             awaitNoStream();
             long heap = Leaks.heap();
             attack(20, STREAMS);
             awaitNoStream();
-            assertThat(leaks.buffers()).as("buffers that nobody released").isEmpty();
-            assertThat(Leaks.heap() - heap).as("bytes of heap").isLessThan(MOST_GROWN);
+            assertThat(leaks.buffers()).as("leaked buffers").isEmpty();
+            assertThat(Leaks.heap() - heap).as("bytes of heap").isLessThan(MAX_GROWTH_BYTES);
         }
         try (RawStream stream = new RawStream(NODES.data())) {
-            assertThat(stream.ask("PUT", "/v1/kv/fuzz/after?w=1", "v").status()).isEqualTo(204);
+            assertThat(stream.call("PUT", "/v1/kv/fuzz/after?w=1", "v").status())
+                    .isEqualTo(204);
         }
     }
 
@@ -68,14 +69,17 @@ class StreamFuzzIT {
                     readSome(stream, "seed " + (SEED + i));
                 }
             } catch (SocketException reset) {
-                // The node ended the stream while this client still wrote.
+                // The node ended the stream while this client was still writing.
             }
         }
     }
 
-    /** Up to the pong, a malformed frame's answer or the end; or the silence of a node that waits for a frame's rest. */
+    /**
+     * Reads until the pong, the response to a malformed frame or the end of the stream, or until a timeout because the
+     * node is waiting for the rest of a frame.
+     */
     private static void readSome(RawStream stream, String seed) throws IOException {
-        stream.patience(100);
+        stream.setTimeout(100);
         try {
             for (Frame frame = stream.next(); frame != null; frame = stream.next()) {
                 assertThat(frame).as(seed).isNotInstanceOf(Frame.Malformed.class);
@@ -89,7 +93,7 @@ class StreamFuzzIT {
                 }
             }
         } catch (java.net.SocketTimeoutException silence) {
-            // It waits for more.
+            // The node is waiting for more input.
         }
     }
 
@@ -116,9 +120,9 @@ class StreamFuzzIT {
                         .anyMatch(line -> line.endsWith(" 1") || line.endsWith(" 1.0")));
     }
 
-    /** It asks for 100 MB and reads nothing. */
+    /** The client requests 100 MB and reads nothing. */
     @Test
-    void aReaderThatStopsReadingHoldsUpNobodyElse() throws Exception {
+    void aStalledReaderDoesNotBlockOtherClients() throws Exception {
         RawHttp.once(NODES.data(), "PUT", "/v1/kv/fuzz/large", Map.of(), new byte[1 << 20]);
         try (RawStream slow = new RawStream(RawStream.plain(NODES.data(), 4_096), "", new byte[0]);
                 RawStream other = new RawStream(NODES.data())) {
@@ -126,9 +130,9 @@ class StreamFuzzIT {
                 slow.send(RawStream.request(id, "GET", "/v1/kv/fuzz/large", ""));
             }
             for (int i = 0; i < 50; i++) {
-                assertThat(other.ask("GET", "/v1/kv/fuzz/none", "").status()).isEqualTo(404);
+                assertThat(other.call("GET", "/v1/kv/fuzz/none", "").status()).isEqualTo(404);
             }
-            // It reads after all, and gets every answer.
+            // The client finally reads, and receives every response.
             int whole = 0;
             for (int id = 1; id <= 100; id++) {
                 Frame.Response answer = (Frame.Response) slow.await(Frame.Response.class::isInstance);

@@ -17,22 +17,22 @@ class StreamPageIT {
     static final ClassCluster NODES = new ClassCluster(1);
 
     @Test
-    void itsClientUsesANode(@TempDir Path folder) throws Exception {
+    void theExampleClientWorksAgainstANode(@TempDir Path directory) throws Exception {
         assumeTrue(runs("python3", "--version"), "there is no Python here");
         String page = StreamPageTest.page();
         int begin = page.indexOf("```python\n") + "```python\n".length();
-        Path client = folder.resolve("client.py");
+        Path client = directory.resolve("client.py");
 
         String text = page.substring(begin, page.indexOf("```", begin));
         Files.writeString(client, text);
-        Path told = folder.resolve("told");
+        Path output = directory.resolve("told");
         Process process = new ProcessBuilder("python3", client.toString(), "127.0.0.1", Integer.toString(NODES.data()))
                 .redirectErrorStream(true)
-                .redirectOutput(told.toFile())
+                .redirectOutput(output.toFile())
                 .start();
         assertThat(process.waitFor(ClassCluster.WAIT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
-        assertThat(Files.readAllLines(told))
+        assertThat(Files.readAllLines(output))
                 .startsWith("1 204 b''")
                 .contains("2 200", "3 404")
                 .hasSize(3);

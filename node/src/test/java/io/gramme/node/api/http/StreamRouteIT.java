@@ -24,8 +24,8 @@ class StreamRouteIT {
             assertThat(stream.next()).isInstanceOf(Frame.Limits.class);
             assertThat(stream.next()).isInstanceOf(Frame.RingChanged.class);
             assertThat(stream.next()).isEqualTo(new Frame.Pong(9));
-            assertThat(stream.answer(1).status()).isEqualTo(204);
-            assertThat(RawStream.text(stream.ask("GET", "/v1/kv/streams/early", "")))
+            assertThat(stream.awaitResponse(1).status()).isEqualTo(204);
+            assertThat(RawStream.text(stream.call("GET", "/v1/kv/streams/early", "")))
                     .isEqualTo("bird");
         }
     }
@@ -50,7 +50,7 @@ class StreamRouteIT {
                         .status())
                 .isEqualTo(400);
         try (RawStream stream = new RawStream(NODES.data())) {
-            assertThat(stream.ask("GET", "/v1/stream", "").status()).isEqualTo(400);
+            assertThat(stream.call("GET", "/v1/stream", "").status()).isEqualTo(400);
         }
     }
 
@@ -70,9 +70,9 @@ class StreamRouteIT {
     void respondsToAMalformedFrameAndEndsTheStream() throws IOException {
         try (RawStream stream = new RawStream(NODES.data())) {
             stream.write(new byte[] {0, 0, 0, 1, 1});
-            Frame.Response answer = stream.answer(0);
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(RawStream.text(answer)).contains("malformed-request").contains("ends before its id");
+            Frame.Response response = stream.awaitResponse(0);
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(RawStream.text(response)).contains("malformed-request").contains("ends before its id");
             // It may still be sending.
             stream.write(new byte[100]);
             assertThat(stream.next()).isNull();

@@ -17,40 +17,40 @@ class StreamRouteTest {
         cluster.data(0).send("PUT", "/v1/kv/streams/same", "v");
         Response http = cluster.data(0).get("/v1/kv/streams/same");
         SimStream stream = cluster.stream(0, null);
-        Frame.Response answer = stream.ask("GET", "/v1/kv/streams/same", "");
-        assertThat(answer.status()).isEqualTo(http.status());
-        assertThat(answer.body()).isEqualTo(http.body());
+        Frame.Response response = stream.call("GET", "/v1/kv/streams/same", "");
+        assertThat(response.status()).isEqualTo(http.status());
+        assertThat(response.body()).isEqualTo(http.body());
         Set<String> names = new HashSet<>(http.headers().keySet());
         names.removeAll(Set.of("date", "content-length", "cache-control"));
-        Set<String> told = new HashSet<>();
-        answer.fields().forEach((name, value) -> told.add(name.toLowerCase(java.util.Locale.ROOT)));
-        assertThat(told).isEqualTo(names);
+        Set<String> received = new HashSet<>();
+        response.fields().forEach((name, value) -> received.add(name.toLowerCase(java.util.Locale.ROOT)));
+        assertThat(received).isEqualTo(names);
         for (String name : Set.of("gramme-context", "etag", "last-modified", "gramme-replies")) {
-            assertThat(answer.fields().get(name)).as(name).isEqualTo(http.header(name));
+            assertThat(response.fields().get(name)).as(name).isEqualTo(http.header(name));
         }
     }
 
     @Test
     void responsesMayArriveOutOfOrder() {
         SimStream stream = cluster.stream(0, null);
-        Frame.Response put = stream.ask("PUT", "/v1/kv/streams/watched", "1");
+        Frame.Response put = stream.call("PUT", "/v1/kv/streams/watched", "1");
         Fields waits = new Fields()
                 .add("if-none-match", String.valueOf(put.fields().get("etag")))
                 .add("prefer", "wait=30");
         stream.send(new Frame.Request(1, "GET", "/v1/kv/streams/watched", waits, new byte[0]));
-        assertThat(stream.ask("PUT", "/v1/kv/streams/watched?returnbody=false", "2")
+        assertThat(stream.call("PUT", "/v1/kv/streams/watched?returnbody=false", "2")
                         .status())
                 .isEqualTo(204);
-        assertThat(stream.answer(1).status()).isEqualTo(300);
+        assertThat(stream.awaitResponse(1).status()).isEqualTo(300);
     }
 
     @Test
     void listsInPagesButNotAsJsonLines() {
         SimStream stream = cluster.stream(0, null);
-        stream.ask("PUT", "/v1/kv/streamlist/a", "1");
-        assertThat(RawStream.text(stream.ask("GET", "/v1/kv/streamlist", ""))).contains("\"a\"");
+        stream.call("PUT", "/v1/kv/streamlist/a", "1");
+        assertThat(RawStream.text(stream.call("GET", "/v1/kv/streamlist", ""))).contains("\"a\"");
         Fields lines = new Fields().add("accept", "application/x-ndjson");
         stream.send(new Frame.Request(5, "GET", "/v1/kv/streamlist", lines, new byte[0]));
-        assertThat(stream.answer(5).status()).isEqualTo(406);
+        assertThat(stream.awaitResponse(5).status()).isEqualTo(406);
     }
 }

@@ -112,29 +112,29 @@ class StrongSurfaceTest {
     @Test
     void clientStreamsCarryTheNewHeadersAsLiterals() {
         SimStream stream = cluster.stream(0, null);
-        Frame.Response added = ask(stream, KEY + "?add=5", "false");
-        Frame.Response again = ask(stream, KEY + "?add=5", "true");
+        Frame.Response added = call(stream, KEY + "?add=5", "false");
+        Frame.Response again = call(stream, KEY + "?add=5", "true");
 
         assertThat(new String(again.body(), UTF_8)).isEqualTo("5");
         assertThat(again.fields().get("gramme-version"))
                 .isEqualTo(added.fields().get("gramme-version"))
                 .isEqualTo(data.send("GET " + KEY).header("Gramme-Version"));
-        assertThat(stream.ask("POST", "/v1/locks/shop/job", "").status()).isEqualTo(201);
+        assertThat(stream.call("POST", "/v1/locks/shop/job", "").status()).isEqualTo(201);
         for (String line : READS) {
-            assertThat(stream.ask("GET", line.split(" ")[1], "").body())
+            assertThat(stream.call("GET", line.split(" ")[1], "").body())
                     .isEqualTo(data.expect(200, line).body());
         }
-        assertThat(new String(ask(stream, "no-slash", "true").body(), UTF_8))
+        assertThat(new String(call(stream, "no-slash", "true").body(), UTF_8))
                 .contains("malformed-request", "\"outcome\":\"unknown\"");
     }
 
-    private static Frame.Response ask(SimStream stream, String target, String repeat) {
+    private static Frame.Response call(SimStream stream, String target, String repeat) {
         Fields fields = new Fields()
                 .add("idempotency-key", "a")
                 .add("gramme-since", "0")
                 .add("gramme-repeat", repeat);
         stream.send(new Frame.Request(1, "POST", target, fields, new byte[0]));
-        return stream.answer(1);
+        return stream.awaitResponse(1);
     }
 
     @Test
@@ -224,7 +224,7 @@ class StrongSurfaceTest {
         data.refused(503, "no-majority", "GET " + KEY);
         data.expect(503, "HEAD " + KEY);
         data.refused(503, "no-majority", "GET " + KEY, "If-None-Match", "\"older\"", "Prefer", "wait=1");
-        assertThat(cluster.stream(0, null).ask("GET", KEY, "").status()).isEqualTo(503);
+        assertThat(cluster.stream(0, null).call("GET", KEY, "").status()).isEqualTo(503);
         assertThat(data.batch("", List.of("{'op':'get','bucket':'shop','key':'lamp','strong':true}"))
                         .toString())
                 .contains("no-majority");

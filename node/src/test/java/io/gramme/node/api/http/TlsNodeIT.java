@@ -29,25 +29,25 @@ class TlsNodeIT {
     private static final TestAuthority CA = new TestAuthority("ca");
 
     @TempDir
-    private static Path folder;
+    private static Path directory;
 
     private static LiveCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
         write(CA.server("127.0.0.1"));
-        Files.writeString(folder.resolve("ca.pem"), CA.certificate());
+        Files.writeString(directory.resolve("ca.pem"), CA.certificate());
         cluster = LiveCluster.start(
                 1,
                 Map.of(
-                        "tls.cert", folder.resolve("node.pem").toString(),
-                        "tls.key", folder.resolve("node.key").toString(),
-                        "tls.clientCa", folder.resolve("ca.pem").toString()));
+                        "tls.cert", directory.resolve("node.pem").toString(),
+                        "tls.key", directory.resolve("node.key").toString(),
+                        "tls.clientCa", directory.resolve("ca.pem").toString()));
     }
 
     private static void write(Issued issued) throws IOException {
-        Files.writeString(folder.resolve("node.pem"), issued.chain());
-        Files.writeString(folder.resolve("node.key"), issued.key());
+        Files.writeString(directory.resolve("node.pem"), issued.chain());
+        Files.writeString(directory.resolve("node.key"), issued.key());
     }
 
     @AfterAll
@@ -55,7 +55,7 @@ class TlsNodeIT {
         cluster.close();
     }
 
-    private static HttpResponse<String> ask(@Nullable Issued client, int port, String target) throws Exception {
+    private static HttpResponse<String> get(@Nullable Issued client, int port, String target) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + target))
                 .build();
         return HttpClient.newBuilder()
@@ -65,13 +65,13 @@ class TlsNodeIT {
     }
 
     @Test
-    void aClientWithACertificateMayDoEverything() throws Exception {
+    void aClientWithACertificateHasFullAccess() throws Exception {
         Issued client = CA.client("app", 3);
-        assertThat(ask(client, cluster.dataPort(0), "/v1/kv/cart/none").statusCode())
+        assertThat(get(client, cluster.dataPort(0), "/v1/kv/cart/none").statusCode())
                 .isEqualTo(404);
-        assertThat(ask(client, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
+        assertThat(get(client, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
                 .isEqualTo(200);
-        assertThat(ask(client, cluster.adminPort(0), "/metrics").body())
+        assertThat(get(client, cluster.adminPort(0), "/metrics").body())
                 .contains("gramme_tls_certificate_remaining_seconds 2");
     }
 
@@ -83,51 +83,51 @@ class TlsNodeIT {
                 RawStream stream = new RawStream(socket, "", RawStream.encoded(new Frame.Ping(4)))) {
             stream.await(new Frame.Pong(4)::equals);
             String large = "x".repeat(300_000);
-            assertThat(stream.ask("PUT", "/v1/kv/cart/streamed", large).status())
+            assertThat(stream.call("PUT", "/v1/kv/cart/streamed", large).status())
                     .isEqualTo(204);
-            assertThat(RawStream.text(stream.ask("GET", "/v1/kv/cart/streamed", "")))
+            assertThat(RawStream.text(stream.call("GET", "/v1/kv/cart/streamed", "")))
                     .isEqualTo(large);
         }
-        try (Socket nobody = CA.trusting(null).getSocketFactory().createSocket("127.0.0.1", cluster.dataPort(0))) {
-            assertThatThrownBy(() -> new RawStream(nobody, "", new byte[0])).hasMessageContaining("401");
+        try (Socket anonymous = CA.trusting(null).getSocketFactory().createSocket("127.0.0.1", cluster.dataPort(0))) {
+            assertThatThrownBy(() -> new RawStream(anonymous, "", new byte[0])).hasMessageContaining("401");
         }
     }
 
     @Test
-    void aClientWithoutOneIsToldSo() throws Exception {
-        HttpResponse<String> refused = ask(null, cluster.dataPort(0), "/v1/kv/probe/k0");
+    void rejectsAClientWithoutACertificate() throws Exception {
+        HttpResponse<String> refused = get(null, cluster.dataPort(0), "/v1/kv/probe/k0");
         assertThat(refused.statusCode()).isEqualTo(401);
         assertThat(refused.body()).contains("unauthorized").contains("\"code\":\"client-certificate-required\"");
         assertThat(refused.body()).as("the word that released CLIs search for").contains("tls.clientCa");
-        assertThat(ask(null, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
+        assertThat(get(null, cluster.adminPort(0), "/v1/admin/cluster").statusCode())
                 .isEqualTo(401);
-        assertThat(ask(null, cluster.adminPort(0), "/metrics").statusCode()).isEqualTo(401);
+        assertThat(get(null, cluster.adminPort(0), "/metrics").statusCode()).isEqualTo(401);
     }
 
     @Test
-    void whatLoadBalancersAskNeedsNone() throws Exception {
+    void probeRoutesNeedNoCertificate() throws Exception {
         for (String path :
                 new String[] {"/health/ready", "/health/live", "/health/cluster", "/version", "/openapi.yaml"}) {
-            assertThat(ask(null, cluster.adminPort(0), path).statusCode())
+            assertThat(get(null, cluster.adminPort(0), path).statusCode())
                     .as(path)
                     .isEqualTo(200);
         }
     }
 
-    /** The files are looked at every five seconds. */
+    /** The node checks the files every five seconds. */
     @Test
-    void theClusterSaysThatACertificateEndsUntilItIsRenewed() throws Exception {
+    void healthReportsAnExpiringCertificateUntilItIsRenewed() throws Exception {
         write(CA.server(5, "127.0.0.1"));
         awaitHealth(health -> health.contains("expires soon"));
         write(CA.server("127.0.0.1"));
         awaitHealth(health -> health.contains("\"healthy\""));
     }
 
-    private static void awaitHealth(Predicate<String> wanted) throws Exception {
+    private static void awaitHealth(Predicate<String> condition) throws Exception {
         Awaiting.until(
                 "the cluster's health",
                 ClassCluster.WAIT,
-                () -> ask(null, cluster.adminPort(0), "/health/cluster").body(),
-                wanted);
+                () -> get(null, cluster.adminPort(0), "/health/cluster").body(),
+                condition);
     }
 }

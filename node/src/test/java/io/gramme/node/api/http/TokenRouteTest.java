@@ -35,11 +35,11 @@ class TokenRouteTest {
         return cluster.data(node).request(method, target, with(token), "x".getBytes(StandardCharsets.UTF_8));
     }
 
-    private String create(String wish) {
-        Response made = admin(0, root, "POST", TOKENS, wish);
-        assertThat(made.status()).as(made.text()).isEqualTo(201);
-        assertThat(made.json().path("pendingNodes")).isEmpty();
-        return made.json().path("token").asText();
+    private String create(String body) {
+        Response created = admin(0, root, "POST", TOKENS, body);
+        assertThat(created.status()).as(created.text()).isEqualTo(201);
+        assertThat(created.json().path("pendingNodes")).isEmpty();
+        return created.json().path("token").asText();
     }
 
     /** Creates the first token, after which every request needs one. */
@@ -112,10 +112,10 @@ class TokenRouteTest {
         assertThat(part.problem()).isEqualTo("no-admin-left");
 
         SimRequest watch = watching("", "first");
-        Response made = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
-        assertThat(made.status()).isEqualTo(201);
-        assertThat(made.json().path("notes").get(0).asText()).contains("every request now needs one");
-        root = made.json().path("token").asText();
+        Response created = admin(0, "", "POST", TOKENS, "{\"name\": \"root\", \"allow\": \"Admin\"}");
+        assertThat(created.status()).isEqualTo(201);
+        assertThat(created.json().path("notes").get(0).asText()).contains("every request now needs one");
+        root = created.json().path("token").asText();
         assertThat(root).matches("gt_[A-Za-z0-9_-]{43}");
         assertThat(endsEarly(watch).status()).isEqualTo(401);
         for (int node = 0; node < 2; node++) {
@@ -142,12 +142,14 @@ class TokenRouteTest {
         SimRequest goesOn = watching(other, "watched");
         assertThat(data(1, app, "GET", "/v1/kv/b/watched").status()).isEqualTo(404);
         SimStream stream = cluster.stream(1, "Bearer " + app);
-        assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(200);
+        assertThat(stream.call("GET", "/v1/kv/b/k", "").status()).isEqualTo(200);
         Response revoked = admin(0, root, "DELETE", TOKENS + "/app", "");
-        assertThat(stream.ask("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
+        assertThat(stream.call("GET", "/v1/kv/b/k", "").status()).isEqualTo(401);
         Fields own = new Fields().add("authorization", "Bearer " + other);
         stream.send(new Frame.Request(3, "GET", "/v1/kv/b/k", own, new byte[0]));
-        assertThat(stream.answer(3).status()).as("a request's own token counts").isEqualTo(200);
+        assertThat(stream.awaitResponse(3).status())
+                .as("a request's own token counts")
+                .isEqualTo(200);
 
         assertThat(revoked.status()).as(revoked.text()).isEqualTo(200);
         Response refused = port.request("GET", "/v1/kv/b/k", with(app), new byte[0]);
@@ -214,9 +216,9 @@ class TokenRouteTest {
                 "{\"name\": \"x\", \"allow\": \"read\", \"bytes\": \"1/s\"}", "bytes must be",
                 "{\"name\": \"x\", \"allow\": \"read\", \"bucket\": \"b\"}", "no field bucket");
         for (Map.Entry<String, String> one : wrong.entrySet()) {
-            Response answer = admin(0, root, "POST", TOKENS, one.getKey());
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.json().path("detail").asText()).contains(one.getValue());
+            Response response = admin(0, root, "POST", TOKENS, one.getKey());
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.json().path("detail").asText()).contains(one.getValue());
         }
     }
 
@@ -227,8 +229,8 @@ class TokenRouteTest {
         cluster.await(
                 "it has expired",
                 () -> data(1, brief, "GET", "/v1/kv/b/k"),
-                answer -> answer.status() == 401
-                        && answer.json().path("detail").asText().equals("the token brief has expired"));
+                response -> response.status() == 401
+                        && response.json().path("detail").asText().equals("the token brief has expired"));
     }
 
     @Test
@@ -266,7 +268,7 @@ class TokenRouteTest {
         admin(1, root, "DELETE", TOKENS + "/root", "");
         Map<String, String> disguised = new HashMap<>(with(root));
         disguised.put("X-Forwarded-For", "10.9.9.9");
-        disguised.put("Gramme-Asked-By", "somebody");
+        disguised.put("Gramme-Asked-By", "another");
         byte[] none = new byte[0];
         assertThat(cluster.admin(0)
                         .request("POST", "/v1/admin/repair?node=n2", disguised, none)

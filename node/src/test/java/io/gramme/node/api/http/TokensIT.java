@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may do what, on one node with three tokens. */
+/** Authentication and permissions on one node with static tokens. */
 class TokensIT {
     private static final String CLUSTER_SECRET = "what-peers-prove-to-know";
 
@@ -43,32 +43,33 @@ class TokensIT {
         return HexFormat.of().formatHex(hash);
     }
 
-    private static int status(int port, String who, String method, String target) throws IOException {
-        return answer(port, who, method, target).status();
+    private static int status(int port, String tokenName, String method, String target) throws IOException {
+        return send(port, tokenName, method, target).status();
     }
 
-    private static Response answer(int port, String who, String method, String target) throws IOException {
-        Map<String, String> headers = who.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + who + "-secret");
+    private static Response send(int port, String tokenName, String method, String target) throws IOException {
+        Map<String, String> headers =
+                tokenName.isEmpty() ? Map.of() : Map.of("Authorization", "Bearer " + tokenName + "-secret");
         byte[] body = method.equals("PUT") || method.equals("PATCH") ? "{}".getBytes() : new byte[0];
         return RawHttp.once(port, method, target, headers, body);
     }
 
-    private static int data(String who, String method, String target) throws IOException {
-        return status(cluster.dataPort(0), who, method, target);
+    private static int data(String tokenName, String method, String target) throws IOException {
+        return status(cluster.dataPort(0), tokenName, method, target);
     }
 
-    private static int admin(String who, String method, String target) throws IOException {
-        return status(cluster.adminPort(0), who, method, target);
+    private static int admin(String tokenName, String method, String target) throws IOException {
+        return status(cluster.adminPort(0), tokenName, method, target);
     }
 
     @Test
-    void withoutATokenOrWithAWrongOneTheAnswerIs401AndSaysHow() throws IOException {
-        Response none = answer(cluster.dataPort(0), "", "GET", "/v1/kv/cart/k");
+    void aMissingOrWrongTokenGets401WithAChallenge() throws IOException {
+        Response none = send(cluster.dataPort(0), "", "GET", "/v1/kv/cart/k");
         assertThat(none.status()).isEqualTo(401);
         assertThat(none.header("WWW-Authenticate")).isEqualTo("Bearer realm=\"gramme\"");
         assertThat(none.problem()).isEqualTo("unauthorized");
         assertThat(none.json().path("outcome").asText()).isEqualTo("none");
-        Response wrong = answer(cluster.dataPort(0), "nobody", "PUT", "/v1/kv/cart/k");
+        Response wrong = send(cluster.dataPort(0), "stranger", "PUT", "/v1/kv/cart/k");
         assertThat(wrong.status()).isEqualTo(401);
         assertThat(wrong.header("WWW-Authenticate")).contains("invalid_token");
         assertThat(admin("", "GET", "/v1/admin/cluster")).isEqualTo(401);
@@ -81,7 +82,7 @@ class TokensIT {
     }
 
     @Test
-    void whatAProcessDoesInsideIsForAdministrators() throws IOException {
+    void logsAndThreadsNeedTheAdminPermission() throws IOException {
         for (String inside : new String[] {"/v1/admin/log", "/v1/admin/threads", "/v1/admin/threads?node=n1"}) {
             assertThat(admin("", "GET", inside)).isEqualTo(401);
             assertThat(admin("reader", "GET", inside)).isEqualTo(403);
@@ -89,42 +90,41 @@ class TokensIT {
         }
     }
 
-    /** Of these answers gramme debug bundle is made, but for those that are asked for keys. */
+    /** {@code gramme debug bundle} collects these responses, except for those whose purpose is to list keys. */
     @Test
-    void nothingThatOperatorsReadHoldsASecretOrAKey() throws Exception {
+    void adminResponsesLeakNoSecretsOrKeys() throws Exception {
         assertThat(data("app", "PUT", "/v1/kv/cart/marked-key")).isLessThan(300);
         assertThat(data("app", "GET", "/v1/kv/cart/marked-key")).isEqualTo(200);
-        assertThat(admin("nobody", "GET", "/v1/admin/log")).isEqualTo(401);
+        assertThat(admin("stranger", "GET", "/v1/admin/log")).isEqualTo(401);
         int good = 0;
         Set<String> naming = Set.of("/v1/admin/slow", "/v1/admin/top/keys");
         assertThat(cluster.adminPaths(0)).containsAll(naming);
         for (String path : cluster.adminPaths(0)) {
-            Response answer = answer(cluster.adminPort(0), "root", "GET", path);
-            good += answer.status() == 200 ? 1 : 0;
-            assertThat(answer.text())
+            Response response = send(cluster.adminPort(0), "root", "GET", path);
+            good += response.status() == 200 ? 1 : 0;
+            assertThat(response.text())
                     .as(path)
-                    .doesNotContain(CLUSTER_SECRET, "root-secret", "nobody-secret", hash("root"))
+                    .doesNotContain(CLUSTER_SECRET, "root-secret", "stranger-secret", hash("root"))
                     .matches(text -> naming.contains(path) || !text.contains("marked-key"), "names no key");
         }
         assertThat(good).isGreaterThan(15);
     }
 
     @Test
-    void whatMonitorsNeedIsOpen() throws IOException {
+    void probesNeedNoTokenAndMetricsAcceptAny() throws IOException {
         assertThat(admin("", "GET", "/health/live")).isEqualTo(200);
         assertThat(admin("", "GET", "/health/ready")).isEqualTo(200);
         assertThat(admin("", "GET", "/version")).isEqualTo(200);
         assertThat(admin("app", "GET", "/metrics")).isEqualTo(200);
     }
 
-    /** Metrics take any token, also by way of another node. */
+    /** Any token may read metrics, also through another node. */
     @Test
-    void metricsNameBucketsToThoseWhoMayReadAll() throws IOException {
+    void metricsNameBucketsOnlyForTokensThatReadAllBuckets() throws IOException {
         assertThat(data("app", "PUT", "/v1/kv/cart/counted")).isEqualTo(204);
         for (String path : new String[] {"/metrics", "/metrics?node=n1"}) {
-            assertThat(answer(cluster.adminPort(0), "reader", "GET", path).text())
-                    .contains("bucket=\"cart\"");
-            assertThat(answer(cluster.adminPort(0), "app", "GET", path).text())
+            assertThat(send(cluster.adminPort(0), "reader", "GET", path).text()).contains("bucket=\"cart\"");
+            assertThat(send(cluster.adminPort(0), "app", "GET", path).text())
                     .contains(
                             "gramme_build_info",
                             "gramme_objective_ratio{bucket=\"other\",objective=\"availability\"} 0.999")
@@ -148,7 +148,7 @@ class TokensIT {
     }
 
     @Test
-    void readingIsNotWritingAndWritingIsNotAdministering() throws IOException {
+    void writeAndAdminPermissionsAreSeparate() throws IOException {
         assertThat(data("reader", "PUT", "/v1/kv/cart/k")).isEqualTo(403);
         assertThat(data("reader", "DELETE", "/v1/kv/cart/k?force=true")).isEqualTo(403);
         assertThat(data("reader", "GET", "/v1/kv/any/k")).isEqualTo(404);
@@ -160,7 +160,7 @@ class TokensIT {
     }
 
     @Test
-    void administrationOfTheClusterTakesATokenForAllBuckets() throws IOException {
+    void clusterAdministrationNeedsATokenForAllBuckets() throws IOException {
         assertThat(admin("reader", "GET", "/v1/admin/cluster")).isEqualTo(200);
         assertThat(admin("root", "GET", "/v1/admin/cluster")).isEqualTo(200);
         for (String path : new String[] {"cluster", "slow", "top/keys", "top/buckets", "objectives"}) {
@@ -171,21 +171,19 @@ class TokensIT {
         assertThat(admin("root", "DELETE", "/v1/admin/tasks/none")).isEqualTo(404);
         assertThat(data("keeper", "PUT", "/v1/buckets/cart")).isIn(200, 201);
         assertThat(data("keeper", "PUT", "/v1/buckets/other")).isEqualTo(403);
-        assertThat(answer(cluster.dataPort(0), "app", "GET", "/v1/buckets")
-                        .json()
-                        .path("buckets"))
+        assertThat(send(cluster.dataPort(0), "app", "GET", "/v1/buckets").json().path("buckets"))
                 .hasSizeLessThanOrEqualTo(1);
     }
 
-    /** The check is made where a request comes in: the node it is passed on to sees no token. */
+    /** The receiving node checks the token. The node that it forwards the request to does not see it. */
     @Test
-    void whatIsMeantForAnotherNodeTakesTheSameToken() throws IOException {
+    void aForwardedRequestNeedsTheSameToken() throws IOException {
         assertThat(admin("", "POST", "/v1/admin/drain?node=n2")).isEqualTo(401);
         assertThat(admin("reader", "POST", "/v1/admin/drain?node=n2")).isEqualTo(403);
         assertThat(admin("app", "GET", "/v1/admin/cluster?node=n2")).isEqualTo(403);
         assertThat(admin("root", "POST", "/v1/admin/drain?node=n2")).isEqualTo(404);
         assertThat(admin("", "GET", "/metrics?node=n2")).isEqualTo(401);
-        assertThat(answer(cluster.adminPort(0), "app", "GET", "/v1/whoami?node=n2")
+        assertThat(send(cluster.adminPort(0), "app", "GET", "/v1/whoami?node=n2")
                         .text())
                 .as("only the node that is asked knows the token")
                 .contains("\"buckets\":[\"cart\"]");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a collector gets from a real node. */
+/** The spans that a real node exports to a collector. */
 class TracedNodeIT {
     private static Collector collector;
     private static LiveCluster cluster;
@@ -45,8 +45,8 @@ class TracedNodeIT {
         return "4bf92f3577b34da6a3ce929d0e0e473" + number;
     }
 
-    /** The spans of a trace by name, once there are so many. */
-    private static Map<String, JsonNode> spans(int trace, int wanted) throws Exception {
+    /** Waits until a trace has the given number of spans, and returns them by name. */
+    private static Map<String, JsonNode> spans(int trace, int count) throws Exception {
         Map<String, JsonNode> spans = new HashMap<>();
         Awaiting.until(
                 "the spans of trace " + trace,
@@ -63,7 +63,7 @@ class TracedNodeIT {
                     }
                     return spans.size();
                 },
-                size -> size >= wanted);
+                size -> size >= count);
         return spans;
     }
 
@@ -104,7 +104,7 @@ class TracedNodeIT {
         for (String name : new String[] {"PUT /v1/kv/{bucket}/{key}", "put carts"}) {
             assertThat(spans.get(name).path("tags").path("error").asText()).isEqualTo(cause);
         }
-        send(3, "GET", "/v1/kv/carts/nobody?r=1", "");
+        send(3, "GET", "/v1/kv/carts/absent?r=1", "");
         assertThat(spans(3, 3).get("get carts").path("tags").has("error"))
                 .as("nothing there is an answer")
                 .isFalse();
@@ -115,7 +115,7 @@ class TracedNodeIT {
         try (RawStream stream = new RawStream(cluster.dataPort(0))) {
             Fields fields = new Fields().add("traceparent", traceparent(4));
             stream.send(new Frame.Request(1, "GET", "/v1/kv/carts/anna?r=1", fields, new byte[0]));
-            stream.answer(1);
+            stream.awaitResponse(1);
         }
         assertThat(spans(4, 3)
                         .get("GET /v1/kv/{bucket}/{key}")

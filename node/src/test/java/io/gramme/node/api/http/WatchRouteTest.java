@@ -62,12 +62,12 @@ class WatchRouteTest {
     void doesNotWaitWithoutAnETag() {
         cluster.data(0).send("PUT", "/v1/kv/watched/now", "v");
         Map<String, String> prefer = Map.of("Prefer", "wait=30");
-        Response answer = cluster.data(0).request("GET", "/v1/kv/watched/now", prefer, new byte[0]);
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.header("Preference-Applied")).isNull();
+        Response response = cluster.data(0).request("GET", "/v1/kv/watched/now", prefer, new byte[0]);
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.header("Preference-Applied")).isNull();
         assertThat(Watches.seconds("respond-async, wait=7; foo")).isEqualTo(7);
         assertThat(Watches.seconds("Wait=\"9\"")).isEqualTo(9);
-        assertThat(Watches.seconds("wait=999")).isEqualTo(Watches.LONGEST_SECONDS);
+        assertThat(Watches.seconds("wait=999")).isEqualTo(Watches.MAX_SECONDS);
         assertThat(Watches.seconds("wait=-1")).isZero();
         assertThat(Watches.seconds("wait")).isZero();
         assertThat(Watches.seconds(null)).isZero();

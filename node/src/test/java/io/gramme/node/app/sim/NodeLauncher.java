@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param shards the number of event loops
  * @param diskTap wraps the machine's disk, to observe its file operations
  * @param engineSizes adjusts the configured sizes of the storage engine
- * @param speaks the highest feature level of the simulated release
+ * @param maxLevel the highest feature level of the simulated release
  */
 public record NodeLauncher(
         GrammeConfig config,
@@ -50,7 +50,7 @@ public record NodeLauncher(
         Peering peering,
         UnaryOperator<Files> diskTap,
         UnaryOperator<EngineSettings> engineSizes,
-        FeatureLevel speaks,
+        FeatureLevel maxLevel,
         NodeMetrics metrics,
         Spans spans)
         implements NodeProgram<NodeLauncher.Launched> {
@@ -123,11 +123,11 @@ public record NodeLauncher(
                 metrics,
                 process.fatal(),
                 engineSizes,
-                speaks,
+                maxLevel,
                 spans);
         Node node = Node.open(config, ports);
-        if (speaks.number() == 1) {
-            transport.playFirstRelease();
+        if (maxLevel.number() == 1) {
+            transport.emulateFirstRelease();
         }
         transport.listen();
         node.start(new Addresses(advertised(-2), advertised(-1), advertised(0)), former);

@@ -33,11 +33,11 @@ class BackgroundBudgetSimTest {
     private final CoordinatorMetrics clients = budget.watching(CoordinatorMetrics.NONE);
     private final Map<Task, Long> moved = new EnumMap<>(Task.class);
 
-    /** Work without end: each step asks for the next one. */
-    private void keepAsking(Task task, long bytes) {
+    /** Runs endless work, in which each step requests the next one. */
+    private void keepRequesting(Task task, long bytes) {
         assertThat(port.request(task, bytes, () -> {
                     moved.merge(task, bytes, Long::sum);
-                    keepAsking(task, bytes);
+                    keepRequesting(task, bytes);
                 }))
                 .isTrue();
     }
@@ -61,18 +61,18 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void withoutClientsWorkGoesAtTheFullRate() {
-        keepAsking(Task.REPAIR, STEP);
+    void withoutClientsWorkRunsAtTheFullRate() {
+        keepRequesting(Task.REPAIR, STEP);
         run(2);
         assertThat(movedIn(Task.REPAIR, 10)).isBetween(FULL * 97 / 100, FULL * 103 / 100);
     }
 
     @Test
-    void whoeverWaitsGetsAnEqualPartWhateverTheSizeOfItsSteps() {
-        keepAsking(Task.HINTS, 16 * 1024);
-        keepAsking(Task.REPAIR, 64 * 1024);
-        keepAsking(Task.TRANSFER, 1 << 20);
-        keepAsking(Task.PURGE, 4 * 1024);
+    void waitingTasksGetEqualSharesRegardlessOfStepSize() {
+        keepRequesting(Task.HINTS, 16 * 1024);
+        keepRequesting(Task.REPAIR, 64 * 1024);
+        keepRequesting(Task.TRANSFER, 1 << 20);
+        keepRequesting(Task.PURGE, 4 * 1024);
         run(60);
         for (Task task : new Task[] {Task.HINTS, Task.REPAIR, Task.TRANSFER, Task.PURGE}) {
             assertThat(moved.get(task))
@@ -82,24 +82,24 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void nobodySavesUpWhileIdle() {
-        keepAsking(Task.TRANSFER, STEP);
+    void idleTasksAccumulateNoCredit() {
+        keepRequesting(Task.TRANSFER, STEP);
         run(30);
-        keepAsking(Task.HINTS, STEP);
+        keepRequesting(Task.HINTS, STEP);
         assertThat(movedIn(Task.HINTS, 10)).isBetween(FULL * 45 / 100, FULL * 55 / 100);
     }
 
     @Test
     void compactionsBytesStayOnTheDiskAndCountAnEighth() {
-        keepAsking(Task.COMPACTION, STEP);
+        keepRequesting(Task.COMPACTION, STEP);
         run(2);
         assertThat(movedIn(Task.COMPACTION, 5)).isBetween(FULL * 8 * 95 / 100, FULL * 8 * 105 / 100);
     }
 
     @Test
-    void fallsToASixteenthWhileClientsSufferAndComesBackWhenTheyDoNot() {
+    void fallsToASixteenthWhileClientLatencyIsHighAndThenRecovers() {
         serve(5, QUIET_NANOS);
-        keepAsking(Task.REPAIR, STEP);
+        keepRequesting(Task.REPAIR, STEP);
         serve(20, QUIET_NANOS);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
         serve(8, 60_000_000);
@@ -110,18 +110,18 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void aLittleMoreThanTheBaselineIsNoSuffering() {
+    void toleratesLatencySlightlyAboveTheBaseline() {
         serve(5, QUIET_NANOS);
-        keepAsking(Task.REPAIR, STEP);
+        keepRequesting(Task.REPAIR, STEP);
         serve(20, QUIET_NANOS + 8_000_000);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
     }
 
     @Test
-    void workAfterAPauseBeginsWithAnEighthAndRisesWhileClientsDoNotMind() {
+    void startsAtAnEighthAfterAPauseAndRisesWhileLatencyIsNormal() {
         serve(10, QUIET_NANOS);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL / 8);
-        keepAsking(Task.TRANSFER, STEP);
+        keepRequesting(Task.TRANSFER, STEP);
         serve(4, QUIET_NANOS);
         assertThat(budget.state().bytesPerSecond()).isBetween(FULL * 4 / 16, FULL * 7 / 16);
         serve(14, QUIET_NANOS);
@@ -129,7 +129,7 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void withoutClientsAPauseTakesNothingAway() {
+    void withoutClientsAPauseDoesNotLowerTheRate() {
         run(60);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
     }
@@ -137,7 +137,7 @@ class BackgroundBudgetSimTest {
     @Test
     void reachesAHighLimitWithinSecondsWithoutClientsAndTakesLargeSteps() {
         budget.limit(HIGH);
-        keepAsking(Task.TRANSFER, 1 << 20);
+        keepRequesting(Task.TRANSFER, 1 << 20);
         run(6);
         assertThat(movedIn(Task.TRANSFER, 5)).isBetween(HIGH * 97 / 100, HIGH * 103 / 100);
         assertThat(port.stepBytes()).isEqualTo(Background.LARGE_STEP_BYTES);
@@ -145,7 +145,7 @@ class BackgroundBudgetSimTest {
 
     @Test
     void aLowerLimitAppliesImmediately() {
-        keepAsking(Task.TRANSFER, STEP);
+        keepRequesting(Task.TRANSFER, STEP);
         run(2);
         budget.limit(FULL / 4);
         assertThat(movedIn(Task.TRANSFER, 5)).isBetween(FULL / 4 * 95 / 100, FULL / 4 * 105 / 100);
@@ -156,7 +156,7 @@ class BackgroundBudgetSimTest {
         budget.limit(HIGH);
         serve(10, QUIET_NANOS);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL / 8);
-        keepAsking(Task.TRANSFER, 4 * STEP);
+        keepRequesting(Task.TRANSFER, 4 * STEP);
         serve(60, QUIET_NANOS);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(HIGH);
         serve(2, 60_000_000);
@@ -170,7 +170,7 @@ class BackgroundBudgetSimTest {
     void keepsTheP99WithinThreeTimesItsUsualValueAboveTheBaseRate() {
         budget.limit(HIGH);
         serve(10, QUIET_NANOS);
-        keepAsking(Task.TRANSFER, 4 * STEP);
+        keepRequesting(Task.TRANSFER, 4 * STEP);
         long rates = 0;
         for (int second = 0; second < 200; second++) {
             // On this machine, every 32 MiB/s of background work adds the quiet latency once more.
@@ -186,7 +186,7 @@ class BackgroundBudgetSimTest {
     @Test
     void measuresTheUsualP99AtTheBaseRateIfTheFirstClientsArriveDuringTheWork() {
         budget.limit(HIGH);
-        keepAsking(Task.TRANSFER, 4 * STEP);
+        keepRequesting(Task.TRANSFER, 4 * STEP);
         run(10);
         serve(1, 60_000_000);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL);
@@ -196,7 +196,7 @@ class BackgroundBudgetSimTest {
     void protectsClientsThatSendOnlyAFewRequestsPerSecond() {
         budget.limit(HIGH);
         serve(5, QUIET_NANOS);
-        keepAsking(Task.TRANSFER, 4 * STEP);
+        keepRequesting(Task.TRANSFER, 4 * STEP);
         run(15);
         for (int i = 0; i < 100; i++) {
             clients.finished(Operation.GET, Result.OK, 60_000_000);
@@ -206,9 +206,9 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void loadThatHasGrownForGoodIsNotBlamedOnBackgroundWorkForEver() {
+    void permanentlyHigherLoadIsNotBlamedOnBackgroundWorkForever() {
         serve(5, 20_000_000);
-        keepAsking(Task.REPAIR, STEP);
+        keepRequesting(Task.REPAIR, STEP);
         serve(10, 60_000_000);
         assertThat(budget.state().bytesPerSecond()).isEqualTo(FULL / 16);
         serve(120, 60_000_000);
@@ -216,10 +216,10 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void whileClientsAreTurnedAwayOnlyCompactionGoesOn() {
+    void onlyCompactionContinuesWhileClientsAreRejected() {
         AdmissionMetrics admission = budget.watching(AdmissionMetrics.NONE);
-        keepAsking(Task.REPAIR, STEP);
-        keepAsking(Task.COMPACTION, STEP);
+        keepRequesting(Task.REPAIR, STEP);
+        keepRequesting(Task.COMPACTION, STEP);
         run(5);
         for (int i = 0; i < 100; i++) {
             admission.shed(AdmissionMetrics.Shed.INFLIGHT);
@@ -238,8 +238,8 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void tooMuchThatWaitsIsRefusedAndOthersAreNot() {
-        for (int i = 0; i < BackgroundBudget.MOST_WAITING; i++) {
+    void refusesOnlyTheTaskWithTooManyWaitingRequests() {
+        for (int i = 0; i < BackgroundBudget.MAX_WAITING; i++) {
             assertThat(port.request(Task.REPAIR, 1 << 20, () -> {})).isTrue();
         }
         assertThat(port.request(Task.REPAIR, 1, () -> {})).isFalse();
@@ -249,9 +249,9 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void whatWasTakenAtOnceMakesTheRestWait() {
+    void anImmediateChargeDelaysOtherRequests() {
         port.took(Task.REPAIR, FULL * 5);
-        keepAsking(Task.HINTS, STEP);
+        keepRequesting(Task.HINTS, STEP);
         run(4);
         assertThat(moved).isEmpty();
         run(2);
@@ -259,7 +259,7 @@ class BackgroundBudgetSimTest {
     }
 
     @Test
-    void aGrantNeverComesInsideTheRequestAndNothingTicksWhenNothingWaits() {
+    void grantsAsynchronouslyAndRunsNoTimerWhileIdle() {
         boolean[] granted = {false};
         port.request(Task.HINTS, STEP, () -> granted[0] = true);
         assertThat(granted[0]).isFalse();

@@ -12,7 +12,7 @@ class LatencyWindowPropertyTest {
     private static final int ROUNDS = 10_000;
 
     @Test
-    void theP99IsTheSortedListsUpToOneBucket() {
+    void theP99MatchesASortedListWithinOneBucket() {
         SeededRandomness random = new SeededRandomness(20260101);
         for (int round = 0; round < ROUNDS; round++) {
             LatencyWindow window = new LatencyWindow();
@@ -34,7 +34,7 @@ class LatencyWindowPropertyTest {
     }
 
     @Test
-    void anEmptyWindowHasNone() {
+    void anEmptyWindowHasNoP99() {
         assertThat(new LatencyWindow().p99Nanos()).isZero();
     }
 }

@@ -20,7 +20,7 @@ class TasksTest {
     }
 
     @Test
-    void tellsHowFarItIsAndWhenItEnds() {
+    void reportsItsRateAndEstimatedCompletion() {
         Task task = begin();
         loop.runFor(Duration.ofSeconds(10));
         task.progress("bytes", 250, 1_000);
@@ -49,9 +49,9 @@ class TasksTest {
     }
 
     @Test
-    void forgetsTheOldestThatIsOverAndRefusesWhereAllRun() {
+    void evictsTheOldestFinishedTaskAndRefusesIfAllAreRunning() {
         List<Task> all = new ArrayList<>();
-        for (int i = 0; i < Tasks.KEPT; i++) {
+        for (int i = 0; i < Tasks.MAX_TASKS; i++) {
             all.add(begin());
         }
         assertThat(begin()).isNull();
@@ -60,6 +60,6 @@ class TasksTest {
         assertThat(begin()).isNotNull();
         assertThat(tasks.find(all.get(7).id())).isNull();
         assertThat(tasks.find(all.get(9).id())).isNotNull();
-        assertThat(tasks.all()).hasSize(Tasks.KEPT).doesNotHaveDuplicates();
+        assertThat(tasks.all()).hasSize(Tasks.MAX_TASKS).doesNotHaveDuplicates();
     }
 }

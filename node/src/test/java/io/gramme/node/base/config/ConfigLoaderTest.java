@@ -37,12 +37,12 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void tracesGoWhereTheirExporterUsuallyListens() {
+    void tracesDefaultToTheStandardEndpointOfTheirExporter() {
         assertThat(loaded("", Map.of(), Map.of()).config().traces().isOn()).isFalse();
-        Map<String, String> usual = Map.of(
+        Map<String, String> defaultUrls = Map.of(
                 "otlp", "http://localhost:4318/v1/traces",
                 "zipkin", "http://localhost:9411/api/v2/spans");
-        usual.forEach((exporter, url) ->
+        defaultUrls.forEach((exporter, url) ->
                 assertThat(traces(Map.of("traces.exporter", exporter)).url()).hasToString(url));
         assertThat(traces(Map.of("traces.exporter", "OTLP", "traces.endpoint", "https://collector:4318/"))
                         .url())
@@ -57,7 +57,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aCollectorThatCannotBeOneIsRefused() {
+    void refusesAnInvalidCollectorUrl() {
         for (String wrong :
                 List.of("collector:4318", "localhost", "grpc://c:4317", "http://", "http://a b/", "/v1/traces")) {
             assertThat(problems("", Map.of("traces.endpoint", wrong)))
@@ -66,8 +66,8 @@ class ConfigLoaderTest {
                     .asString()
                     .contains("a URL such as http://collector:4318");
         }
-        for (String telling : List.of("http://user:secret@c/", "https://c/v1?Api-Key=secret")) {
-            assertThat(problems("", Map.of("traces.endpoint", telling)))
+        for (String urlWithSecret : List.of("http://user:secret@c/", "https://c/v1?Api-Key=secret")) {
+            assertThat(problems("", Map.of("traces.endpoint", urlWithSecret)))
                     .singleElement()
                     .asString()
                     .contains("would be exposed");
@@ -108,7 +108,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aTokenHasLimitsWhereTheFileGivesIt() {
+    void readsTheLimitsOfATokenFromTheFile() {
         String text =
                 "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read], requests: 100/s, bytes: %s}]}";
         GrammeConfig.Token token = loaded(text.formatted("10 MB/s"), Map.of(), Map.of())
@@ -122,14 +122,14 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void settingsWithoutEffectAreTakenAndSaidOnce() {
+    void acceptsSettingsWithoutEffectAndWarnsOnce() {
         Loaded loaded =
                 loaded("storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));
         assertThat(loaded.warnings())
                 .satisfiesExactly(
                         first -> assertThat(first).startsWith("node.warmUp no longer has any effect"),
                         second -> assertThat(second).startsWith("storage.groupWindow no longer has any effect"));
-        assertThat(loaded.shown()).noneMatch(shown -> shown.key().equals("node.warmUp"));
+        assertThat(loaded.settings()).noneMatch(setting -> setting.key().equals("node.warmUp"));
     }
 
     @Test
@@ -141,7 +141,7 @@ class ConfigLoaderTest {
         assertThat(loaded.config().replication().r()).hasValue(1);
         assertThat(loaded.config().replication().w()).hasValue(2);
         assertThat(loaded.config().replication().pr()).isEqualTo(3);
-        assertThat(loaded.shown())
+        assertThat(loaded.settings())
                 .contains(
                         new ConfigResult.EffectiveSetting("replication.n", "3", "default"),
                         new ConfigResult.EffectiveSetting("replication.r", "1", "gramme.yaml:1"),
@@ -150,7 +150,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void quorumsFollowTheCopiesUnlessTheyAreNamed() {
+    void quorumsFollowNUnlessTheyAreConfigured() {
         GrammeConfig.Replication five =
                 loaded("", Map.of(), Map.of("replication.n", "5")).config().replication();
         assertThat(List.of(five.r(), five.w())).containsOnly(OptionalInt.empty());
@@ -160,7 +160,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void reportsEveryFaultAtOnce() {
+    void reportsAllErrorsAtOnce() {
         String file = """
                 cluster:
                   seeds: ["127.0.0.1:7072", "nowhere"]
@@ -206,7 +206,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void bindsBeyondTheMachineOnlyWhenToldThatItIsInsecure() {
+    void bindsBeyondLoopbackOnlyWithTheInsecureSetting() {
         Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070");
         assertThat(((Rejected) load("", Map.of(), open)).faults())
                 .singleElement()
@@ -229,7 +229,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void bindsBeyondTheMachineWithWhatKeepsStrangersOut() {
+    void bindsBeyondLoopbackWithAuthentication() {
         Map<String, String> open = Map.of("listen.data", "10.1.2.3:7070", "listen.admin", "10.1.2.3:7071");
         String tokens = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read]}]}\n";
         assertThat(problems(tokens, open))
@@ -252,7 +252,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void tlsMayBeSwitchedInAWord() {
+    void oneWordSwitchesTls() {
         for (String word : List.of("off", "OFF", "false", "no")) {
             assertThat(loaded("tls: " + word, Map.of(), Map.of()).config().tls().mode())
                     .as(word)
@@ -290,7 +290,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void foundsAloneOnlyWithoutOtherSeeds() {
+    void bootstrapsAloneOnlyWithoutOtherSeeds() {
         Map<String, String> two = Map.of("cluster.seeds", "a:7072,b:7072", "cluster.bootstrapExpect", "1");
         assertThat(((Rejected) load("", Map.of(), two)).faults())
                 .singleElement()
@@ -310,7 +310,7 @@ class ConfigLoaderTest {
         Loaded fromFile = loaded("cluster: {secretFile: /run/secret}", Map.of(), Map.of(), files);
         assertThat(fromFile.config().cluster().secret()).contains(new Secret("a secret from a file"));
         Loaded direct = loaded("", Map.of("GRAMME_CLUSTER_SECRET", "a secret in a variable"), Map.of());
-        String printed = ConfigPrinter.print(direct.shown(), true) + direct.config();
+        String printed = ConfigPrinter.print(direct.settings(), true) + direct.config();
         assertThat(printed).contains("***").doesNotContain("variable\"").doesNotContain("a secret in");
         Rejected missing = (Rejected) load("cluster: {secretFile: /none}", Map.of(), Map.of());
         assertThat(missing.faults()).singleElement().asString().contains("cannot be read");
@@ -320,18 +320,18 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void printsWhatReadsBackAsTheSame() {
+    void thePrintedConfigurationLoadsUnchanged() {
         Map<String, String> flags =
                 Map.of("cluster.seeds", "[::1]:7072,b:7072", "replication.n", "5", "log.format", "json");
         Loaded first = loaded("", Map.of(), flags);
         for (boolean withOrigin : new boolean[] {false, true}) {
-            Loaded second = loaded(ConfigPrinter.print(first.shown(), withOrigin), Map.of(), Map.of());
+            Loaded second = loaded(ConfigPrinter.print(first.settings(), withOrigin), Map.of(), Map.of());
             assertThat(second.config()).isEqualTo(first.config());
         }
     }
 
     @Test
-    void brokenFilesAreFaultsWithALine() {
+    void reportsAMalformedFileWithTheLine() {
         assertThat(((Rejected) load("replication:\n  n: [1", Map.of(), Map.of())).faults())
                 .singleElement()
                 .asString()
@@ -342,7 +342,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void faultsInTokensNameTheEntry() {
+    void errorsInTokensNameTheEntry() {
         String text = """
                 auth:
                   tokens:

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigReferenceTest {
     @Test
-    void theReferenceIsWhatTheCodeSays() throws IOException {
+    void theReferenceMatchesTheCode() throws IOException {
         GeneratedDocument.check("docs/reference/configuration.md", ConfigReference.markdown());
     }
 }

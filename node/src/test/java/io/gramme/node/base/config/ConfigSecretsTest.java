@@ -88,7 +88,7 @@ class ConfigSecretsTest {
                 .doesNotContain(line);
         assertThat(errors("", Map.of("tls.cert", key))).doesNotContain(line);
         Loaded unused = (Loaded) ConfigLoader.load(sources("", Map.of("tls", "off", "tls.cert", "c", "tls.key", key)));
-        assertThat(ConfigPrinter.print(unused.shown(), true)).doesNotContain(line);
+        assertThat(ConfigPrinter.print(unused.settings(), true)).doesNotContain(line);
     }
 
     @ParameterizedTest

@@ -11,7 +11,7 @@ class OriginsTest {
     }
 
     @Test
-    void anOriginIsWhatABrowserSendsHoweverItIsTyped() {
+    void normalizesAnOriginToTheFormThatBrowsersSend() {
         assertThat(read("*")).isEqualTo("*");
         assertThat(read("https://App.Example.org/")).isEqualTo("https://app.example.org");
         assertThat(read("HTTPS://app.example.org:443")).isEqualTo("https://app.example.org");
@@ -20,7 +20,7 @@ class OriginsTest {
     }
 
     @Test
-    void anythingElseIsRefused() {
+    void refusesInvalidOrigins() {
         for (String wrong : new String[] {
             "",
             "app.example.org",

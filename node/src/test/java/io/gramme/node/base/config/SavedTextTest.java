@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files that people give to a node, saved as their editors save them. */
+/** A node's input files, in the forms in which editors save them. */
 class SavedTextTest {
     private static final String SETTINGS = "# Zürich\ncluster:\n  name: demo\nnode:\n  name: n1\n";
 
@@ -38,7 +38,7 @@ class SavedTextTest {
     }
 
     @Test
-    void aConfigurationWithItsSecretAndTokensIsTheSameHoweverItIsSaved() throws IOException {
+    void loadsTheSameConfigurationSecretAndTokensHoweverTheyAreSaved() throws IOException {
         String secret = "a secret that is long enough for any cluster\n";
         for (int i = 0; i < saved(SETTINGS).size(); i++) {
             Map<String, byte[]> files = Map.of(
@@ -72,7 +72,7 @@ class SavedTextTest {
                 .hasMessageContaining("line 1 is not valid UTF-16LE");
     }
 
-    /** As copied from a page: behind a key, before its colon, as an indent, without a width. */
+    /** Spaces as copied from a web page: after a key, before its colon, as indentation, and with zero width. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -81,7 +81,7 @@ class SavedTextTest {
                 "cluster:\n\u00a0\u00a0name: demo\n",
                 "# a\u00a0remark\ncluster: {\u200bname: demo}\n"
             })
-    void aSpaceThatIsNoneIsNamedWithItsPlace(String text) {
+    void reportsALookalikeSpaceWithItsPosition(String text) {
         ConfigResult result = ConfigLoader.load(
                 new ConfigSources(Optional.of(new TextFile("gramme.yaml", text)), Map.of(), Map.of(), name -> ""));
         assertThat(result)
@@ -96,7 +96,7 @@ class SavedTextTest {
     }
 
     @Test
-    void smallTextsAreWhatTheyAre() throws IOException {
+    void decodesShortTextsUnchanged() throws IOException {
         for (String text : List.of("", "a", "ab", "é", "日本")) {
             assertThat(TextDecoding.of(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(text);
         }

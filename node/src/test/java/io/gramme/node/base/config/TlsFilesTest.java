@@ -24,7 +24,7 @@ import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8EncryptorBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.Test;
 
-/** What a node says of the certificates and keys that people give it. */
+/** The errors and warnings about a node's configured certificates and keys. */
 class TlsFilesTest {
     private static final TestAuthority CA = new TestAuthority("ca");
     private static final Issued NODE = CA.server("kv1.example.org", "127.0.0.1", "::1");
@@ -56,19 +56,19 @@ class TlsFilesTest {
         return ((Loaded) result).warnings();
     }
 
-    private String fault(String certificate, String key) {
+    private String error(String certificate, String key) {
         files.putAll(Map.of("node.pem", certificate, "node.key", key));
-        return fault();
+        return error();
     }
 
-    private String fault() {
+    private String error() {
         ConfigResult result = load();
         assertThat(result).isInstanceOf(Rejected.class);
         return Fault.message(((Rejected) result).faults());
     }
 
     @Test
-    void takesKeysAsToolsWriteThem() throws Exception {
+    void acceptsKeysAsToolsWriteThem() throws Exception {
         assertThat(warnings(NODE.chain(), NODE.key())).isEmpty();
         for (String algorithm : List.of("EC", "RSA")) {
             KeyPair keys = TestAuthority.keys(algorithm);
@@ -94,54 +94,54 @@ class TlsFilesTest {
     }
 
     @Test
-    void takesCertificateAndKeyInOneFile() {
+    void acceptsCertificateAndKeyInOneFile() {
         flags.remove("tls.key");
         files.put("node.pem", NODE.key() + NODE.chain());
         assertThat(load()).isInstanceOf(Loaded.class);
         files.put("node.pem", NODE.chain());
-        assertThat(fault()).contains("tls.cert").contains("contains no private key; specify the key file in tls.key");
+        assertThat(error()).contains("tls.cert").contains("contains no private key; specify the key file in tls.key");
     }
 
     @Test
-    void namesWhatIsWrong() throws Exception {
-        assertThat(fault())
+    void reportsTheProblemWithEachFile() throws Exception {
+        assertThat(error())
                 .contains("tls.cert = \"node.pem\" (flag --tls.cert): cannot be read: node.pem does not exist")
                 .contains("tls.key = \"node.key\" (flag --tls.key): cannot be read: node.key does not exist");
-        assertThat(fault(NODE.chain(), CA.server("127.0.0.1").key())).contains("does not belong to the private key");
-        assertThat(fault("\0DER", NODE.key())).contains("tls.cert").contains("openssl x509 -inform der");
-        assertThat(fault(NODE.chain(), "hello")).contains("tls.key").contains("openssl pkey -inform der");
-        assertThat(fault(NODE.chain(), NODE.chain())).contains("contains no private key, only CERTIFICATE");
-        assertThat(fault(NODE.key(), NODE.key())).contains("contains no certificate, only PRIVATE KEY");
+        assertThat(error(NODE.chain(), CA.server("127.0.0.1").key())).contains("does not belong to the private key");
+        assertThat(error("\0DER", NODE.key())).contains("tls.cert").contains("openssl x509 -inform der");
+        assertThat(error(NODE.chain(), "hello")).contains("tls.key").contains("openssl pkey -inform der");
+        assertThat(error(NODE.chain(), NODE.chain())).contains("contains no private key, only CERTIFICATE");
+        assertThat(error(NODE.key(), NODE.key())).contains("contains no certificate, only PRIVATE KEY");
         String half = NODE.chain().substring(0, 300);
-        assertThat(fault(half, NODE.key())).contains("tls.cert").contains("truncated or still being written");
+        assertThat(error(half, NODE.key())).contains("tls.cert").contains("truncated or still being written");
         String encrypted = TestAuthority.pem(new JcaPKCS8Generator(
                 NODE.keys().getPrivate(),
                 new JceOpenSSLPKCS8EncryptorBuilder(PKCSObjectIdentifiers.pbeWithSHAAnd3_KeyTripleDES_CBC)
                         .setPassword("secret".toCharArray())
                         .build()));
-        assertThat(fault(NODE.chain(), encrypted)).contains("is encrypted").contains("openssl pkey");
+        assertThat(error(NODE.chain(), encrypted)).contains("is encrypted").contains("openssl pkey");
         Issued client = CA.client("app", 30);
-        assertThat(fault(client.chain(), client.key())).contains("is a client certificate (CN=app)");
+        assertThat(error(client.chain(), client.key())).contains("is a client certificate (CN=app)");
         files.putAll(Map.of("node.pem", NODE.chain(), "node.key", NODE.key(), "ca.pem", ""));
         flags.put("tls.clientCa", "ca.pem");
-        assertThat(fault()).contains("tls.clientCa").contains("is empty");
+        assertThat(error()).contains("tls.clientCa").contains("is empty");
     }
 
     @Test
-    void namesAChainInTheWrongOrder() {
+    void reportsAChainInTheWrongOrder() {
         Issued deep = CA.below("second").below("third").server("127.0.0.1");
         assertThat(warnings(deep.chain(), deep.key())).isEmpty();
         String own = TestAuthority.pem(deep.certificate());
         String third = TestAuthority.pem(deep.issuers().get(0));
         String second = TestAuthority.pem(deep.issuers().get(1));
-        assertThat(fault(third + own, deep.key())).contains("wrong order").contains("number 2");
-        assertThat(fault(own + second + third, deep.key()))
+        assertThat(error(third + own, deep.key())).contains("wrong order").contains("number 2");
+        assertThat(error(own + second + third, deep.key()))
                 .contains("wrong order")
                 .contains("CN=third");
     }
 
     @Test
-    void warnsOfWhatClientsRefuse() {
+    void warnsOfCertificatesThatClientsReject() {
         flags.put("listen.advertise", "kv1.example.org");
         assertThat(warnings(NODE.chain(), NODE.key())).isEmpty();
         flags.put("listen.advertise", "KV2.example.org");
@@ -165,18 +165,18 @@ class TlsFilesTest {
                 .contains("tls.cert expires at");
     }
 
-    /** Authorities that issue for days or hours renew when a third of the time is left. */
+    /** Certificate authorities that issue for days or hours renew when a third of the validity remains. */
     @Test
-    void aShortCertificateEndsSoonWhenAQuarterOfItsTimeIsLeft() {
+    void warnsOfAShortLivedCertificateWhenAQuarterOfItsValidityRemains() {
         Issued ofTwoDays = CA.server(-38, "127.0.0.1");
         Validity validity = Validity.of("tls.cert", ofTwoDays.certificate());
         assertThat(validity.end().getEpochSecond() - validity.ending().getEpochSecond())
                 .isBetween(43_000L, 43_400L);
     }
 
-    /** They may not be there: another node's, or not yet made. */
+    /** The files may not exist, because they belong to another node or have not been created yet. */
     @Test
-    void doesNotLookAtFilesThatAreNotUsed() {
+    void doesNotReadUnusedFiles() {
         flags.put("tls", "off");
         assertThat(load()).isInstanceOf(Loaded.class);
     }
@@ -187,6 +187,6 @@ class TlsFilesTest {
         String broken = key.replace(key.substring(60, 64), "!!!!");
         String secret = key.substring(70, 90);
         assertThat(secret.getBytes(StandardCharsets.UTF_8)).hasSize(20);
-        assertThat(fault(NODE.chain(), broken)).doesNotContain(secret);
+        assertThat(error(NODE.chain(), broken)).doesNotContain(secret);
     }
 }

@@ -27,7 +27,7 @@ class TraceHeadersTest {
         Loaded loaded = (Loaded) load(headers);
         assertThat(loaded.config().traces().headers())
                 .isEqualTo(Map.of("authorization", new Secret("Basic canary+/=="), "x-scope", new Secret("a,b%")));
-        assertThat(loaded + ConfigPrinter.print(loaded.shown(), true))
+        assertThat(loaded + ConfigPrinter.print(loaded.settings(), true))
                 .contains("headers: \"***\"")
                 .doesNotContain("canary");
     }

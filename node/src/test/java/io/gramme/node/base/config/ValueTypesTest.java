@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ValueTypesTest {
     /** By the rules of {@code Units}, which has the whole table. */
     @Test
-    void quantitiesAreTakenAsPeopleWriteThem() {
+    void parsesQuantitiesInCommonNotations() {
         ValueType<Duration> duration = ValueTypes.duration("1ms", "30d");
         assertThat(duration.read().apply("1500ms")).isEqualTo(Duration.ofMillis(1_500));
         assertThat(duration.read().apply("2 h")).isEqualTo(Duration.ofHours(2));
@@ -33,21 +33,21 @@ class ValueTypesTest {
     }
 
     @Test
-    void wordsAreTakenInAnyCase() {
+    void keywordsAreCaseInsensitive() {
         assertThat(ValueTypes.choice(GrammeConfig.LogLevel.class, GrammeConfig.LogLevel::text)
                         .read()
                         .apply("INFO"))
                 .isEqualTo(GrammeConfig.LogLevel.INFO);
-        assertThat(ValueTypes.or("majority", ValueTypes.whole(1, 7)).read().apply("Majority"))
+        assertThat(ValueTypes.or("majority", ValueTypes.integer(1, 7)).read().apply("Majority"))
                 .isEmpty();
-        assertThat(ValueTypes.truth().read().apply("Yes")).isTrue();
-        refuses(ValueTypes.truth(), "maybe", "");
+        assertThat(ValueTypes.bool().read().apply("Yes")).isTrue();
+        refuses(ValueTypes.bool(), "maybe", "");
         refuses(ValueTypes.secret(16), "***", "displayed in place of a secret");
     }
 
     @Test
     void rangesIncludeBothEnds() {
-        for (ValueType<?> type : List.of(ValueTypes.whole(2, 7), ValueTypes.decimal("2", "7"))) {
+        for (ValueType<?> type : List.of(ValueTypes.integer(2, 7), ValueTypes.decimal("2", "7"))) {
             type.read().apply("2");
             type.read().apply("7");
             refuses(type, "1", "");
@@ -64,7 +64,7 @@ class ValueTypesTest {
     @Test
     void everyDefaultIsInItsRange() {
         for (Setting<?> setting : Schema.ALL) {
-            assertThat(setting.type().read().apply(setting.standard()))
+            assertThat(setting.type().read().apply(setting.defaultText()))
                     .as(setting.key())
                     .isNotNull();
         }
@@ -81,7 +81,7 @@ class ValueTypesTest {
     }
 
     @Test
-    void argumentsAreFlagsOrFaults() {
+    void argumentsAreFlagsOrErrors() {
         ConfigArguments arguments = ConfigArguments.parse(
                 List.of("-c", "x.yaml", "--replication.n", "5", "--node.name=a=b", "--insecure", "stray", "--last"));
         assertThat(arguments.file()).contains("x.yaml");

@@ -31,7 +31,7 @@ class LoggingTest {
     }
 
     @Test
-    void newSettingsGoOnWritingToTheSameStream() {
+    void newSettingsKeepWritingToTheSameStream() {
         AtomicBoolean closed = new AtomicBoolean();
         OutputStream console = new FilterOutputStream(out) {
             @Override
@@ -48,7 +48,7 @@ class LoggingTest {
     }
 
     @Test
-    void whatClientsSendCannotForgeALine() {
+    void clientInputCannotForgeALine() {
         logger(LogLevel.INFO, LogFormat.TEXT).info("key {}", "a\n2026-01-01 ERROR \u001b[31m\u2028x");
         assertThat(text())
                 .endsWith("key a\\n2026-01-01 ERROR \\u001b[31m\\u2028x\n")

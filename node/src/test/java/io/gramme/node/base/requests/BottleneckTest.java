@@ -10,21 +10,21 @@ class BottleneckTest {
 
     @Test
     void aReplicaThatWasNotNeededIsNotBlamed() {
-        phases.begun(0);
-        Phases.PendingReplicaRequest near = phases.ask(ReplicaAction.WRITE, "n1", 0);
-        Phases.PendingReplicaRequest far = phases.ask(ReplicaAction.WRITE, "n2", 0);
-        phases.ask(ReplicaAction.WRITE, "n3", 0);
-        near.answered(12);
-        far.answered(19);
+        phases.started(0);
+        Phases.PendingReplicaRequest near = phases.startRequest(ReplicaAction.WRITE, "n1", 0);
+        Phases.PendingReplicaRequest far = phases.startRequest(ReplicaAction.WRITE, "n2", 0);
+        phases.startRequest(ReplicaAction.WRITE, "n3", 0);
+        near.replied(12);
+        far.replied(19);
         phases.reached(20);
         assertThat(Bottleneck.of(phases, 21)).isEqualTo(new Bottleneck("write", "n2", 19));
     }
 
     @Test
-    void whoWasWaitedForInVainIs() {
-        phases.begun(0);
-        phases.ask(ReplicaAction.READ, "n1", 0).answered(3);
-        phases.ask(ReplicaAction.READ, "n2", 0);
+    void aReplicaThatNeverRepliedIsBlamed() {
+        phases.started(0);
+        phases.startRequest(ReplicaAction.READ, "n1", 0).replied(3);
+        phases.startRequest(ReplicaAction.READ, "n2", 0);
         phases.reached(2_000);
         assertThat(Bottleneck.of(phases, 2_001)).isEqualTo(new Bottleneck("read", "n2", 2_000));
     }

@@ -19,7 +19,7 @@ class NodeRequestsTest {
 
     private NodeRequests three(SerialExecutor second) {
         List<RecentRequests> shards = IntStream.range(0, 3)
-                .mapToObj(shard -> new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE))
+                .mapToObj(shard -> new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE))
                 .toList();
         shards.forEach(shard -> shard.asked(Key.of("cart", "k"), false, 1, 0));
         SerialExecutor runs = Runnable::run;
@@ -37,25 +37,25 @@ class NodeRequestsTest {
     @Test
     void aShardThatHangsIsNamedAndHidesNoOther() {
         List<Runnable> stuck = new ArrayList<>();
-        List<ShardResults<?>> heard = new ArrayList<>();
+        List<ShardResults<?>> results = new ArrayList<>();
         three(stuck::add).buckets(top -> {
-            assertThat(top.what().counts().total()).isEqualTo(2);
-            heard.add(top);
+            assertThat(top.value().counts().total()).isEqualTo(2);
+            results.add(top);
         });
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
         List.copyOf(timers).forEach(Runnable::run);
-        assertThat(heard)
+        assertThat(results)
                 .singleElement()
                 .satisfies(top -> assertThat(top.silent()).containsExactly(1));
         stuck.forEach(Runnable::run);
-        assertThat(heard).as("what it says too late is no second answer").hasSize(1);
+        assertThat(results).as("what it says too late is no second answer").hasSize(1);
     }
 
     @Test
-    void whenAllAnswerNobodyWaits() {
-        List<ShardResults<?>> heard = new ArrayList<>();
-        three(Runnable::run).slow(heard::add);
-        assertThat(heard)
+    void completesAtOnceWhenAllShardsReply() {
+        List<ShardResults<?>> results = new ArrayList<>();
+        three(Runnable::run).slow(results::add);
+        assertThat(results)
                 .singleElement()
                 .satisfies(slow -> assertThat(slow.silent()).isEmpty());
         assertThat(timers).isEmpty();

@@ -17,7 +17,7 @@ class ObjectiveTrackerTest {
     private static final long MILLI = 1_000_000;
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
 
-    /** Whatever begins with "own" has an objective of its own. */
+    /** A bucket whose name starts with "own" has its own objective. */
     private static final ServiceLevels LEVELS = new ServiceLevels() {
         @Override
         public ServiceLevel standard() {
@@ -32,34 +32,34 @@ class ObjectiveTrackerTest {
 
     private final ObjectiveTracker served = new ObjectiveTracker(LEVELS, ObjectiveMetrics.NONE);
 
-    private void serve(String bucket, boolean answered, long millis, long atNanos) {
-        served.served(bucket.getBytes(StandardCharsets.UTF_8), answered, millis * MILLI, atNanos);
+    private void serve(String bucket, boolean succeeded, long millis, long atNanos) {
+        served.served(bucket.getBytes(StandardCharsets.UTF_8), succeeded, millis * MILLI, atNanos);
     }
 
     private ErrorBudget budget(String bucket, Objective objective, long nowNanos) {
-        return served.standings(nowNanos)
+        return served.budgets(nowNanos)
                 .get(new Bucket(bucket.getBytes(StandardCharsets.UTF_8)))
                 .budgets()
                 .get(objective);
     }
 
     @Test
-    void aBucketIsJudgedByItsOwnObjectives() {
+    void aBucketIsMeasuredAgainstItsOwnObjectives() {
         for (int i = 0; i < 1_000; i++) {
             serve("cart", i >= 2, 50, 0);
             serve("own", i >= 2, 50, 0);
         }
         ErrorBudget cart = budget("cart", Objective.AVAILABILITY, 0);
-        assertThat(cart.left()).as("two of a thousand failed, one may").isCloseTo(-1, within(1e-9));
+        assertThat(cart.remaining()).as("two of a thousand failed, one may").isCloseTo(-1, within(1e-9));
         assertThat(budget("cart", Objective.LATENCY, 0)).isEqualTo(new ErrorBudget(0.01, 998, 0, 998, 0));
-        assertThat(budget("own", Objective.AVAILABILITY, 0).left()).isCloseTo(0.8, within(1e-9));
+        assertThat(budget("own", Objective.AVAILABILITY, 0).remaining()).isCloseTo(0.8, within(1e-9));
         assertThat(budget("own", Objective.LATENCY, 0).missed())
                 .as("what failed is not slow as well")
                 .isEqualTo(998);
     }
 
     @Test
-    void anHourAndAMonthAreForgotten() {
+    void countsExpireAfterAnHourAndAfterAMonth() {
         serve("cart", false, 1, 0);
         serve("cart", true, 1, 2 * HOUR);
         ErrorBudget later = budget("cart", Objective.AVAILABILITY, 2 * HOUR);
@@ -69,13 +69,13 @@ class ObjectiveTrackerTest {
                 .isEqualTo(2);
         assertThat(budget("cart", Objective.AVAILABILITY, 31 * 24 * HOUR))
                 .isEqualTo(new ErrorBudget(0.001, 0, 0, 0, 0));
-        assertThat(budget("cart", Objective.AVAILABILITY, 31 * 24 * HOUR).left())
+        assertThat(budget("cart", Objective.AVAILABILITY, 31 * 24 * HOUR).remaining())
                 .isEqualTo(1);
     }
 
-    /** Another loop may have taken the last place for one without. */
+    /** Another loop may have taken the last slot for a bucket without objectives. */
     @Test
-    void aBucketThatGetsObjectivesLaterIsGivenFiguresOfItsOwn() {
+    void aBucketThatGetsObjectivesLaterIsTrackedSeparately() {
         boolean[] own = {false};
         ServiceLevels levels = new ServiceLevels() {
             @Override
@@ -102,13 +102,13 @@ class ObjectiveTrackerTest {
     }
 
     @Test
-    void manyBucketsAreCountedTogetherButThoseWithObjectivesOfTheirOwn() {
+    void aggregatesExcessBucketsUnlessTheyHaveTheirOwnObjectives() {
         for (int i = 0; i < 1_000; i++) {
             serve("b" + i, true, 1, 0);
         }
         serve("own", true, 1, 0);
-        Map<Bucket, ObjectiveTracker.BucketBudgets> all = served.standings(0);
-        assertThat(all).hasSize(ObjectiveTracker.MOST + 2).containsKey(ObjectiveTracker.OTHERS);
+        Map<Bucket, ObjectiveTracker.BucketBudgets> all = served.budgets(0);
+        assertThat(all).hasSize(ObjectiveTracker.MAX_BUCKETS + 2).containsKey(ObjectiveTracker.OTHERS);
         assertThat(budget("", Objective.AVAILABILITY, 0).requests()).isEqualTo(950);
         assertThat(budget("own", Objective.AVAILABILITY, 0).requests()).isEqualTo(1);
     }

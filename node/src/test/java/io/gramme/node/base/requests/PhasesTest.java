@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 
 class PhasesTest {
     @Test
-    void tellsOfReplicasInTheOrderInWhichTheyWereAsked() {
+    void reportsReplicasInRequestOrder() {
         Phases phases = new Phases(0, 1);
-        phases.begun(2);
-        Phases.PendingReplicaRequest own = phases.ask(ReplicaAction.WRITE, "n1", 3);
-        Phases.PendingReplicaRequest other = phases.ask(ReplicaAction.WRITE, "n2", 4);
+        phases.started(2);
+        Phases.PendingReplicaRequest own = phases.startRequest(ReplicaAction.WRITE, "n1", 3);
+        Phases.PendingReplicaRequest other = phases.startRequest(ReplicaAction.WRITE, "n2", 4);
         other.failed(5, "unreachable");
-        own.answered(9);
+        own.replied(9);
         phases.reached(10);
         assertThat(phases.replicas())
                 .containsExactly(
@@ -32,29 +32,29 @@ class PhasesTest {
     }
 
     @Test
-    void whatComesAfterTheResultChangesNothing() {
+    void ignoresEventsAfterTheResult() {
         Phases phases = new Phases(0, 1);
-        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 2);
+        Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.READ, "n3", 2);
         phases.reached(10);
-        slow.answered(50);
-        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
+        slow.replied(50);
+        phases.startRequest(ReplicaAction.REPAIR, "n3", 51).replied(60);
         assertThat(phases.replicas()).containsExactly(new Replica(ReplicaAction.READ, "n3", 2, Phases.NOT_YET, null));
     }
 
     @Test
-    void aTracedRequestTellsAlsoWhatCameAfterItsResult() {
+    void aTracedRequestAlsoReportsEventsAfterItsResult() {
         List<Span> spans = new ArrayList<>();
         Tracer.Ports ports = new Tracer.Ports(spans::add, new SimClock(new SimLoop()), new SeededRandomness(1));
         OpenSpan request = new Tracer(ports, "n1", 1).begin(null, null);
         Phases phases = new Phases(0, 1, request.step());
-        phases.begun(2);
-        Phases.PendingReplicaRequest slow = phases.ask(ReplicaAction.READ, "n3", 3);
-        phases.ask(ReplicaAction.READ, "n1", 3).answered(4);
-        phases.ask(ReplicaAction.READ_HINT, "n2", 5).failed(6, "unreachable");
+        phases.started(2);
+        Phases.PendingReplicaRequest slow = phases.startRequest(ReplicaAction.READ, "n3", 3);
+        phases.startRequest(ReplicaAction.READ, "n1", 3).replied(4);
+        phases.startRequest(ReplicaAction.READ_HINT, "n2", 5).failed(6, "unreachable");
         phases.reached(10);
         SpanNames.coordinated(phases, "get", "carts".getBytes(StandardCharsets.UTF_8), null);
-        slow.answered(50);
-        phases.ask(ReplicaAction.REPAIR, "n3", 51).answered(60);
+        slow.replied(50);
+        phases.startRequest(ReplicaAction.REPAIR, "n3", 51).replied(60);
         assertThat(spans)
                 .extracting(Span::name)
                 .containsExactly("read n1", "read-hint n2", "get carts", "read n3", "repair n3");

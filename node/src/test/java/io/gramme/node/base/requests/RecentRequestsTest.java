@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RecentRequestsTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-    private final RecentRequests recent = new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE);
+    private final RecentRequests recent = new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE);
 
     @Test
     void aKeyThatTakesATenthOfAllRequestsIsFirstWithinASecond() {
@@ -36,7 +36,7 @@ class RecentRequestsTest {
     }
 
     @Test
-    void whatIsAskedForNoMoreIsForgottenWithinAMinute() {
+    void anIdleKeyIsForgottenWithinAMinute() {
         Key key = Key.of("cart", "once");
         recent.asked(key, true, 1, 0);
         assertThat(recent.keys(40 * SECOND).counts().items()).containsKey(key);
@@ -54,7 +54,7 @@ class RecentRequestsTest {
 
     private void add(long millis, long atSecond) {
         SlowRequest request = took(millis, atSecond);
-        if (recent.isSlow(request.nanos(), request.answeredNanos())) {
+        if (recent.isSlow(request.nanos(), request.respondedNanos())) {
             recent.add(request);
         }
     }
@@ -76,13 +76,13 @@ class RecentRequestsTest {
     }
 
     @Test
-    void theBottleneckIsWhatWasWaitedForLongest() {
+    void theBottleneckIsTheLongestWait() {
         Phases phases = new Phases(0, 0);
-        phases.begun(1);
-        phases.ask(ReplicaAction.WRITE, "n1", 1).answered(3);
-        phases.ask(ReplicaAction.WRITE, "n2", 1).answered(40);
-        phases.ask(ReplicaAction.WRITE, "n3", 1);
-        phases.ask(ReplicaAction.WRITE_HINT, "n4", 50).answered(60);
+        phases.started(1);
+        phases.startRequest(ReplicaAction.WRITE, "n1", 1).replied(3);
+        phases.startRequest(ReplicaAction.WRITE, "n2", 1).replied(40);
+        phases.startRequest(ReplicaAction.WRITE, "n3", 1);
+        phases.startRequest(ReplicaAction.WRITE_HINT, "n4", 50).replied(60);
         phases.reached(60);
         assertThat(Bottleneck.of(phases, 61)).isEqualTo(new Bottleneck("write", "n3", 59));
         assertThat(Bottleneck.of(phases, 200)).isEqualTo(new Bottleneck("answer", null, 140));

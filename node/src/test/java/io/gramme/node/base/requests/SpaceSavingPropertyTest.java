@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Against counters that forget nothing. */
+/** Compares the summary with exact counters. */
 class SpaceSavingPropertyTest {
     private static final int ROUNDS = 10_000;
 
@@ -24,11 +24,11 @@ class SpaceSavingPropertyTest {
         }
     }
 
-    private void ask(SpaceSaving<Integer> some, Seen all) {
+    private void addRequests(SpaceSaving<Integer> some, Seen all) {
         int items = 1 + random.nextInt(60);
         int times = random.nextInt(250);
         for (int i = 0; i < times; i++) {
-            // Small numbers are asked for more often.
+            // Small numbers are requested more often.
             int item = random.nextInt(1 + random.nextInt(items));
             boolean write = random.nextInt(4) == 0;
             some.count(item, write, 10);
@@ -64,21 +64,21 @@ class SpaceSavingPropertyTest {
             int capacity = 1 + random.nextInt(20);
             SpaceSaving<Integer> some = new SpaceSaving<>(capacity);
             Seen all = new Seen();
-            ask(some, all);
+            addRequests(some, all);
             check(round, some.counts(), all, 1.0 / capacity);
         }
     }
 
     @Test
-    void sumsOfTwoKeepThePromiseOfEach() {
+    void mergingTwoSummariesKeepsTheirGuarantees() {
         for (int round = 0; round < ROUNDS; round++) {
             int capacity = 1 + random.nextInt(20);
             SpaceSaving<Integer> one = new SpaceSaving<>(capacity);
             SpaceSaving<Integer> other = new SpaceSaving<>(capacity);
             Seen all = new Seen();
-            ask(one, all);
-            ask(other, all);
-            check(round, one.counts().and(other.counts()), all, 1.0 / capacity);
+            addRequests(one, all);
+            addRequests(other, all);
+            check(round, one.counts().plus(other.counts()), all, 1.0 / capacity);
         }
     }
 }

@@ -19,14 +19,14 @@ class CellWriterTest {
 
     private final SimFiles files = SimFiles.empty();
     private final Deque<Runnable> timers = new ArrayDeque<>();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     private final CellWriter writer = new CellWriter(
                     new DurableCell(files, "", "cell"),
                     "the cell",
                     Runnable::run,
                     Runnable::run,
-                    (message, cause) -> told.add("fatal: " + message))
-            .waitingForRoom(files, (delay, task) -> {
+                    (message, cause) -> events.add("fatal: " + message))
+            .waitingForSpace(files, (delay, task) -> {
                 timers.add(task);
                 return () -> {};
             });
@@ -37,7 +37,7 @@ class CellWriterTest {
     }
 
     private void write(String text) {
-        writer.write(text.getBytes(StandardCharsets.UTF_8), () -> told.add(text));
+        writer.write(text.getBytes(StandardCharsets.UTF_8), () -> events.add(text));
     }
 
     private String written() throws IOException {
@@ -48,37 +48,37 @@ class CellWriterTest {
     }
 
     @Test
-    void whatADiskHasNoRoomForIsWrittenLaterInItsOrder() throws IOException {
+    void retriesWritesInOrderAfterAFullDisk() throws IOException {
         write("a");
-        files.takenByOthers(VOLUME);
+        files.setOthersBytes(VOLUME);
         write("b");
-        writer.afterWrites(() -> told.add("after b"));
+        writer.afterWrites(() -> events.add("after b"));
         write("c");
-        assertThat(told).containsExactly("a");
-        writer.ifWaiting(() -> told.clear());
-        assertThat(told).isEmpty();
+        assertThat(events).containsExactly("a");
+        writer.ifWaiting(() -> events.clear());
+        assertThat(events).isEmpty();
         assertThat(written()).isEqualTo("a");
         assertThat(timers).as("one waits for all").hasSize(1);
 
         timers.remove().run();
-        assertThat(told).isEmpty();
-        files.takenByOthers(0);
+        assertThat(events).isEmpty();
+        files.setOthersBytes(0);
         timers.remove().run();
-        writer.ifWaiting(() -> told.add("waits"));
-        assertThat(told).containsExactly("b", "after b", "c");
+        writer.ifWaiting(() -> events.add("waits"));
+        assertThat(events).containsExactly("b", "after b", "c");
         assertThat(written()).isEqualTo("c");
         assertThat(timers).isEmpty();
     }
 
     @Test
-    void anyOtherFailureIsFatalAndNothingBehindItHappens() throws IOException {
+    void anyOtherFailureIsFatalAndStopsLaterWrites() throws IOException {
         write("a");
         ScriptedFaults faults = new ScriptedFaults();
         faults.failForceAfter(0);
         files.inject(faults);
         write("b");
         write("c");
-        assertThat(told).containsExactly("a", "fatal: the cell could not be made durable");
+        assertThat(events).containsExactly("a", "fatal: the cell could not be made durable");
         assertThat(written()).isEqualTo("a");
     }
 }

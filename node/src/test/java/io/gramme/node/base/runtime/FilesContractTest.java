@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the Files port promises, asked of the real disk and of the simulated one. */
+/** The contract of the Files port, tested on the real disk and on the simulated one. */
 class FilesContractTest {
     @Nested
     class OnRealDisk extends Contract {
@@ -28,13 +28,13 @@ class FilesContractTest {
             return new NioFiles(directory.resolve("data"));
         }
 
-        /** A loop of links stands for whatever keeps a process from looking: a directory it may not enter, a failing disk. */
+        /** A symlink loop represents any cause of a failed lookup, such as a forbidden directory or a failing disk. */
         private void hide(String name) throws IOException {
             java.nio.file.Files.createSymbolicLink(directory.resolve("data").resolve(name), Path.of(name));
         }
 
         @Test
-        void whatCannotBeLookedAtIsNotAbsent() throws IOException {
+        void anInaccessiblePathIsNotReportedAsAbsent() throws IOException {
             Files files = newFiles();
             hide("a");
             assertThatThrownBy(() -> files.exists("a"))
@@ -45,7 +45,7 @@ class FilesContractTest {
         }
 
         @Test
-        void aCellThatCannotBeLookedAtWasNotNeverWritten() throws IOException {
+        void anInaccessibleCellIsNotReportedAsUnwritten() throws IOException {
             Files files = newFiles();
             hide("register");
             DurableCell cell = new DurableCell(files, "", "register");
@@ -53,7 +53,7 @@ class FilesContractTest {
         }
 
         @Test
-        void aLinkToWhatIsGoneIsNotAbsent() throws IOException {
+        void aDanglingLinkIsNotReportedAsAbsent() throws IOException {
             Files files = newFiles();
             java.nio.file.Files.createSymbolicLink(directory.resolve("data/a"), directory.resolve("unmounted"));
             assertThatThrownBy(() -> files.exists("a")).hasMessageContaining("a: is a symbolic link");
@@ -174,7 +174,7 @@ class FilesContractTest {
         }
 
         @Test
-        void linksShareContentAndLiveOn() throws IOException {
+        void linksShareContentAndOutliveTheOriginal() throws IOException {
             files.createDirectories("snap");
             AppendFile file = files.create("a");
             file.append(bytes("12"));
@@ -270,7 +270,7 @@ class FilesContractTest {
         }
 
         @Test
-        void saysHowMuchSpaceThereIs() throws IOException {
+        void reportsFreeSpace() throws IOException {
             Files.Space space = files.space();
             assertThat(space.freeBytes()).isPositive().isLessThanOrEqualTo(space.totalBytes());
         }

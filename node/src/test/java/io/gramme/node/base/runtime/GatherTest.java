@@ -13,51 +13,51 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class GatherTest {
-    private final List<List<String>> heard = new ArrayList<>();
+    private final List<List<String>> results = new ArrayList<>();
     private final Map<String, Consumer<String>> asked = new HashMap<>();
 
     @Test
-    void goesOnOnceWhenTheLastHasAnsweredAndKeepsTheOrderOfThoseAsked() {
-        Gather.<String, String>each(List.of("a", "b", "c"), asked::put, heard::add);
+    void completesOnceAfterTheLastReplyInRequestOrder() {
+        Gather.<String, String>each(List.of("a", "b", "c"), asked::put, results::add);
         asked.get("c").accept("C");
         asked.get("a").accept(null);
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
         asked.get("b").accept("B");
-        assertThat(heard).hasSize(1);
-        assertThat(heard.get(0)).containsExactly(null, "B", "C");
+        assertThat(results).hasSize(1);
+        assertThat(results.get(0)).containsExactly(null, "B", "C");
     }
 
     @Test
-    void takesAnswersThatComeInsideTheCall() {
-        Gather.<String, String>each(List.of("a", "b"), (one, answer) -> answer.accept(one + one), heard::add);
-        assertThat(heard).containsExactly(List.of("aa", "bb"));
+    void acceptsSynchronousReplies() {
+        Gather.<String, String>each(List.of("a", "b"), (one, reply) -> reply.accept(one + one), results::add);
+        assertThat(results).containsExactly(List.of("aa", "bb"));
     }
 
     @Test
-    void goesOnAtOnceWhenNobodyIsAsked() {
-        Gather.<String, String>each(List.of(), asked::put, heard::add);
-        assertThat(heard).containsExactly(List.of());
+    void completesAtOnceWithoutTargets() {
+        Gather.<String, String>each(List.of(), asked::put, results::add);
+        assertThat(results).containsExactly(List.of());
     }
 
     @Test
-    void refusesASecondAnswerInsteadOfCountingItForAnother() {
-        Gather.<String, String>each(List.of("a", "b"), asked::put, heard::add);
+    void refusesASecondReplyFromTheSameTarget() {
+        Gather.<String, String>each(List.of("a", "b"), asked::put, results::add);
         asked.get("a").accept("A");
         assertThatThrownBy(() -> asked.get("a").accept("again")).isInstanceOf(Invariants.BrokenInvariant.class);
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
     }
 
     @Test
-    void asksOnEachLoopAndGoesOnAtHome() {
+    void queriesEachLoopAndCompletesOnTheCallers() {
         Deque<Runnable> first = new ArrayDeque<>();
         Deque<Runnable> second = new ArrayDeque<>();
         Deque<Runnable> home = new ArrayDeque<>();
-        Gather.onLoops(List.of(first::add, second::add), home::add, index -> "shard " + index, heard::add);
+        Gather.onLoops(List.of(first::add, second::add), home::add, index -> "shard " + index, results::add);
         second.remove().run();
         first.remove().run();
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
         assertThat(home).hasSize(2);
         home.forEach(Runnable::run);
-        assertThat(heard).containsExactly(List.of("shard 0", "shard 1"));
+        assertThat(results).containsExactly(List.of("shard 0", "shard 1"));
     }
 }

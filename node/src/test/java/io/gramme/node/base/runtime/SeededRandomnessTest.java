@@ -29,7 +29,7 @@ class SeededRandomnessTest {
     }
 
     @Test
-    void numbersBelowABoundAreEven() {
+    void boundedNumbersAreUniform() {
         Randomness randomness = new SeededRandomness(7);
         int[] counts = new int[10];
         for (int i = 0; i < 100_000; i++) {

@@ -36,15 +36,15 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** An authority that lives as long as a test, and signs what it is asked to. */
+/** A certificate authority for one test, which signs any request. */
 public final class TestAuthority {
     private static final char[] NO_PASSWORD = new char[0];
 
     private final Issued own;
 
-    /** A certificate, its key and its issuers'. */
+    /** A certificate, its key and its issuers' certificates. */
     public record Issued(X509Certificate certificate, KeyPair keys, List<X509Certificate> issuers) {
-        /** The certificate and its issuers', as {@code tls.cert} takes them. */
+        /** The certificate chain, in the format of {@code tls.cert}. */
         public String chain() {
             List<X509Certificate> all = new ArrayList<>(List.of(certificate));
             all.addAll(issuers);
@@ -61,7 +61,7 @@ public final class TestAuthority {
         }
     }
 
-    /** An authority of its own. */
+    /** Creates a root authority. */
     public TestAuthority(String name) {
         this.own = new Request(name, null, 365).sign(null);
     }
@@ -90,22 +90,22 @@ public final class TestAuthority {
         return pem(own.certificate());
     }
 
-    /** For a server on this machine. */
+    /** Issues a certificate for a server on this machine. */
     public Issued server(String... hosts) {
         return server(30, hosts);
     }
 
-    /** @param days for which it is still good; below zero it has ended */
+    /** @param days the remaining validity; negative if the certificate has expired */
     public Issued server(int days, String... hosts) {
         return new Request("node", KeyPurposeId.id_kp_serverAuth, days, hosts).sign(own);
     }
 
-    /** For a client of that name. */
+    /** Issues a certificate for a client with this name. */
     public Issued client(String name, int days) {
         return new Request(name, KeyPurposeId.id_kp_clientAuth, days).sign(own);
     }
 
-    /** How a client sees it that trusts this authority. */
+    /** Returns the TLS context of a client that trusts this authority. */
     public SSLContext trusting(@Nullable Issued client) {
         try {
             KeyStore trusted = store();
@@ -124,7 +124,7 @@ public final class TestAuthority {
         }
     }
 
-    /** Shows its certificate even to a server that names other authorities. */
+    /** Presents its certificate even to a server that names other authorities. */
     private static final class Stubborn extends X509ExtendedKeyManager {
         private static final String ALIAS = "me";
 
@@ -176,7 +176,7 @@ public final class TestAuthority {
         return store;
     }
 
-    /** Keys of that kind: RSA or EC. */
+    /** Generates a key pair of the given type, RSA or EC. */
     public static KeyPair keys(String algorithm) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
@@ -187,7 +187,7 @@ public final class TestAuthority {
         }
     }
 
-    /** What is asked of an authority; one without a purpose becomes an authority itself. */
+    /** A certificate request. One without a purpose yields another authority. */
     private record Request(String name, @Nullable KeyPurposeId purpose, int days, String... hosts) {
         Issued sign(@Nullable Issued issuer) {
             return sign(issuer, keys("EC"));
@@ -238,12 +238,12 @@ public final class TestAuthority {
         }
     }
 
-    /** For a server, with the keys given. */
+    /** Issues a server certificate for the given keys. */
     public Issued server(KeyPair keys, String... hosts) {
         return new Request("node", KeyPurposeId.id_kp_serverAuth, 30, hosts).sign(own, keys);
     }
 
-    /** PEM blocks of certificates, keys or what else Bouncy Castle writes. */
+    /** Encodes certificates, keys or other Bouncy Castle objects as PEM blocks. */
     public static String pem(Object... parts) {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {

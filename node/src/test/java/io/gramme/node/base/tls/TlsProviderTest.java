@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class TlsProviderTest {
     @Test
-    void isNativeWhereThatLoadsAndWhatTheOperatorSays() {
+    void prefersTheNativeProviderUnlessConfiguredOtherwise() {
         assertThat(TlsProvider.of(null, () -> true)).isEqualTo(TlsProvider.NATIVE);
         assertThat(TlsProvider.of(null, () -> false)).isEqualTo(TlsProvider.JDK);
         assertThat(TlsProvider.of("native", () -> true)).isEqualTo(TlsProvider.NATIVE);
@@ -18,7 +18,7 @@ class TlsProviderTest {
     }
 
     @Test
-    void saysWhatIsWrongWithTheProperty() {
+    void explainsAnInvalidProperty() {
         assertThatThrownBy(() -> TlsProvider.of("native", () -> false))
                 .hasMessageContaining("does not load on this machine");
         assertThatThrownBy(() -> TlsProvider.of("openssl", () -> true))

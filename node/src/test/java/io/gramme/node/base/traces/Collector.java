@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Stands in for what takes spans. */
+/** A fake trace collector. */
 public final class Collector implements AutoCloseable {
     private final HttpServer server;
     private final List<String> bodies = new CopyOnWriteArrayList<>();
@@ -45,7 +45,7 @@ public final class Collector implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path);
     }
 
-    /** Method and path of each request, then its body, a character for a byte. */
+    /** The method and path of each request, followed by its body with one character per byte. */
     public List<String> bodies() {
         return bodies;
     }

@@ -27,7 +27,7 @@ class SpanQueueTest {
     private final List<Integer> batches = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.gramme.traces");
-    private boolean away;
+    private boolean unavailable;
     /** The delay that the collector requests; negative while it is not busy. */
     private long busyMillis = -1;
 
@@ -55,7 +55,7 @@ class SpanQueueTest {
         if (busyMillis >= 0) {
             throw new SpanSender.Busy("it responded with status 503", busyMillis);
         }
-        if (away) {
+        if (unavailable) {
             throw new IOException("could not connect");
         }
         batches.add(spans.size());
@@ -84,28 +84,28 @@ class SpanQueueTest {
     @Test
     void sendsFullBatchesAtOnceAndTheRestWithinASecond() {
         add(SpanQueue.BATCH + 3);
-        loop.runFor(Duration.ofMillis(SpanQueue.EVERY_MILLIS / 2));
+        loop.runFor(Duration.ofMillis(SpanQueue.FLUSH_MILLIS / 2));
         assertThat(batches).containsExactly(SpanQueue.BATCH);
-        loop.runFor(Duration.ofMillis(SpanQueue.EVERY_MILLIS));
+        loop.runFor(Duration.ofMillis(SpanQueue.FLUSH_MILLIS));
         assertThat(batches).containsExactly(SpanQueue.BATCH, 3);
         assertThat(sent).isEqualTo(SpanQueue.BATCH + 3);
         assertThat(log.list).isEmpty();
     }
 
     @Test
-    void dropsAndCountsWhatIsTooMuch() {
-        add(SpanQueue.MOST_WAITING + 100);
+    void dropsAndCountsExcessSpans() {
+        add(SpanQueue.MAX_WAITING + 100);
         assertThat(dropped).isEqualTo(100);
         loop.runFor(Duration.ofSeconds(2));
-        assertThat(sent).isEqualTo(SpanQueue.MOST_WAITING);
+        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING);
         add(10);
         loop.runFor(Duration.ofSeconds(2));
-        assertThat(sent).isEqualTo(SpanQueue.MOST_WAITING + 10);
+        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING + 10);
     }
 
     @Test
-    void aCollectorThatIsAwayCostsOneLineAndAnotherWhenItIsBack() {
-        away = true;
+    void logsOnceWhenTheCollectorFailsAndOnceWhenItRecovers() {
+        unavailable = true;
         for (int i = 0; i < 5; i++) {
             add(2);
             loop.runFor(Duration.ofSeconds(2));
@@ -115,7 +115,7 @@ class SpanQueueTest {
                 .singleElement()
                 .satisfies(line -> assertThat(line.getFormattedMessage())
                         .startsWith("trace export to http://collector failed: could not connect;"));
-        away = false;
+        unavailable = false;
         add(1);
         loop.runFor(Duration.ofSeconds(2));
         assertThat(log.list).hasSize(2);
@@ -124,7 +124,7 @@ class SpanQueueTest {
     }
 
     @Test
-    void sendsWhatIsLeftBeforeTheEnd() {
+    void flushesTheRemainingSpansOnShutdown() {
         add(4);
         queue.flush(() -> batches.add(-1));
         loop.runFor(Duration.ofMillis(1));
@@ -151,9 +151,9 @@ class SpanQueueTest {
         busyMillis = 0;
         add(SpanQueue.BATCH);
         loop.runFor(Duration.ofMillis(6_900));
-        assertThat(attempts).isEqualTo(SpanQueue.MOST_ATTEMPTS - 1);
+        assertThat(attempts).isEqualTo(SpanQueue.MAX_ATTEMPTS - 1);
         loop.runFor(Duration.ofMinutes(1));
-        assertThat(attempts).isEqualTo(SpanQueue.MOST_ATTEMPTS);
+        assertThat(attempts).isEqualTo(SpanQueue.MAX_ATTEMPTS);
         assertThat(dropped).isEqualTo(SpanQueue.BATCH);
         assertThat(log.list).singleElement().asString().contains("status 503");
     }
@@ -163,11 +163,11 @@ class SpanQueueTest {
         busyMillis = Long.MAX_VALUE;
         add(SpanQueue.BATCH);
         loop.runFor(Duration.ofMillis(1));
-        add(SpanQueue.MOST_WAITING);
+        add(SpanQueue.MAX_WAITING);
         assertThat(dropped).isEqualTo(SpanQueue.BATCH);
         busyMillis = -1;
-        loop.runFor(Duration.ofMillis(SpanQueue.LONGEST_PAUSE_MILLIS + 100));
-        assertThat(sent).isEqualTo(SpanQueue.MOST_WAITING);
+        loop.runFor(Duration.ofMillis(SpanQueue.MAX_PAUSE_MILLIS + 100));
+        assertThat(sent).isEqualTo(SpanQueue.MAX_WAITING);
     }
 
     @Test

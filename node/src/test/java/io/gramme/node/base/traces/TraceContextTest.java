@@ -22,7 +22,7 @@ class TraceContextTest {
 
     /** Level 2 has a second flag; others may come. */
     @Test
-    void onlyTheLowestFlagSaysSampled() {
+    void onlyTheLowestFlagMeansSampled() {
         assertThat(TraceContext.of("00-" + TRACE + "-00f067aa0ba902b7-03").sampled())
                 .isTrue();
         assertThat(TraceContext.of("00-" + TRACE + "-00f067aa0ba902b7-02").sampled())
@@ -33,7 +33,7 @@ class TraceContextTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"cc-" + TRACE + "-00f067aa0ba902b7-01", "01-" + TRACE + "-00f067aa0ba902b7-01-what-comes"})
-    void readsWhatItKnowsOfALaterVersion(String text) {
+    void readsTheKnownFieldsOfALaterVersion(String text) {
         assertThat(TraceContext.of(text).sampled()).isTrue();
     }
 
@@ -44,13 +44,13 @@ class TraceContextTest {
                 "00",
                 "00-" + TRACE + "-00f067aa0ba902b7",
                 "00-" + TRACE + "-00f067aa0ba902b7-1",
-                // More than version 00 has
+                // More fields than version 00 has
                 "00-" + TRACE + "-00f067aa0ba902b7-01-more",
                 "00-" + TRACE + "-00f067aa0ba902b7-01.",
                 "cc-" + TRACE + "-00f067aa0ba902b7-01.more",
                 // No version
                 "ff-" + TRACE + "-00f067aa0ba902b7-01",
-                // Ids of nothing
+                // All-zero ids
                 "00-00000000000000000000000000000000-00f067aa0ba902b7-01",
                 "00-" + TRACE + "-0000000000000000-01",
                 // Hex digits are lower-case
@@ -62,7 +62,7 @@ class TraceContextTest {
                 // Two headers, as they are joined
                 "00-" + TRACE + "-00f067aa0ba902b7-01, 00-" + TRACE + "-00f067aa0ba902b7-01"
             })
-    void ignoresWhatIsNone(String text) {
+    void ignoresInvalidHeaders(String text) {
         assertThat(TraceContext.of(text)).isNull();
     }
 }

@@ -32,7 +32,7 @@ class TracerTest {
     }
 
     @Test
-    void doesAsTheFlagOfTheCallerSays() {
+    void followsTheCallersSampledFlag() {
         assertThat(tracer(0).begin(SAMPLED, null)).isNotNull();
         assertThat(tracer(1).begin(SAMPLED.replaceFirst("1$", "0"), null)).isNull();
         assertThat(Tracer.OFF.begin(SAMPLED, null)).isNull();
@@ -40,7 +40,7 @@ class TracerTest {
     }
 
     @Test
-    void takesAShareOfAllOthers() {
+    void samplesAFractionOfOtherRequests() {
         Tracer tracer = tracer(0.1);
         int taken = 0;
         for (int i = 0; i < 10_000; i++) {
@@ -52,7 +52,7 @@ class TracerTest {
     }
 
     @Test
-    void goesOnWithTheCallersTraceAndBeginsAnewWithoutOne() {
+    void continuesTheCallersTraceOrStartsANewOne() {
         Tracer tracer = tracer(1);
         tracer.begin(SAMPLED, null).end("GET", 0, 1, Map.of(), null);
         tracer.begin("00-" + "0".repeat(32) + "-00f067aa0ba902b7-01", null).end("GET", 0, 1, Map.of(), null);
@@ -64,10 +64,10 @@ class TracerTest {
     }
 
     @Test
-    void tellsStepsFromCallsAndKeepsTheirTimes() {
+    void distinguishesLocalStepsFromRemoteCallsAndKeepsTheirTimes() {
         OpenSpan request = tracer(1).begin(null, null);
-        request.ask("n2").end("write n2", 500, 900, Map.of(), "unreachable");
-        request.ask("n1").end("write n1", 500, 400, Map.of(), null);
+        request.request("n2").end("write n2", 500, 900, Map.of(), "unreachable");
+        request.request("n1").end("write n1", 500, 400, Map.of(), null);
         request.end("PUT", -500, 1_500, Map.of(), null);
         Span remote = spans.get(0);
         Span own = spans.get(1);

@@ -21,26 +21,26 @@ class AccessTokenRulesTest {
 
     private final AccessTokenRules rules = new AccessTokenRules(new SimClock(new SimLoop()), entries -> {});
 
-    private static AccessTokenSpec terms(String name) {
+    private static AccessTokenSpec spec(String name) {
         return new AccessTokenSpec(name, Set.of(Permission.READ), List.of(), 0, 0);
     }
 
     private static AccessTokenEntry entry(String name, long created, long expires, long revoked) {
-        return new AccessTokenEntry(terms(name), "root", created, expires, revoked);
+        return new AccessTokenEntry(spec(name), "root", created, expires, revoked);
     }
 
     private static SortedMap<AccessTokenHash, AccessTokenEntry> some(SeededRandomness random) {
         SortedMap<AccessTokenHash, AccessTokenEntry> some = new TreeMap<>();
         for (int i = random.nextInt(6); i > 0; i--) {
-            int which = random.nextInt(5);
+            int choice = random.nextInt(5);
             long revoked = random.nextInt(2) == 0 ? 0 : 100 + random.nextInt(3);
-            some.put(AccessTokenHash.of("t" + which), entry("t" + which, 1 + which, 0, revoked));
+            some.put(AccessTokenHash.of("t" + choice), entry("t" + choice, 1 + choice, 0, revoked));
         }
         return some;
     }
 
     @Test
-    void mergesTheSameWhoeverAsksAndARevocationWins() {
+    void mergesTheSameInAnyOrderAndARevocationWins() {
         for (long seed = 1; seed <= 10_000; seed++) {
             SeededRandomness random = new SeededRandomness(seed);
             SortedMap<AccessTokenHash, AccessTokenEntry> a = some(random);
@@ -57,20 +57,20 @@ class AccessTokenRulesTest {
     }
 
     @Test
-    void forgetsFirstWhatWouldHaveExpiredThenTheOldestRevocationsAndNeverATokenThatWorks() {
+    void evictsExpiredEntriesThenTheOldestRevocationsButNoValidToken() {
         SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
-        for (int i = 0; i < AccessTokenRules.MOST - 2; i++) {
+        for (int i = 0; i < AccessTokenRules.MAX_ENTRIES - 2; i++) {
             all.put(AccessTokenHash.of("live" + i), entry("live" + i, 1, 0, 0));
         }
         all.put(AccessTokenHash.of("expired"), entry("expired", 1, NOW - 1, 900));
         all.put(AccessTokenHash.of("old"), entry("old", 1, 0, 500));
         all.put(AccessTokenHash.of("new"), entry("new", 1, 0, 600));
         assertThat(AccessTokenRules.bounded(all, NOW))
-                .hasSize(AccessTokenRules.MOST)
+                .hasSize(AccessTokenRules.MAX_ENTRIES)
                 .doesNotContainKey(AccessTokenHash.of("expired"));
         all.put(AccessTokenHash.of("more"), entry("more", 1, 0, 0));
         assertThat(AccessTokenRules.bounded(all, NOW))
-                .hasSize(AccessTokenRules.MOST)
+                .hasSize(AccessTokenRules.MAX_ENTRIES)
                 .doesNotContainKey(AccessTokenHash.of("old"))
                 .containsKeys(AccessTokenHash.of("new"), AccessTokenHash.of("more"));
     }
@@ -78,10 +78,10 @@ class AccessTokenRulesTest {
     @Test
     void theLargestMapFitsIntoOneMessage() {
         String name = "n".repeat(64);
-        List<String> buckets = java.util.Collections.nCopies(AccessTokenSpec.MOST_BUCKETS, "b".repeat(255));
+        List<String> buckets = java.util.Collections.nCopies(AccessTokenSpec.MAX_BUCKETS, "b".repeat(255));
         AccessTokenSpec large = new AccessTokenSpec(name, Set.of(Permission.READ), buckets, 1, 1);
         SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
-        for (int i = 0; i < AccessTokenRules.MOST; i++) {
+        for (int i = 0; i < AccessTokenRules.MAX_ENTRIES; i++) {
             all.put(AccessTokenHash.of("t" + i), new AccessTokenEntry(large, name, 1, 0, 0));
         }
         byte[] bytes = AccessTokenCodec.encode(all);
@@ -92,9 +92,9 @@ class AccessTokenRulesTest {
     @Test
     void itsBytesAreFrozen() {
         SortedMap<AccessTokenHash, AccessTokenEntry> all = new TreeMap<>();
-        AccessTokenSpec terms = new AccessTokenSpec(
+        AccessTokenSpec spec = new AccessTokenSpec(
                 "shop", Set.of(Permission.READ, Permission.ADMIN), List.of("cart", "sess"), 100, 4096);
-        all.put(new AccessTokenHash(new byte[32]), new AccessTokenEntry(terms, "root", 0x1234, 0x56, 0x78));
+        all.put(new AccessTokenHash(new byte[32]), new AccessTokenEntry(spec, "root", 0x1234, 0x56, 0x78));
         byte[] golden = HexFormat.of()
                 .parseHex("0100000001" + "00".repeat(32) + "0473686f70" + "05" + "02" + "0463617274" + "0473657373"
                         + "0000000000000064" + "0000000000001000" + "04726f6f74" + "0000000000001234"

@@ -7,11 +7,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import org.junit.jupiter.api.Test;
 
-/** The one number of a limit against a bucket that is filled and emptied, in exact fractions. */
+/** Compares the limiter, whose state is one number, with a token bucket in exact fractions. */
 class RateLimitPropertyTest {
     private static final int[] DIVISORS_OF_A_SECOND = {1, 2, 4, 5, 8, 10, 50, 100, 1_000, 20_000, 1_000_000};
 
-    /** Full at the start; gets its rate, never more than a second's worth; may go below nothing. */
+    /** Starts full, refills at its rate up to one second's worth, and may become negative. */
     private static final class Bucket {
         private static final BigDecimal SECOND = new BigDecimal(BigInteger.TEN.pow(9));
 
@@ -51,7 +51,7 @@ class RateLimitPropertyTest {
     }
 
     @Test
-    void takesWhatABucketWouldGive() {
+    void admitsTheSameRequestsAsATokenBucket() {
         for (long seed = 1; seed <= 300; seed++) {
             SeededRandomness random = new SeededRandomness(seed);
             long rate = DIVISORS_OF_A_SECOND[random.nextInt(DIVISORS_OF_A_SECOND.length)];
@@ -77,7 +77,7 @@ class RateLimitPropertyTest {
     }
 
     @Test
-    void whatIsSaidToBeLeftToWaitIsEnoughAndNotTooLong() {
+    void theReportedWaitIsSufficientAndNotExcessive() {
         for (long seed = 1; seed <= 300; seed++) {
             SeededRandomness random = new SeededRandomness(seed);
             long rate = 1 + random.nextInt(1_000_000);
@@ -92,9 +92,9 @@ class RateLimitPropertyTest {
         }
     }
 
-    /** Rates whose step is no whole number of nanoseconds are kept to a thousandth. */
+    /** Rates whose interval is not a whole number of nanoseconds are accurate to 0.1%. */
     @Test
-    void overTenSecondsTheRateIsTheRate() {
+    void matchesTheConfiguredRateOverTenSeconds() {
         for (int rate : new int[] {3, 7, 999, 33_333, 999_999}) {
             RateLimit limit = new RateLimit(rate);
             long taken = 0;

@@ -7,10 +7,10 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The time agreed on is the median of all clocks, of an even number the earlier one in the middle. */
+/** The agreed time is the median of all clocks, or the lower median of an even number. */
 class AgreedTimePropertyTest {
     @Test
-    void itIsWhatSortingAllClocksGives() {
+    void equalsTheMedianOfTheSortedClocks() {
         for (int seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
             long monotonic = random.nextInt(1_000_000);
@@ -27,9 +27,9 @@ class AgreedTimePropertyTest {
         }
     }
 
-    /** So two nodes, and any number that know all clocks, judge a lifetime alike. */
+    /** Two nodes, or any number that know all clocks, therefore agree on whether a TTL has expired. */
     @Test
-    void whoeverKnowsAllClocksAgrees() {
+    void nodesThatKnowAllClocksAgree() {
         for (int seed = 0; seed < 10_000; seed++) {
             long[] walls = new Random(seed).longs(2 + seed % 6, 0, 1_000_000).toArray();
             long[] agreed = new long[walls.length];

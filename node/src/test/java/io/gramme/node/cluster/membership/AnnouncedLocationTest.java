@@ -28,15 +28,15 @@ class AnnouncedLocationTest {
     private static Meta announced(String zone, FeatureLevel level) {
         List<JoiningNode> members = List.of(new JoiningNode(new NodeId(0, 1), "n2", "a", 100, ADDRESSES));
         Ring ring =
-                ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 16, 1), members, level)).next();
-        NodeProfile own = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SPOKEN);
+                ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), members, level)).next();
+        NodeProfile own = new NodeProfile("shop", "n1", "eu", zone, 100, ADDRESSES, FeatureLevel.SUPPORTED);
         AnnouncedLocation location = AnnouncedLocation.of(own, ring);
         return meta(location.zoneText(), location.flags());
     }
 
     @Test
     void carriesTheRegionAndAnyZone() {
-        assertThat(AnnouncedLocation.of(announced("room/1", FeatureLevel.SPOKEN)))
+        assertThat(AnnouncedLocation.of(announced("room/1", FeatureLevel.SUPPORTED)))
                 .isEqualTo(new AnnouncedLocation("eu", "room/1"));
     }
 
@@ -47,6 +47,6 @@ class AnnouncedLocationTest {
 
     @Test
     void olderReleasesSeeOnlyTheZone() {
-        assertThat(announced("a", FeatureLevel.SPOKEN.atMost(3))).isEqualTo(meta("a", 0));
+        assertThat(announced("a", FeatureLevel.SUPPORTED.atMost(3))).isEqualTo(meta("a", 0));
     }
 }

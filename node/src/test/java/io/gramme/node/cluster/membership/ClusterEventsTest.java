@@ -21,21 +21,21 @@ class ClusterEventsTest {
     }
 
     @Test
-    void whoSawAnEventOfTheLastProcessMissesNoneOfTheNext() {
+    void aReaderOfThePreviousProcessMissesNoEventOfTheNext() {
         ClusterEvents before = startedAt(1_000_000);
         for (int i = 0; i < 50; i++) {
-            before.tell("before " + i);
+            before.report("before " + i);
         }
         long seen = before.since(0).get(49).sequence();
         ClusterEvents after = startedAt(1_002_000);
-        after.tell("started again");
+        after.report("started again");
         assertThat(after.since(seen)).extracting(ClusterEvents.Event::text).containsExactly("started again");
     }
 
     @Test
-    void aNumberOfTheFutureHidesNothing() {
+    void aSequenceNumberFromTheFutureHidesNoEvents() {
         ClusterEvents events = startedAt(1_000_000);
-        events.tell("started with the right time");
+        events.report("started with the right time");
         assertThat(events.since(9_000_000)).hasSize(1);
         assertThat(events.since(events.since(0).get(0).sequence())).isEmpty();
     }

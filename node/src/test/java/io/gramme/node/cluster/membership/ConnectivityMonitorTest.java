@@ -25,42 +25,42 @@ class ConnectivityMonitorTest {
     private static final NodeId SELF = new NodeId(0, 0);
     private static final PeerView DEAD = new PeerView(Liveness.DEAD, false, Set.of(), Set.of());
 
-    private final ConnectivityMonitor troubles =
+    private final ConnectivityMonitor monitor =
             new ConnectivityMonitor(node -> Optional.empty(), () -> false, new ClusterEvents(new SystemClock()));
 
-    private static Ring founded() {
+    private static Ring initialRing() {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String at = "127.0.0.1:" + (7070 + i);
             initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
         }
-        return next(InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
+        return next(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
     }
 
     private static Ring next(Change change) {
         return ((Change.Changed) change).next();
     }
 
-    /** What is said after some seconds in which the other two are dead. */
+    /** Returns the report after the other two members have been dead for some seconds. */
     private String lostMajority(@Nullable Ring ring) {
         ClusterView view = new ClusterView(ring, SELF, Map.of(1, DEAD, 2, DEAD), true);
         for (int second = 0; second < 20; second++) {
-            troubles.look(view, new PeerProblemDetector(), 1_000L * second);
+            monitor.check(view, new PeerProblemDetector(), 1_000L * second);
         }
-        return troubles.lostMajority();
+        return monitor.lostMajority();
     }
 
     @Test
-    void membersThatWereGivenUpAreNoLongerMissed() {
-        Ring ring = founded();
+    void abandonedMembersAreNoLongerReportedAsMissing() {
+        Ring ring = initialRing();
         assertThat(lostMajority(ring)).contains("no contact with n1, n2;");
         assertThat(lostMajority(next(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)))))
                 .isEmpty();
     }
 
-    /** The view of a ring comes on its own turn of the loop, and a loop that stood still may look before it. */
+    /** The view of a ring arrives in a separate task, and a stalled loop may run the check first. */
     @Test
-    void nothingIsWrongBeforeTheViewHasARing() {
+    void reportsNothingBeforeTheViewHasARing() {
         assertThat(lostMajority(null)).isEmpty();
     }
 }

@@ -10,7 +10,7 @@ class DiskIdentityTest {
 
     /** A copy of a disk that was stopped cleanly has its markers, too. */
     @Test
-    void everyStartEndsTheMarkersOfTheRunsBefore() {
+    void everyStartInvalidatesTheMarkersOfEarlierRuns() {
         DiskIdentity again =
                 DiskIdentity.fresh(NODE).withCounterRangeEnd(100_000).restarted();
         assertThat(again).isEqualTo(new DiskIdentity(NODE, 2, 0, 1, 100_000, 0));
@@ -18,7 +18,7 @@ class DiskIdentityTest {
     }
 
     @Test
-    void aStartBeginsTheNextGenerationWhereTheNumbersOfThisOneRunLow() {
+    void aStartBeginsANewGenerationWhenCountersRunLow() {
         long low = DiskIdentity.LOW_FROM;
         assertThat(new DiskIdentity(NODE, 5, 3, 4, low - 1, 9).restarted())
                 .isEqualTo(new DiskIdentity(NODE, 6, 3, 5, low - 1, 9));

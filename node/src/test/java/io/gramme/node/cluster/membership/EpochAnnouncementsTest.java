@@ -65,6 +65,6 @@ class EpochAnnouncementsTest {
                         100,
                         new Addresses("n" + i + ":7070", "n" + i + ":7071", "n" + i + ":7072")))
                 .toList();
-        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 16, 3), nodes)).next();
+        return ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 3), nodes)).next();
     }
 }

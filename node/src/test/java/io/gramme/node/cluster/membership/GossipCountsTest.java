@@ -10,31 +10,31 @@ import org.junit.jupiter.api.Test;
 
 class GossipCountsTest {
     @Test
-    void everyCountIsToldOnce() {
-        List<String> told = new ArrayList<>();
+    void reportsEveryCountOnce() {
+        List<String> reported = new ArrayList<>();
         GossipCounts counts = new GossipCounts(new MembershipMetrics() {
             @Override
             public void packetRefused() {
-                told.add("refused");
+                reported.add("refused");
             }
 
             @Override
             public void probeFailed() {
-                told.add("probe failed");
+                reported.add("probe failed");
             }
 
             @Override
             public void refuted() {
-                told.add("refuted");
+                reported.add("refuted");
             }
         });
         counts.take(new Counters(9, 9, 1, 1, 1, 0, 1, 5));
-        assertThat(told).containsExactly("refused", "refused", "refused", "refuted");
-        told.clear();
+        assertThat(reported).containsExactly("refused", "refused", "refused", "refuted");
+        reported.clear();
         counts.take(new Counters(9, 9, 1, 2, 1, 2, 1, 5));
-        assertThat(told).containsExactly("refused", "probe failed", "probe failed");
-        told.clear();
+        assertThat(reported).containsExactly("refused", "probe failed", "probe failed");
+        reported.clear();
         counts.take(new Counters(9, 9, 1, 2, 1, 2, 1, 5));
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 }

@@ -9,18 +9,18 @@ import org.junit.jupiter.api.Test;
 class MajorityMonitorTest {
     private static final long EVERY_MILLIS = 500;
 
-    private final MajorityMonitor watch = new MajorityMonitor("", true);
+    private final MajorityMonitor monitor = new MajorityMonitor("", true);
     private final SortedMap<String, Liveness> others = new TreeMap<>();
     private boolean silent;
     private long now = 5_000;
 
-    private String look(int times) {
-        String said = "";
+    private String check(int times) {
+        String report = "";
         for (int i = 0; i < times; i++) {
             now += EVERY_MILLIS;
-            said = watch.look("n1", others, silent, now);
+            report = monitor.check("n1", others, silent, now);
         }
-        return said;
+        return report;
     }
 
     private void others(Liveness... states) {
@@ -30,66 +30,66 @@ class MajorityMonitorTest {
     }
 
     @Test
-    void twoOfFourThatAreNotHeardAreAMinorityAndThreeAreNot() {
+    void twoReachableOfFourAreAMinorityAndThreeAreNot() {
         others(Liveness.ALIVE, Liveness.ALIVE, Liveness.DEAD, Liveness.SUSPECT);
-        assertThat(look(5)).isEmpty();
+        assertThat(check(5)).isEmpty();
         others(Liveness.ALIVE, Liveness.LEFT);
-        assertThat(look(2)).isEmpty();
-        assertThat(look(1))
+        assertThat(check(2)).isEmpty();
+        assertThat(check(1))
                 .startsWith(
                         "n1 cannot reach a majority of the nodes: no contact with n3, n4, n5; either they are down or");
         others(Liveness.ALIVE, Liveness.ALIVE);
-        assertThat(look(1)).isEmpty();
+        assertThat(check(1)).isEmpty();
     }
 
     @Test
     void halfOfAnEvenNumberIsNoMajority() {
         others(Liveness.DEAD);
-        assertThat(look(3)).contains("no contact with n2;");
+        assertThat(check(3)).contains("no contact with n2;");
     }
 
     @Test
-    void silenceComesBeforeTheVerdictOnEach() {
+    void reportsSilenceBeforeAnyPeerIsSuspected() {
         others(Liveness.ALIVE, Liveness.ALIVE);
-        assertThat(look(1)).isEmpty();
+        assertThat(check(1)).isEmpty();
         silent = true;
-        assertThat(look(1)).contains("no contact with n2, n3;");
+        assertThat(check(1)).contains("no contact with n2, n3;");
     }
 
     @Test
-    void aNodeThatStoodStillHearsFirst() {
+    void aStalledNodeWaitsForMessagesBeforeItReports() {
         others(Liveness.ALIVE, Liveness.ALIVE);
-        look(1);
+        check(1);
         silent = true;
         for (int i = 0; i < 5; i++) {
             now += MajorityMonitor.LATE_MILLIS;
-            assertThat(look(1)).isEmpty();
+            assertThat(check(1)).isEmpty();
         }
-        assertThat(look(3)).isEmpty();
-        assertThat(look(1)).isNotEmpty();
+        assertThat(check(3)).isEmpty();
+        assertThat(check(1)).isNotEmpty();
     }
 
     @Test
-    void aDoubtThatIsSoonAnsweredIsNotToldOf() {
+    void aBriefSuspicionIsNotReported() {
         for (int i = 0; i < 10; i++) {
             others(Liveness.SUSPECT, Liveness.SUSPECT);
-            assertThat(look(2)).isEmpty();
+            assertThat(check(2)).isEmpty();
             others(Liveness.ALIVE, Liveness.SUSPECT);
-            assertThat(look(1)).isEmpty();
+            assertThat(check(1)).isEmpty();
         }
     }
 
     @Test
-    void whomNobodyHasHeardOfYetMayBeStarting() {
+    void membersNotYetSeenGetTimeToStart() {
         others(Liveness.UNKNOWN, Liveness.UNKNOWN);
         silent = true;
-        assertThat(look(19)).isEmpty();
-        assertThat(look(4)).isNotEmpty();
+        assertThat(check(19)).isEmpty();
+        assertThat(check(4)).isNotEmpty();
     }
 
     @Test
-    void ofManyAFewAreNamed() {
+    void namesOnlyAFewOfManyMissingMembers() {
         others(Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD, Liveness.DEAD);
-        assertThat(look(3)).contains("no contact with n2, n3, n4, n5, n6 and 2 more;");
+        assertThat(check(3)).contains("no contact with n2, n3, n4, n5, n6 and 2 more;");
     }
 }

@@ -9,63 +9,63 @@ import org.junit.jupiter.api.Test;
 class PeerProblemDetectorTest {
     private static final NodeId PEER = new NodeId(0, 2);
 
-    private final PeerProblemDetector watch = new PeerProblemDetector();
+    private final PeerProblemDetector detector = new PeerProblemDetector();
     private long now = 1_000_000;
 
-    private void suspected(int times, long everyMillis) {
+    private void suspected(int times, long intervalMillis) {
         for (int i = 0; i < times; i++) {
-            watch.onLiveness(PEER, Liveness.ALIVE, now);
-            now += everyMillis;
-            watch.onLiveness(PEER, Liveness.SUSPECT, now);
+            detector.onLiveness(PEER, Liveness.ALIVE, now);
+            now += intervalMillis;
+            detector.onLiveness(PEER, Liveness.SUSPECT, now);
         }
-        watch.onLiveness(PEER, Liveness.ALIVE, now);
+        detector.onLiveness(PEER, Liveness.ALIVE, now);
     }
 
     @Test
-    void aPeerThatIsSuspectedAgainAndAgainFlapsUntilThatIsLongOver() {
+    void aRepeatedlySuspectedPeerIsFlappingUntilItIsStableForLong() {
         suspected(PeerProblemDetector.FLAPS - 1, 3_000);
-        assertThat(watch.of(PEER, now)).isEmpty();
+        assertThat(detector.of(PEER, now)).isEmpty();
         suspected(1, 3_000);
-        assertThat(watch.of(PEER, now)).containsExactly(PeerProblem.FLAPPING);
+        assertThat(detector.of(PEER, now)).containsExactly(PeerProblem.FLAPPING);
         now += PeerProblemDetector.FLAPPING_MILLIS;
-        assertThat(watch.of(PEER, now)).isEmpty();
+        assertThat(detector.of(PEER, now)).isEmpty();
     }
 
     @Test
-    void aSuspicionNowAndThenIsNoFlapping() {
+    void anOccasionalSuspicionIsNotFlapping() {
         suspected(20, PeerProblemDetector.FLAPPING_MILLIS / 2);
-        assertThat(watch.of(PEER, now)).isEmpty();
+        assertThat(detector.of(PEER, now)).isEmpty();
     }
 
     @Test
-    void aPeerThatGossipHearsAndNoConnectionReachesIsNamed() {
-        watch.onLiveness(PEER, Liveness.ALIVE, now);
+    void reportsAPeerThatIsAliveInGossipButUnreachable() {
+        detector.onLiveness(PEER, Liveness.ALIVE, now);
         for (int i = 0; i < 20; i++) {
-            watch.onFailed(PEER, now);
+            detector.onFailed(PEER, now);
             now += 1_000;
         }
-        assertThat(watch.of(PEER, now)).containsExactly(PeerProblem.UNCONNECTED);
-        watch.onArrived(PEER);
-        assertThat(watch.of(PEER, now)).isEmpty();
+        assertThat(detector.of(PEER, now)).containsExactly(PeerProblem.UNCONNECTED);
+        detector.onArrived(PEER);
+        assertThat(detector.of(PEER, now)).isEmpty();
     }
 
     @Test
-    void nobodyTriedForLongIsNoFailure() {
-        watch.onLiveness(PEER, Liveness.ALIVE, now);
-        watch.onFailed(PEER, now);
+    void oldConnectionFailuresAreForgotten() {
+        detector.onLiveness(PEER, Liveness.ALIVE, now);
+        detector.onFailed(PEER, now);
         now += PeerProblemDetector.FORGET_MILLIS + 1;
-        assertThat(watch.of(PEER, now)).isEmpty();
-        watch.onFailed(PEER, now);
-        assertThat(watch.of(PEER, now)).isEmpty();
+        assertThat(detector.of(PEER, now)).isEmpty();
+        detector.onFailed(PEER, now);
+        assertThat(detector.of(PEER, now)).isEmpty();
     }
 
     @Test
-    void whatIsDeadOrForgottenHasNoConditions() {
+    void deadOrForgottenPeersHaveNoConditions() {
         suspected(PeerProblemDetector.FLAPS, 1_000);
-        watch.onLiveness(PEER, Liveness.DEAD, now);
-        assertThat(watch.of(PEER, now)).isEmpty();
-        watch.onLiveness(PEER, Liveness.ALIVE, now);
-        watch.keep(List.of());
-        assertThat(watch.of(PEER, now)).isEmpty();
+        detector.onLiveness(PEER, Liveness.DEAD, now);
+        assertThat(detector.of(PEER, now)).isEmpty();
+        detector.onLiveness(PEER, Liveness.ALIVE, now);
+        detector.keep(List.of());
+        assertThat(detector.of(PEER, now)).isEmpty();
     }
 }

@@ -25,17 +25,17 @@ class RingDeltasTest {
     private final RingDeltas deltas = new RingDeltas();
     private final List<Ring> rings = new ArrayList<>();
 
-    private static Ring founded() {
+    private static Ring initialRing() {
         List<JoiningNode> initialMembers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             initialMembers.add(
                     new JoiningNode(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
         }
-        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 256, 3), initialMembers)).next();
+        return ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 256, 3), initialMembers)).next();
     }
 
     private void epochs(int count) {
-        rings.add(founded());
+        rings.add(initialRing());
         deltas.add(rings.get(0));
         for (int i = 1; i < count; i++) {
             Addresses addresses = new Addresses("d:1", "a:1", "p:" + (1_000 + i));
@@ -46,7 +46,7 @@ class RingDeltasTest {
     }
 
     @Test
-    void aDeltaLeadsFromARingOfLateToTheNewestAndIsSmaller() {
+    void aDeltaLeadsFromARecentRingToTheNewestAndIsSmaller() {
         epochs(20);
         byte[] bytes = deltas.since(rings.get(5).epoch());
         RingDelta delta = ((Decoded.Valid<RingDelta>) DeltaCodec.decode(bytes)).value();
@@ -55,7 +55,7 @@ class RingDeltasTest {
     }
 
     @Test
-    void fromARingOfLongAgoOrTheNewestThereIsNone() {
+    void hasNoDeltaFromAnOldRingOrFromTheNewest() {
         epochs(60);
         assertThat(deltas.since(rings.get(2).epoch())).isEmpty();
         assertThat(deltas.since(rings.get(59).epoch())).isEmpty();
@@ -64,7 +64,7 @@ class RingDeltasTest {
     }
 
     @Test
-    void aDeltaIsNoRingAndARingNoDelta() {
+    void deltasAndRingsAreNotInterchangeable() {
         epochs(3);
         byte[] delta = deltas.since(rings.get(1).epoch());
         assertThat(RingCodec.decode(delta)).isInstanceOf(Decoded.Invalid.class);

@@ -28,7 +28,7 @@ class AcceptorStateCodecPropertyTest {
     }
 
     @Test
-    void returnsWhatWasWrittenAndNoticesEveryDamage() {
+    void roundTripsAndDetectsAllCorruption() {
         for (long seed = 0; seed < 10_000; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             AcceptorState state = state(random);

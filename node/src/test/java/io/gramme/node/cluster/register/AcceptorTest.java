@@ -21,21 +21,21 @@ class AcceptorTest {
     private AcceptorState state = AcceptorState.EMPTY;
 
     @Test
-    void persistsThePromiseBeforeItAnswers() {
+    void persistsThePromiseBeforeItReplies() {
         Acceptor.Step step = Acceptor.step(state, new Prepare(id(1, 1), FIRST), true);
         assertThat(step.effects())
                 .containsExactly(new Persist(step.state()), new Answer(new Reply.Promised(id(1, 1), FIRST, null)));
     }
 
     @Test
-    void answersADoubledRequestWithoutWritingAgain() {
+    void repliesToADuplicateRequestWithoutWritingAgain() {
         reply(new Prepare(id(1, 1), FIRST));
         assertThat(Acceptor.step(state, new Prepare(id(1, 1), FIRST), true).effects())
                 .containsExactly(new Answer(new Reply.Promised(id(1, 1), FIRST, null)));
     }
 
     @Test
-    void tellsWhatItAcceptedAndRefusesLowerBallots() {
+    void reportsItsAcceptedValueAndRefusesLowerBallots() {
         reply(new Accept(id(1, 1), FIRST, VALUE));
         assertThat(reply(new Prepare(id(1, 1), SECOND)))
                 .isEqualTo(new Reply.Promised(id(1, 1), SECOND, new Vote(FIRST, VALUE)));
@@ -66,7 +66,7 @@ class AcceptorTest {
     }
 
     @Test
-    void abstainsWhereItMayNotVoteButTellsWhatIsDecided() {
+    void abstainsIfItMayNotVoteButReportsDecisions() {
         Reply abstained = new Reply.Abstained(id(1, 1), FIRST, Reason.MAY_NOT_VOTE);
         for (Request request : new Request[] {new Prepare(id(1, 1), FIRST), new Accept(id(1, 1), FIRST, VALUE)}) {
             Acceptor.Step step = Acceptor.step(state, request, false);

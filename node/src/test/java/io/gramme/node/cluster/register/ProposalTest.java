@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 
 class ProposalTest {
     private static final RegisterId ID = new RegisterId(7, 9, 1, 2);
-    private static final Value MINE = Value.of(new byte[] {1});
-    private static final Value THEIRS = Value.of(new byte[] {2});
+    private static final Value OWN_VALUE = Value.of(new byte[] {1});
+    private static final Value OTHER_VALUE = Value.of(new byte[] {2});
     private static final Ballot OTHER = new Ballot(6, 1, 5);
 
     @Test
     void decidesItsOwnValueInTwoRounds() {
-        Proposal proposal = proposal(MINE);
+        Proposal proposal = proposal(OWN_VALUE);
         assertThat(proposal.start(0))
                 .containsExactly(
                         new Send(0, new Prepare(ID, ballot(1))),
@@ -32,36 +32,37 @@ class ProposalTest {
                         new Wake(100));
         assertThat(promise(proposal, 0, 1, null)).isEmpty();
         assertThat(promise(proposal, 0, 1, null)).as("the same vote twice").isEmpty();
-        assertThat(promise(proposal, 2, 1, null)).contains(new Send(1, new Accept(ID, ballot(1), MINE)), new Wake(110));
+        assertThat(promise(proposal, 2, 1, null))
+                .contains(new Send(1, new Accept(ID, ballot(1), OWN_VALUE)), new Wake(110));
         assertThat(accepted(proposal, 1)).isEmpty();
-        Learn learn = new Learn(new Decision(ID, MINE));
+        Learn learn = new Learn(new Decision(ID, OWN_VALUE));
         assertThat(accepted(proposal, 2))
                 .containsExactly(
                         new Send(0, learn),
                         new Send(1, learn),
                         new Send(2, learn),
-                        new Finish(new Outcome.Decided(MINE)));
+                        new Finish(new Outcome.Decided(OWN_VALUE)));
         assertThat(accepted(proposal, 0)).isEmpty();
         assertThat(proposal.onTimer(99_999)).isEmpty();
     }
 
     @Test
     void finishesTheValueOfTheHighestBallotItFinds() {
-        Proposal proposal = proposal(MINE);
+        Proposal proposal = proposal(OWN_VALUE);
         proposal.start(0);
-        promise(proposal, 0, 1, new Vote(new Ballot(0, 1, 1), MINE));
-        assertThat(promise(proposal, 1, 1, new Vote(OTHER, THEIRS)))
-                .contains(new Send(0, new Accept(ID, ballot(1), THEIRS)));
+        promise(proposal, 0, 1, new Vote(new Ballot(0, 1, 1), OWN_VALUE));
+        assertThat(promise(proposal, 1, 1, new Vote(OTHER, OTHER_VALUE)))
+                .contains(new Send(0, new Accept(ID, ballot(1), OTHER_VALUE)));
     }
 
     @Test
-    void aReadFinishesWhatItFindsAndSaysUndecidedOtherwise() {
+    void aReadFinishesAnAcceptedValueOrReportsUndecided() {
         Proposal found = proposal(null);
         found.start(0);
         promise(found, 0, 1, null);
-        assertThat(promise(found, 1, 1, new Vote(OTHER, THEIRS)))
-                .contains(new Send(2, new Accept(ID, ballot(1), THEIRS)))
-                .doesNotContain(new Finish(new Outcome.Decided(THEIRS)));
+        assertThat(promise(found, 1, 1, new Vote(OTHER, OTHER_VALUE)))
+                .contains(new Send(2, new Accept(ID, ballot(1), OTHER_VALUE)))
+                .doesNotContain(new Finish(new Outcome.Decided(OTHER_VALUE)));
         Proposal empty = proposal(null);
         empty.start(0);
         promise(empty, 0, 1, null);
@@ -70,7 +71,7 @@ class ProposalTest {
 
     @Test
     void goesAboveTheBallotThatOutbidItAfterABackOff() {
-        Proposal proposal = proposal(MINE);
+        Proposal proposal = proposal(OWN_VALUE);
         proposal.start(0);
         assertThat(proposal.onReply(0, new Reply.Outbid(ID, ballot(1), OTHER), 10))
                 .isEmpty();
@@ -82,8 +83,8 @@ class ProposalTest {
     }
 
     @Test
-    void isTwiceAsPatientAfterSilenceButNotAfterARefusal() {
-        Proposal proposal = proposal(MINE);
+    void doublesItsWaitAfterATimeoutButNotAfterARefusal() {
+        Proposal proposal = proposal(OWN_VALUE);
         assertThat(proposal.start(0)).contains(new Wake(100));
         assertThat(proposal.onTimer(100)).containsExactly(new Wake(105));
         assertThat(proposal.onTimer(105)).contains(new Wake(305));
@@ -93,24 +94,24 @@ class ProposalTest {
     }
 
     @Test
-    void endsWithTheDecisionItIsTold() {
-        Proposal same = proposal(MINE);
+    void endsWithTheDecisionThatItReceives() {
+        Proposal same = proposal(OWN_VALUE);
         same.start(0);
-        assertThat(same.onReply(0, new Reply.Settled(ID, ballot(1), new Decision(ID, THEIRS)), 5))
-                .contains(new Finish(new Outcome.Decided(THEIRS)));
-        Decision later = new Decision(new RegisterId(7, 9, 1, 3), THEIRS);
-        Proposal old = proposal(MINE);
+        assertThat(same.onReply(0, new Reply.Settled(ID, ballot(1), new Decision(ID, OTHER_VALUE)), 5))
+                .contains(new Finish(new Outcome.Decided(OTHER_VALUE)));
+        Decision later = new Decision(new RegisterId(7, 9, 1, 3), OTHER_VALUE);
+        Proposal old = proposal(OWN_VALUE);
         old.start(0);
         assertThat(old.onReply(0, new Reply.Settled(ID, ballot(1), later), 5))
                 .containsExactly(new Finish(new Outcome.Superseded(later)));
     }
 
     @Test
-    void saysAfterItsBudgetWhetherItsValueMayYetBeDecided() {
-        Proposal silent = proposal(MINE);
+    void reportsOnTimeoutWhetherItsValueMayStillBeDecided() {
+        Proposal silent = proposal(OWN_VALUE);
         silent.start(0);
         assertThat(silent.onTimer(1_000)).containsExactly(new Finish(new Outcome.Unknown(false)));
-        Proposal sent = proposal(MINE);
+        Proposal sent = proposal(OWN_VALUE);
         sent.start(0);
         promise(sent, 0, 1, null);
         promise(sent, 1, 1, null);
@@ -119,14 +120,14 @@ class ProposalTest {
     }
 
     @Test
-    void ignoresAnswersOfOthers() {
-        Proposal proposal = proposal(MINE);
+    void ignoresUnrelatedReplies() {
+        Proposal proposal = proposal(OWN_VALUE);
         proposal.start(0);
         RegisterId foreign = new RegisterId(1, 1, 1, 2);
         proposal.onReply(0, new Reply.Promised(foreign, ballot(1), null), 5);
         proposal.onReply(0, new Reply.Promised(ID, new Ballot(1, 3, 41), null), 5);
         proposal.onReply(9, new Reply.Promised(ID, ballot(1), null), 5);
-        proposal.onReply(0, new Reply.Settled(ID, ballot(1), new Decision(foreign, THEIRS)), 5);
+        proposal.onReply(0, new Reply.Settled(ID, ballot(1), new Decision(foreign, OTHER_VALUE)), 5);
         assertThat(promise(proposal, 1, 1, null)).isEmpty();
         assertThat(promise(proposal, 2, 1, null)).isNotEmpty();
     }
@@ -142,7 +143,7 @@ class ProposalTest {
 
     @Test
     void refusesAGroupThatNamesAnAcceptorTwice() {
-        assertThatThrownBy(() -> new ProposalPlan(ID, List.of(1, 2, 1), MINE, 3, 42, 1_000, 100))
+        assertThatThrownBy(() -> new ProposalPlan(ID, List.of(1, 2, 1), OWN_VALUE, 3, 42, 1_000, 100))
                 .hasMessageContaining("duplicate acceptor");
     }
 

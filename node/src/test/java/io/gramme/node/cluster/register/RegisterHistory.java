@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a bystander who sees every disk and every outcome knows. Alarms at the first step that decides a second value, or
- * reports what was not decided.
+ * An observer of every disk and every outcome. It fails at the first step that decides a second value or reports a
+ * value that was not decided.
  */
 final class RegisterHistory {
-    /** The protocol has broken its promise. */
+    /** The protocol has violated a safety property. */
     static final class Violation extends AssertionError {
         private static final long serialVersionUID = 1L;
 
@@ -26,7 +26,7 @@ final class RegisterHistory {
     private final Map<RegisterId, Value> chosen = new HashMap<>();
     private final Map<RegisterId, Long> reportedAt = new HashMap<>();
 
-    /** An acceptor's disk now holds this vote; {@code majority} of such decide. */
+    /** Records that an acceptor's disk holds this vote. A value is decided by {@code majority} such votes. */
     void accepted(int acceptor, RegisterId id, Vote vote, int majority) {
         Attempt attempt = new Attempt(id, vote.ballot(), vote.value());
         Set<Integer> holders = accepted.computeIfAbsent(attempt, any -> new HashSet<>());

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /**
- * Seeded worlds of crashes, losses and duels. {@code -Dgramme.register.seeds=10000} runs more of them,
- * {@code -Dgramme.register.seed=N} repeats one.
+ * Seeded runs with crashes, message loss and duelling proposers. {@code -Dgramme.register.seeds=10000} runs more of
+ * them, and {@code -Dgramme.register.seed=N} repeats one.
  */
 class RegisterSimTest {
     private static final long SEEDS = Long.getLong("gramme.register.seeds", 2_000);

@@ -28,8 +28,8 @@ final class RegisterWorld {
     private final List<SimAcceptor> acceptors = new ArrayList<>();
     private final List<List<Integer>> groups = new ArrayList<>();
     private final Client[] clients = new Client[CLIENTS];
-    private int made;
-    /** First epoch that nobody has reported as decided; after the faults, gossip tells everybody. */
+    private int valueCount;
+    /** The first epoch that no client has reported as decided. After the faults, gossip spreads it to all clients. */
     private int gossiped;
 
     /** @param forgetfulVote the broken rule: acceptors whose disk was emptied vote */
@@ -89,9 +89,9 @@ final class RegisterWorld {
         }
     }
 
-    /** Runs to the end; the first broken promise is thrown. */
+    /** Runs to the end, and throws on the first safety violation. */
     void run() {
-        while (!allDone() && events.turn(END)) {}
+        while (!allDone() && events.step(END)) {}
         for (Client client : clients) {
             client.checkDone();
         }
@@ -108,11 +108,11 @@ final class RegisterWorld {
 
     /** Epochs that every client has seen decided, of those that a live majority could decide. */
     int epochsDecided() {
-        int least = EPOCHS;
+        int min = EPOCHS;
         for (Client client : clients) {
-            least = Math.min(least, client.epoch);
+            min = Math.min(min, client.epoch);
         }
-        return least;
+        return min;
     }
 
     private boolean majorityLives(int epoch) {
@@ -128,7 +128,7 @@ final class RegisterWorld {
         return new RegisterId(7, 9, 1, epoch);
     }
 
-    /** Sends over the bad network: lost, doubled, delayed so that later ones overtake it. */
+    /** Sends a message over the faulty network, which may drop, duplicate or reorder it. */
     private void transmit(Runnable arrival) {
         boolean faulty = events.now() < FAULTS_END;
         if (faulty && random.nextDouble() < dropRate) {
@@ -145,7 +145,7 @@ final class RegisterWorld {
     private final class Client {
         private final int number;
         private int epoch;
-        private int life;
+        private int incarnation;
 
         Client(int number) {
             this.number = number;
@@ -163,11 +163,11 @@ final class RegisterWorld {
         }
 
         private Value value() {
-            return Value.of(("value " + made++).getBytes(StandardCharsets.UTF_8));
+            return Value.of(("value " + valueCount++).getBytes(StandardCharsets.UTF_8));
         }
 
         void crash() {
-            life++;
+            incarnation++;
             events.after(random.nextInt(500), this::begin);
         }
 
@@ -184,7 +184,7 @@ final class RegisterWorld {
         private final Client client;
         private final int epoch;
         private final Value own;
-        private final int life;
+        private final int incarnation;
         private final long startedAt = events.now();
         private final Proposal proposal;
 
@@ -192,7 +192,7 @@ final class RegisterWorld {
             this.client = client;
             this.epoch = epoch;
             this.own = own;
-            this.life = client.life;
+            this.incarnation = client.incarnation;
             long budget = 500 + random.nextInt(10_000);
             ProposalPlan plan =
                     new ProposalPlan(id(epoch), groups.get(epoch), own, client.number, random.nextLong(), budget, 250);
@@ -226,7 +226,7 @@ final class RegisterWorld {
         }
 
         private void ifAlive(Runnable run) {
-            if (client.life == life) {
+            if (client.incarnation == incarnation) {
                 run.run();
             }
         }

@@ -14,7 +14,7 @@ final class SimAcceptor {
     private AcceptorState state = AcceptorState.EMPTY;
     private AcceptorState syncing = AcceptorState.EMPTY;
     private long diskFreeAt;
-    private int life;
+    private int incarnation;
     private boolean up = true;
     private boolean lostData;
 
@@ -47,13 +47,13 @@ final class SimAcceptor {
         }
     }
 
-    /** Stops the process; the write under way may or may not have reached the disk. */
+    /** Stops the process. The write in flight may or may not have reached the disk. */
     void crash() {
         if (up && diskFreeAt > events.now() && random.nextBoolean()) {
             durable(syncing);
         }
         up = false;
-        life++;
+        incarnation++;
     }
 
     void restart(boolean emptied) {
@@ -81,9 +81,9 @@ final class SimAcceptor {
     }
 
     private void whileAlive(long atMillis, Runnable run) {
-        int then = life;
+        int then = incarnation;
         events.at(atMillis, () -> {
-            if (life == then) {
+            if (incarnation == then) {
                 run.run();
             }
         });

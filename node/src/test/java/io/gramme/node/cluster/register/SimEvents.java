@@ -24,8 +24,8 @@ final class SimEvents {
         at(nowMillis + millis, run);
     }
 
-    /** Runs what comes next; false when nothing is left before the end. */
-    boolean turn(long endMillis) {
+    /** Runs the next event. Returns false if none is due before the end. */
+    boolean step(long endMillis) {
         Event event = queue.peek();
         if (event == null || event.atMillis() > endMillis) {
             return false;

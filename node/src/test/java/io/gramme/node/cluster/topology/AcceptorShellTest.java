@@ -18,13 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** CASPaxos §2.2: what an acceptor has answered, it knows after a crash. */
+/** CASPaxos §2.2: the state on which an acceptor's reply is based survives a crash. */
 class AcceptorShellTest {
     private static final RegisterId ID = new RegisterId(1, 2, 1, 5);
     private static final Ballot BALLOT = new Ballot(7, 3, 99);
 
     @Test
-    void anAnswerLeavesOnlyWhenWhatItSaysSurvivesACrash() throws Exception {
+    void repliesOnlyAfterItsStateIsDurable() throws Exception {
         SimLoop loop = new SimLoop();
         SimFiles files = SimFiles.empty();
         List<String> fatal = new ArrayList<>();

@@ -27,7 +27,7 @@ class PlanDraftTest {
     }
 
     private static List<String> warnings(int usedIndices, Edit edit) {
-        Change founding = InitialRing.found(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(node(1)));
+        Change founding = InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(node(1)));
         Ring first = ((Change.Changed) founding).next();
         Ring ring = new Ring(
                 first.shape(),

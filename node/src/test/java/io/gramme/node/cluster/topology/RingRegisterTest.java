@@ -46,9 +46,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A node that founded its cluster alone decides that a second one has a seat; what each write and message comes after. */
+/** The order of writes and messages when a node that bootstrapped alone adds a second node to the ring. */
 class RingRegisterTest {
-    /** Enough for a message, too little for anybody's timer. */
+    /** Long enough for a message, but too short for any timer. */
     private static final Duration A_MOMENT = Duration.ofMillis(1);
 
     private static final JoiningNode FOUNDER = node(1);
@@ -56,14 +56,15 @@ class RingRegisterTest {
 
     private final SimLoop loop = new SimLoop();
     private final SimExecutor control = new SimExecutor(loop, "control");
-    /** Writes that were asked for and wait for the disk, in their order. */
+    /** The writes that are waiting for the disk, in order. */
     private final Deque<Runnable> disk = new ArrayDeque<>();
 
     private final FakeNetwork network = new FakeNetwork(loop);
-    private final List<Request> told = new ArrayList<>();
-    private final Ring founded = changed(InitialRing.found(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(FOUNDER)));
-    private final Ring next = joined(founded);
-    private final RingStore keeper = new RingStore(
+    private final List<Request> sent = new ArrayList<>();
+    private final Ring initialRing =
+            changed(InitialRing.create(RingShape.of(new ClusterId(1, 2), 16, 1), List.of(FOUNDER)));
+    private final Ring next = joined(initialRing);
+    private final RingStore store = new RingStore(
             new RingStore.Ports(
                     writer("ring"),
                     new RingStore.ConfiguredShape(16, 1),
@@ -71,7 +72,7 @@ class RingRegisterTest {
                     FeatureLevel.FIRST,
                     new ClusterEvents(new SimClock(loop)),
                     RingRegisterTest::fail),
-            founded);
+            initialRing);
     private final RingRegister register = register();
 
     private static JoiningNode node(int number) {
@@ -103,17 +104,17 @@ class RingRegisterTest {
         network.join(JOINER.id())
                 .handle(
                         RegisterRequest.class,
-                        (message, responder) -> told.add(MessageCodec.decodeRequest(message.body())));
+                        (message, responder) -> sent.add(MessageCodec.decodeRequest(message.body())));
         DiskIdentity identity = new DiskIdentity(FOUNDER.id(), 1, 0, 0, 0, 0);
         RingRegister.Ports ports = new RingRegister.Ports(
                 new ProposalShell.Ports(clock, new SimTimers(loop, control, clock), new SeededRandomness(1)),
                 transport,
                 new LocalIdentity(identity, 7, writer("identity")),
                 node -> false);
-        return new RingRegister(ports, keeper, new AcceptorShell(AcceptorState.EMPTY, writer("register")));
+        return new RingRegister(ports, store, new AcceptorShell(AcceptorState.EMPTY, writer("register")));
     }
 
-    private void writeOne() {
+    private void completeOneWrite() {
         disk.remove().run();
         loop.runFor(A_MOMENT);
     }
@@ -124,24 +125,24 @@ class RingRegisterTest {
     }
 
     @Test
-    void whoHasItsFirstSeatIsToldBeforeItsRingIsInForceAnywhere() {
+    void aNewMemberIsNotifiedBeforeItsRingTakesEffect() {
         List<ProposalResult> proposed = new ArrayList<>();
         register.propose(next, proposed::add);
         while (proposed.isEmpty()) {
-            writeOne();
+            completeOneWrite();
         }
         loop.runFor(A_MOMENT);
         assertThat(proposed).containsExactly(new ProposalResult.Decided(next));
-        assertThat(keeper.known().ring()).as("its file is not written yet").isEqualTo(founded);
-        assertThat(told).containsExactly(new Request.Learn(decision()));
+        assertThat(store.known().ring()).as("its file is not written yet").isEqualTo(initialRing);
+        assertThat(sent).containsExactly(new Request.Learn(decision()));
     }
 
     @Test
-    void aRingThatIsToldIsInForceBeforeTheRegisterIsClosed() {
+    void aLearnedRingTakesEffectBeforeTheRegisterIsClosed() {
         register.handle(new Request.Learn(decision()), reply -> {});
-        assertThat(keeper.known().ring()).isEqualTo(founded);
-        writeOne();
-        assertThat(keeper.known().ring()).as("one write later").isEqualTo(next);
+        assertThat(store.known().ring()).isEqualTo(initialRing);
+        completeOneWrite();
+        assertThat(store.known().ring()).as("one write later").isEqualTo(next);
         assertThat(disk).as("that of the register waits").isNotEmpty();
     }
 }

@@ -25,7 +25,7 @@ class EncryptedDatagramsTest {
 
     private final Randomness random = new SeededRandomness(5);
 
-    /** One node's sockets: what it sends is kept, and what it is given arrives. */
+    /** Fake sockets of one node, which record sent packets and deliver injected ones. */
     private static final class Wire implements Datagrams {
         final List<byte[]> sent = new ArrayList<>();
         Receiver receiver = (from, packet) -> {};
@@ -61,8 +61,8 @@ class EncryptedDatagramsTest {
             return wire.sent.get(wire.sent.size() - 1);
         }
 
-        /** What arrives of a packet, or {@code null}. */
-        byte @Nullable [] hears(byte[] packet) {
+        /** Delivers a packet, and returns the received payload or {@code null}. */
+        byte @Nullable [] receive(byte[] packet) {
             received.clear();
             wire.receiver.onDatagram(PEER, packet.clone());
             return received.isEmpty() ? null : received.get(0);
@@ -88,22 +88,22 @@ class EncryptedDatagramsTest {
     }
 
     @Test
-    void whatIsSealedIsReadByTheClusterAlone() {
+    void onlyTheClusterCanDecryptItsPackets() {
         Node sender = node(SECRET, null);
         Node peer = node(SECRET, null);
-        Node stranger = node("another cluster's secret", null);
+        Node outsider = node("another cluster's secret", null);
         for (int length = 1; length <= LARGEST; length += 1 + random.nextInt(40)) {
             byte[] packet = packet(length);
             byte[] sealed = sender.sealed(packet);
             assertThat(sealed).hasSize(length + EncryptedDatagrams.OVERHEAD_BYTES);
-            assertThat(peer.hears(sealed)).isEqualTo(packet);
-            assertThat(stranger.hears(sealed)).isNull();
+            assertThat(peer.receive(sealed)).isEqualTo(packet);
+            assertThat(outsider.receive(sealed)).isNull();
         }
         assertThat(sender.sealed(packet(LARGEST))).hasSize(WireLimits.MAX_DATAGRAM_BYTES);
     }
 
     @Test
-    void onePacketLooksDifferentEachTimeAndShowsNothingOfItself() {
+    void ciphertextsDifferEachTimeAndRevealNoPlaintext() {
         Node sender = node(SECRET, null);
         byte[] packet = "gossip: n1 is alive at 10.0.0.1:7072".getBytes(StandardCharsets.US_ASCII);
         byte[] first = sender.sealed(packet);
@@ -121,43 +121,43 @@ class EncryptedDatagramsTest {
             byte[] damaged = sealed.clone();
             damaged[i] ^= (byte) (1 + random.nextInt(255));
             if (i > 0) {
-                assertThat(peer.hears(damaged)).as("byte %s", i).isNull();
+                assertThat(peer.receive(damaged)).as("byte %s", i).isNull();
             }
-            assertThat(peer.hears(Arrays.copyOf(sealed, i))).as("%s bytes", i).isNull();
+            assertThat(peer.receive(Arrays.copyOf(sealed, i))).as("%s bytes", i).isNull();
         }
     }
 
     @Test
-    void bothSecretsOpenWhileOneReplacesTheOther() {
+    void bothSecretsDecryptDuringARotation() {
         byte[] packet = packet(300);
         Node old = node(BEFORE, null);
         Node prepared = node(BEFORE, SECRET);
         Node moved = node(SECRET, BEFORE);
-        assertThat(moved.hears(old.sealed(packet))).isEqualTo(packet);
-        assertThat(prepared.hears(moved.sealed(packet))).isEqualTo(packet);
-        assertThat(old.hears(moved.sealed(packet))).isNull();
+        assertThat(moved.receive(old.sealed(packet))).isEqualTo(packet);
+        assertThat(prepared.receive(moved.sealed(packet))).isEqualTo(packet);
+        assertThat(old.receive(moved.sealed(packet))).isNull();
     }
 
     @Test
-    void plainPacketsAreSentUntilTheLevelRisesAndAreTakenAlways() {
+    void plainPacketsAreSentUntilTheLevelRisesAndAlwaysAccepted() {
         Node node = node(SECRET, null);
         byte[] packet = packet(50);
         node.datagrams.send(PEER, packet);
         assertThat(node.wire.sent).containsExactly(packet);
-        assertThat(node.hears(packet)).isEqualTo(packet);
+        assertThat(node.receive(packet)).isEqualTo(packet);
         byte[] sealed = node.sealed(packet);
-        assertThat(node.hears(packet)).isEqualTo(packet);
-        assertThat(node(SECRET, null).hears(sealed))
+        assertThat(node.receive(packet)).isEqualTo(packet);
+        assertThat(node(SECRET, null).receive(sealed))
                 .as("by one that does not seal yet")
                 .isEqualTo(packet);
     }
 
     @Test
-    void withoutASecretNothingIsSealed() {
+    void withoutASecretNothingIsEncrypted() {
         Node node = new Node(ClusterSecret.none());
         byte[] packet = packet(50);
         assertThat(node.sealed(packet)).isEqualTo(packet);
-        assertThat(node.hears(node(SECRET, null).sealed(packet))).isNull();
+        assertThat(node.receive(node(SECRET, null).sealed(packet))).isNull();
     }
 
     @ParameterizedTest
@@ -173,7 +173,7 @@ class EncryptedDatagramsTest {
     }
 
     @Test
-    void eachProcessHasItsOwnStart() {
+    void eachProcessHasItsOwnInitialNonce() {
         byte[] packet = packet(20);
         assertThat(node(SECRET, null).sealed(packet))
                 .isNotEqualTo(node(SECRET, null).sealed(packet));

@@ -28,7 +28,7 @@ public interface Choices {
         };
     }
 
-    /** All sequences, depth first: run, then {@link #advance}, until it says that there is none left. */
+    /** Enumerates all sequences depth first. Call {@link #advance} after each run, until it returns false. */
     final class All implements Choices {
         private final List<int[]> path = new ArrayList<>();
         private int at;

@@ -61,7 +61,7 @@ class ConditionalWritesSimTest {
         TestNode first = cluster.owner(KEY, 0);
         cluster.kill(first);
         List<TestNode> others = nodes.stream().filter(node -> node != first).toList();
-        others.forEach(node -> node.believes(first, false));
+        others.forEach(node -> node.setLiveness(first, false));
         assertOneWinner(others, ABSENT, null, Reason.PRECONDITION_FAILED);
     }
 

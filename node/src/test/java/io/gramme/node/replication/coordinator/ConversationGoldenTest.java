@@ -7,7 +7,9 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who asks whom for what, word for word: owners are A, B, C in row order, fallbacks D, E, F in theirs. */
+/**
+ * The exact messages of each operation. The owners are A, B and C and the fallbacks D, E and F, in preference order.
+ */
 class ConversationGoldenTest {
     private static final Key KEY = Key.of("cart", "alice");
 
@@ -15,15 +17,16 @@ class ConversationGoldenTest {
 
     private List<String> conversation() {
         cluster.runFor(100);
-        List<String> spoken = cluster.network.log.stream().map(this::lettered).toList();
+        List<String> messages =
+                cluster.network.log.stream().map(this::withLetters).toList();
         cluster.network.log.clear();
-        return spoken;
+        return messages;
     }
 
-    private String lettered(String line) {
-        String[] words = line.split(" ");
-        String fault = words[4].equals("NONE") ? "" : " " + words[4];
-        return letter(words[0]) + ">" + letter(words[2]) + " " + words[3] + fault;
+    private String withLetters(String line) {
+        String[] fields = line.split(" ");
+        String fault = fields[4].equals("NONE") ? "" : " " + fields[4];
+        return letter(fields[0]) + ">" + letter(fields[2]) + " " + fields[3] + fault;
     }
 
     private char letter(String node) {
@@ -46,7 +49,7 @@ class ConversationGoldenTest {
     }
 
     @Test
-    void aGetAtAnOwnerThatFindsAllAlike() {
+    void aGetAtAnOwnerWhoseReplicasAgree() {
         cluster.owner(KEY, 0).put(KEY, "v", null);
         conversation();
         cluster.owner(KEY, 1).get(KEY);
@@ -54,19 +57,19 @@ class ConversationGoldenTest {
     }
 
     @Test
-    void aGetAtAStranger() {
+    void aGetAtANonOwner() {
         cluster.fallback(KEY, 0).get(KEY);
         assertThat(conversation()).containsExactly("D>A ReplicaRead", "D>B ReplicaRead", "D>C ReplicaRead");
     }
 
     @Test
-    void aPutAtAStranger() {
+    void aPutAtANonOwner() {
         cluster.fallback(KEY, 2).put(KEY, "v", null);
         assertThat(conversation()).containsExactly("F>A Forward", "A>B ReplicaWrite", "A>C ReplicaWrite");
     }
 
     @Test
-    void aPutWhileAnOwnerIsAwayThenKnownToBe() {
+    void aPutBeforeAndAfterAnOwnersFailureIsDetected() {
         TestNode away = cluster.owner(KEY, 1);
         cluster.kill(away);
         cluster.owner(KEY, 0).put(KEY, "v", null);

@@ -33,7 +33,7 @@ class CoordinationSimTest {
     }
 
     @Test
-    void whatWasPutThroughAnyNodeIsReadThroughAnyOther() {
+    void aWriteThroughAnyNodeIsReadThroughAnyOther() {
         TestCluster cluster = new TestCluster(5);
         for (TestNode writer : cluster.nodes) {
             Key key = Key.of("b", "k" + writer.index);
@@ -44,7 +44,7 @@ class CoordinationSimTest {
             }
             cluster.runFor(100);
             for (int slot = 0; slot < 3; slot++) {
-                assertThat(cluster.owner(key, slot).held(key)).isNotNull();
+                assertThat(cluster.owner(key, slot).localRecord(key)).isNotNull();
             }
         }
     }
@@ -69,7 +69,7 @@ class CoordinationSimTest {
     }
 
     @Test
-    void oneOfThreeDeadCostsNothingAndLeavesAHintBesideTheCopy() {
+    void aWriteWithOneOfThreeDeadSucceedsAndLeavesAHintAtAnOwner() {
         TestCluster cluster = new TestCluster(3);
         TestNode dead = cluster.owner(KEY, 2);
         cluster.kill(dead);
@@ -95,7 +95,7 @@ class CoordinationSimTest {
         assertThat(second.reason()).isEqualTo(RequestFailure.Reason.NOT_ENOUGH_REPLICAS);
         assertThat(second.outcome()).isEqualTo(Outcome.NONE);
         assertThat(second.needed()).isEqualTo(2);
-        assertThat(second.got()).isEqualTo(1);
+        assertThat(second.received()).isEqualTo(1);
         assertThat(second.failed())
                 .extracting(RequestFailure.FailedNode::reason)
                 .containsOnly("unreachable");
@@ -104,7 +104,7 @@ class CoordinationSimTest {
     }
 
     @Test
-    void allOwnersDeadAFallbackCoordinatesAndReadsFindTheHints() {
+    void aFallbackCoordinatesIfAllOwnersAreDeadAndReadsFindTheHints() {
         TestCluster cluster = new TestCluster(6);
         for (int slot = 0; slot < 3; slot++) {
             cluster.kill(cluster.owner(KEY, slot));
@@ -123,10 +123,10 @@ class CoordinationSimTest {
         cluster.kill(away);
         written(cluster.owner(KEY, 0).put(KEY, "v", null));
         cluster.revive(away);
-        assertThat(away.held(KEY)).isNull();
+        assertThat(away.localRecord(KEY)).isNull();
         assertThat(values(cluster.owner(KEY, 2).get(KEY))).containsExactly("v");
         cluster.runFor(200);
-        KeyRecord repaired = away.held(KEY);
+        KeyRecord repaired = away.localRecord(KEY);
         assertThat(repaired).isNotNull();
     }
 }

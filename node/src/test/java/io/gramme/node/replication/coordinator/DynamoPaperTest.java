@@ -24,7 +24,7 @@ class DynamoPaperTest {
 
     /** §4.1: put() takes the context that get() gave; get() returns one object or all with conflicting versions. */
     @Test
-    void aPutWithTheContextOfAGetReconcilesWhatTheGetShowed() {
+    void aPutWithTheContextOfAGetReconcilesItsVersions() {
         TestCluster cluster = new TestCluster(3);
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "a", null));
         CoordinationSimTest.written(cluster.owner(KEY, 1).put(KEY, "b", null));
@@ -41,7 +41,7 @@ class DynamoPaperTest {
         CoordinationSimTest.written(cluster.owner(KEY, 0).put(KEY, "v", null));
         cluster.runFor(100);
         for (TestNode node : cluster.nodes) {
-            assertThat(node.held(KEY) != null).isEqualTo(cluster.row(KEY).contains(node.index));
+            assertThat(node.localRecord(KEY) != null).isEqualTo(cluster.row(KEY).contains(node.index));
             assertThat(node.hints.kept).isEmpty();
         }
     }
@@ -65,17 +65,17 @@ class DynamoPaperTest {
 
     /** §4.5: a node that is not in the preference list does not coordinate a put; it forwards it to one that is. */
     @Test
-    void aPutAtAStrangerIsForwardedOnce() {
+    void aPutAtANonOwnerIsForwardedOnce() {
         TestCluster cluster = new TestCluster(5);
-        TestNode stranger = cluster.fallback(KEY, 0);
-        CoordinationSimTest.written(stranger.put(KEY, "v", null));
+        TestNode nonOwner = cluster.fallback(KEY, 0);
+        CoordinationSimTest.written(nonOwner.put(KEY, "v", null));
         assertThat(cluster.network.log.stream().filter(line -> line.contains("Forward ")))
                 .hasSize(1)
                 .first()
                 .asString()
-                .startsWith(stranger.index + " -> ");
-        assertThat(stranger.held(KEY)).isNull();
-        assertThat(stranger.hints.kept).isEmpty();
+                .startsWith(nonOwner.index + " -> ");
+        assertThat(nonOwner.localRecord(KEY)).isNull();
+        assertThat(nonOwner.hints.kept).isEmpty();
     }
 
     /** §4.5: R + W > N yields a quorum-like system: a read sees the write that was acknowledged before it. */
@@ -99,13 +99,15 @@ class DynamoPaperTest {
         TestNode writer = cluster.owner(KEY, 0);
         TestNode slow = cluster.owner(KEY, 2);
         cluster.network.fault(writer.id, slow.id, FakeNetwork.Fault.REQUEST_LOST);
-        long began = cluster.loop.nowNanos();
+        long startNanos = cluster.loop.nowNanos();
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         assertThat(CoordinationSimTest.values(writer.get(KEY))).containsExactly("v");
-        assertThat(cluster.loop.nowNanos() - began).isLessThan(10 * FakeNetwork.LATENCY_NANOS);
+        assertThat(cluster.loop.nowNanos() - startNanos).isLessThan(10 * FakeNetwork.LATENCY_NANOS);
     }
 
-    /** §4.6: operations go to the first N healthy nodes; a stand-in keeps the replica with a hint of whom it is for. */
+    /**
+     * §4.6: operations go to the first N healthy nodes; a fallback keeps the replica with a hint that names its owner.
+     */
     @Test
     void aFallbackKeepsTheReplicaWithAHint() {
         TestCluster cluster = new TestCluster(6);
@@ -118,7 +120,7 @@ class DynamoPaperTest {
         assertThat(put.achieved().durable()).isGreaterThanOrEqualTo(2);
         assertThat(Objects.requireNonNull(fallback.hints.kept.get(KEY)).owners())
                 .containsExactly(away.index);
-        assertThat(fallback.held(KEY)).as("in a separate store").isNull();
+        assertThat(fallback.localRecord(KEY)).as("in a separate store").isNull();
     }
 
     /** §4.6: with W = 1 a write is only rejected when all nodes are unavailable. */
@@ -145,7 +147,7 @@ class DynamoPaperTest {
         cluster.revive(stale);
         assertThat(CoordinationSimTest.values(cluster.owner(KEY, 1).get(KEY))).containsExactly("new");
         cluster.runFor(100);
-        assertThat(Objects.requireNonNull(stale.held(KEY))
+        assertThat(Objects.requireNonNull(stale.localRecord(KEY))
                         .siblings()
                         .get(0)
                         .content()

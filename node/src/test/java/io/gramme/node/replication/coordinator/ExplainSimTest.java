@@ -30,7 +30,7 @@ class ExplainSimTest {
     private static List<KeyReplicaState> owners(Explanation explanation) {
         return explanation.replicas().stream()
                 .filter(replica -> replica.role() == Role.OWNER)
-                .map(replica -> Objects.requireNonNull(replica.account()))
+                .map(replica -> Objects.requireNonNull(replica.state()))
                 .toList();
     }
 
@@ -41,8 +41,8 @@ class ExplainSimTest {
         cluster.node(1).put(KEY, "v22", first);
         cluster.node(2).put(KEY, "blind", null);
         cluster.runFor(100);
-        for (TestNode asked : cluster.nodes) {
-            Explanation explanation = explain(asked);
+        for (TestNode coordinator : cluster.nodes) {
+            Explanation explanation = explain(coordinator);
             assertThat(explanation.replicas()).hasSize(5);
             assertThat(owners(explanation)).hasSize(3).allSatisfy(account -> {
                 KeyReplicaState.Copy live = Objects.requireNonNull(account.in(Space.LIVE));
@@ -60,7 +60,7 @@ class ExplainSimTest {
                     .hasSize(1);
             assertThat(explanation.replicas().subList(3, 5))
                     .allSatisfy(replica -> assertThat(
-                                    Objects.requireNonNull(replica.account()).copies())
+                                    Objects.requireNonNull(replica.state()).copies())
                             .isEmpty());
         }
     }
@@ -77,11 +77,11 @@ class ExplainSimTest {
                 .filter(replica -> replica.node() == dead.index)
                 .findFirst()
                 .orElseThrow();
-        assertThat(silent.account()).isNull();
+        assertThat(silent.state()).isNull();
         assertThat(silent.failure()).isEqualTo("unreachable");
         List<KeyReplicaState.Copy> hints = explanation.replicas().stream()
-                .filter(replica -> replica.role() == Role.FALLBACK && replica.account() != null)
-                .map(replica -> Objects.requireNonNull(replica.account()).in(Space.HINT))
+                .filter(replica -> replica.role() == Role.FALLBACK && replica.state() != null)
+                .map(replica -> Objects.requireNonNull(replica.state()).in(Space.HINT))
                 .filter(Objects::nonNull)
                 .toList();
         assertThat(hints)
@@ -103,12 +103,12 @@ class ExplainSimTest {
     }
 
     @Test
-    void anAccountSurvivesItsEncodingAndDamageIsRefused() throws MalformedRecordException {
+    void aReplicaStateRoundTripsAndCorruptionIsRefused() throws MalformedRecordException {
         cluster.node(0).put(KEY, "v1", null);
         cluster.runFor(50);
-        KeyReplicaState made = owners(explain(cluster.node(0))).get(0);
+        KeyReplicaState state = owners(explain(cluster.node(0))).get(0);
         KeyReplicaState account = new KeyReplicaState(
-                made.copies(),
+                state.copies(),
                 List.of("hint: page 3"),
                 true,
                 1_700_000_000_000L,

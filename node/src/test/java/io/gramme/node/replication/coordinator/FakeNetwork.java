@@ -27,7 +27,7 @@ public final class FakeNetwork {
     private final Map<Link, Fault> faults = new HashMap<>();
     final List<String> log = new ArrayList<>();
     private Tap tap = (message, bytes) -> {};
-    private boolean doubling;
+    private boolean duplicating;
 
     /** Sees each message that is delivered, with its encoded bytes. */
     @FunctionalInterface
@@ -39,14 +39,14 @@ public final class FakeNetwork {
         tap = newTap;
     }
 
-    /** Whether each request arrives twice; the second answer is lost. */
-    public void doubling(boolean newDoubling) {
-        doubling = newDoubling;
+    /** Whether each request arrives twice. The second reply is lost. */
+    public void duplicating(boolean enabled) {
+        duplicating = enabled;
     }
 
     private record Link(NodeId from, NodeId to) {}
 
-    /** What becomes of requests from one node to another. */
+    /** Sets the fault for requests from one node to another. */
     public enum Fault {
         NONE,
         UNREACHABLE,
@@ -111,7 +111,7 @@ public final class FakeNetwork {
                 }
                 case NONE -> {
                     deliver(peer, message, budgetNanos, waiting);
-                    if (doubling) {
+                    if (duplicating) {
                         deliver(peer, message, budgetNanos, new Waiting(ignored -> {}));
                     }
                     later(budgetNanos, () -> waiting.end(Failure.TimedOut.TIMED_OUT));
@@ -157,15 +157,15 @@ public final class FakeNetwork {
 
     private static final class Waiting {
         private final Transport.OnOutcome onOutcome;
-        private boolean over;
+        private boolean completed;
 
         Waiting(Transport.OnOutcome onOutcome) {
             this.onOutcome = onOutcome;
         }
 
         void end(Outcome outcome) {
-            if (!over) {
-                over = true;
+            if (!completed) {
+                completed = true;
                 onOutcome.onOutcome(outcome);
             }
         }
@@ -176,7 +176,7 @@ public final class FakeNetwork {
         private final long arrivedNanos = loop.nowNanos();
         private final long deadlineNanos;
         private final Waiting waiting;
-        private boolean answered;
+        private boolean replied;
 
         Answering(NodeId from, long deadlineNanos, Waiting waiting) {
             this.from = from;
@@ -210,10 +210,10 @@ public final class FakeNetwork {
         }
 
         private void end(Outcome outcome) {
-            if (answered) {
+            if (replied) {
                 throw new AssertionError("answered twice: " + outcome);
             }
-            answered = true;
+            replied = true;
             loop.schedule(LATENCY_NANOS, "network", () -> waiting.end(outcome));
         }
     }

@@ -16,7 +16,7 @@ import io.gramme.ring.Key;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Writes that a node passes on, because it is no owner or may not stamp. */
+/** Writes that a node forwards because it is not an owner or may not assign timestamps. */
 class ForwardSimTest {
     private static final Key KEY = Key.of("cart", "alice");
     private static final long HOUR_MILLIS = 3_600_000;
@@ -25,9 +25,9 @@ class ForwardSimTest {
     private final TestNode forwarder = cluster.fallback(KEY, 1);
 
     private long millisOf(Runnable task) {
-        long began = cluster.loop.nowNanos();
+        long startNanos = cluster.loop.nowNanos();
         task.run();
-        return (cluster.loop.nowNanos() - began) / 1_000_000;
+        return (cluster.loop.nowNanos() - startNanos) / 1_000_000;
     }
 
     private void mute(int slot) {
@@ -35,17 +35,17 @@ class ForwardSimTest {
     }
 
     @Test
-    void aSuspectedOwnerIsAskedAfterThoseThatAreAlive() {
+    void triesASuspectedOwnerAfterTheLiveOnes() {
         TestNode suspect = cluster.owner(KEY, 0);
         mute(0);
-        forwarder.believes(suspect, Liveness.SUSPECT);
+        forwarder.setLiveness(suspect, Liveness.SUSPECT);
         long took = millisOf(() -> written(forwarder.put(KEY, "v", null)));
         assertThat(took).isLessThan(50);
     }
 
     @Test
-    void ownersThatSayNothingLeaveTimeForTheOneThatAnswers() {
-        cluster.nodes.forEach(other -> forwarder.believes(other, Liveness.ALIVE));
+    void unresponsiveOwnersLeaveTimeForAResponsiveOne() {
+        cluster.nodes.forEach(other -> forwarder.setLiveness(other, Liveness.ALIVE));
         mute(0);
         mute(1);
         long took = millisOf(() -> written(forwarder.put(KEY, "v", null)));
@@ -55,9 +55,9 @@ class ForwardSimTest {
     }
 
     @Test
-    void suspectedOwnersAllAreAskedAllTheSameAndEachForAShortWhile() {
+    void triesEachOwnerBrieflyIfAllAreSuspected() {
         for (int slot = 0; slot < 3; slot++) {
-            forwarder.believes(cluster.owner(KEY, slot), Liveness.SUSPECT);
+            forwarder.setLiveness(cluster.owner(KEY, slot), Liveness.SUSPECT);
         }
         mute(0);
         mute(1);
@@ -78,8 +78,8 @@ class ForwardSimTest {
     }
 
     @Test
-    void aWriteThatTwoNodesWereAskedForIsOneWrite() {
-        cluster.nodes.forEach(other -> forwarder.believes(other, Liveness.ALIVE));
+    void aWriteForwardedToTwoNodesCreatesOneVersion() {
+        cluster.nodes.forEach(other -> forwarder.setLiveness(other, Liveness.ALIVE));
         cluster.network.fault(forwarder.id, cluster.owner(KEY, 0).id, Fault.REPLY_LOST);
         written(forwarder.put(KEY, "v", null));
         cluster.runFor(2_000);
@@ -87,7 +87,7 @@ class ForwardSimTest {
     }
 
     @Test
-    void nobodyAnsweringIsUnknownAtTheEndOfTheBudgetAndNotBefore() {
+    void reportsAnUnknownOutcomeOnlyAtTheDeadlineIfNoNodeReplies() {
         for (TestNode other : cluster.nodes) {
             cluster.network.fault(forwarder.id, other.id, Fault.REQUEST_LOST);
         }
@@ -103,32 +103,32 @@ class ForwardSimTest {
     }
 
     @Test
-    void anOwnerWhoseClockIsFarAheadPassesWritesOn() {
+    void anOwnerWhoseClockIsFarAheadForwardsWrites() {
         TestNode ahead = cluster.owner(KEY, 0);
         ahead.peersMillis = ahead.clock.wallMillis();
         ahead.clock.stepWall(HOUR_MILLIS);
         written(ahead.put(KEY, "v", null));
-        KeyRecord held = Objects.requireNonNull(ahead.held(KEY));
+        KeyRecord held = Objects.requireNonNull(ahead.localRecord(KEY));
         long stamped = HybridClock.millis(held.siblings().get(0).hlc());
         assertThat(stamped).isLessThan(ahead.clock.wallMillis() - HOUR_MILLIS / 2);
     }
 
     @Test
-    void aNodeWhoseClockIsFarAheadStampsNothingForOthersEither() {
+    void aNodeWhoseClockIsFarAheadCoordinatesNoForwardedWrite() {
         TestNode ahead = cluster.owner(KEY, 0);
         ahead.peersMillis = ahead.clock.wallMillis();
         ahead.clock.stepWall(HOUR_MILLIS);
         for (int slot = 1; slot < 3; slot++) {
-            forwarder.believes(cluster.owner(KEY, slot), Liveness.SUSPECT);
+            forwarder.setLiveness(cluster.owner(KEY, slot), Liveness.SUSPECT);
         }
         written(forwarder.put(KEY, "v", null));
-        KeyRecord held = Objects.requireNonNull(cluster.owner(KEY, 1).held(KEY));
+        KeyRecord held = Objects.requireNonNull(cluster.owner(KEY, 1).localRecord(KEY));
         assertThat(HybridClock.millis(held.siblings().get(0).hlc()))
                 .isLessThan(ahead.clock.wallMillis() - HOUR_MILLIS / 2);
     }
 
     @Test
-    void withNobodyElseInReachItSaysWhyItRefuses() {
+    void reportsItsReasonForRefusingIfNoOtherNodeIsReachable() {
         TestCluster three = new TestCluster(3);
         TestNode ahead = three.owner(KEY, 0);
         three.kill(three.owner(KEY, 1));
@@ -145,11 +145,11 @@ class ForwardSimTest {
                     .extracting(RequestFailure.FailedNode::node)
                     .contains(ahead.name());
         }
-        assertThat(ahead.held(KEY)).isNull();
+        assertThat(ahead.localRecord(KEY)).isNull();
     }
 
     @Test
-    void aWriteThatEveryNodeRefusedWasNotMade() {
+    void aWriteThatEveryNodeRefusedHasNoEffect() {
         for (TestNode node : cluster.nodes()) {
             node.peersMillis = node.clock.wallMillis();
             node.clock.stepWall(HOUR_MILLIS);

@@ -103,10 +103,10 @@ class HedgedReadsSimTest {
         becomeBusy();
         // The lost requests remain in flight, so this owner is left out whenever one is.
         cluster.network.fault(coordinator.id, third.id, FakeNetwork.Fault.NONE);
-        assertThat(third.held(KEY)).isNotEqualTo(coordinator.held(KEY));
+        assertThat(third.localRecord(KEY)).isNotEqualTo(coordinator.localRecord(KEY));
 
         read(KEY, 32, 2, "new");
 
-        assertThat(third.held(KEY)).isEqualTo(coordinator.held(KEY));
+        assertThat(third.localRecord(KEY)).isEqualTo(coordinator.localRecord(KEY));
     }
 }

@@ -99,9 +99,9 @@ class ListSimTest {
             write(cluster, random, 150);
             cluster.runFor(100);
             String prefix = random.nextBoolean() ? "" : "k" + random.nextInt(6);
-            TestNode asked = cluster.node(random.nextInt(5));
-            Whole whole = listAll(cluster, asked, prefix, 1 + random.nextInt(70));
-            assertThat(whole.names()).as("seed %d", seed).isEqualTo(readAll(cluster, asked, prefix));
+            TestNode coordinator = cluster.node(random.nextInt(5));
+            Whole whole = listAll(cluster, coordinator, prefix, 1 + random.nextInt(70));
+            assertThat(whole.names()).as("seed %d", seed).isEqualTo(readAll(cluster, coordinator, prefix));
             assertThat(whole.keys()).hasSameSizeAs(whole.names());
             assertThat(whole.unread()).isZero();
             for (int i = 1; i < whole.keys().size(); i++) {
@@ -114,7 +114,7 @@ class ListSimTest {
     }
 
     @Test
-    void aReplicaThatMissedDeletionsBringsNothingBack() {
+    void aReplicaThatMissedDeletionsResurrectsNoKey() {
         TestCluster cluster = new TestCluster(3);
         for (int i = 0; i < 30; i++) {
             CoordinationSimTest.written(cluster.node(0).put(Key.of("cart", "k" + i), "v", null));
@@ -162,7 +162,7 @@ class ListSimTest {
     }
 
     @Test
-    void whereNothingCanBeReadTheAnswerIsAFailureNotAnEmptyPage() {
+    void failsInsteadOfReturningAnEmptyPageIfNothingIsReadable() {
         TestCluster cluster = new TestCluster(3);
         cluster.kill(cluster.node(1));
         cluster.kill(cluster.node(2));
@@ -188,7 +188,7 @@ class ListSimTest {
     }
 
     @Test
-    void aPageEndsWhenItHoldsValuesEnoughAndTheNextOneGoesOn() {
+    void aPageEndsAtItsValueLimitAndTheNextOneContinues() {
         TestCluster cluster = new TestCluster(3);
         String large = "v".repeat(512 << 10);
         for (int i = 0; i < 60; i++) {
@@ -214,7 +214,7 @@ class ListSimTest {
     }
 
     @Test
-    void listingsAtOnceAreBounded() {
+    void limitsConcurrentListings() {
         TestCluster cluster = new TestCluster(3);
         List<ListResult> results = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

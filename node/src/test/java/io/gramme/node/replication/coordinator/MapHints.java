@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Hints in a map: durable one turn after they are kept. */
+/** An in-memory hint store. A hint becomes durable one loop iteration after it is stored. */
 final class MapHints implements HintStore {
     final Map<Key, Held> kept = new HashMap<>();
     boolean full;

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** Reads and writes of a partition that moves, and nodes that know different rings. */
+/** Reads and writes of a moving partition, and nodes with different ring versions. */
 class MovingPartitionSimTest {
     private static final Key KEY = Key.of("cart", "alice");
 
@@ -40,32 +40,32 @@ class MovingPartitionSimTest {
     }
 
     @Test
-    void aWriteReachesBothRows() {
+    void aWriteReachesBothReplicaSets() {
         cluster.publish(moving());
         TestNode writer = cluster.owner(KEY, 0);
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(50);
         for (TestNode node : cluster.nodes) {
-            assertThat(node.held(KEY)).isNotNull();
+            assertThat(node.localRecord(KEY)).isNotNull();
             assertThat(node.missed).isEmpty();
         }
     }
 
     @Test
-    void nodesThatOnlyShallOwnThePartitionAreToldAsRepliesAndNotAsOwners() {
+    void countsFutureOwnersAsRepliesButNotAsOwners() {
         cluster.publish(with(current, ReplicaSet.of(current.owner(0), others[0], others[1]), before));
         AchievedQuorum achieved = CoordinationSimTest.written(
                         cluster.owner(KEY, 0).put(KEY, "v", null))
                 .achieved();
         long owners = cluster.nodes.stream()
-                .filter(node -> node.held(KEY) != null && current.contains(node.index))
+                .filter(node -> node.localRecord(KEY) != null && current.contains(node.index))
                 .count();
         assertThat(achieved.owners()).isLessThanOrEqualTo((int) owners).isLessThanOrEqualTo(current.size());
         assertThat(achieved.replies()).isGreaterThan(achieved.owners());
     }
 
     @Test
-    void whereTheTargetCannotWTheCurrentRowHoldsTheRecordWithTheMark() {
+    void currentOwnersRecordTheMissIfTheTargetCannotReachW() {
         cluster.publish(moving());
         for (int i = 0; i < 3; i++) {
             cluster.kill(cluster.node(others[i]));
@@ -97,7 +97,7 @@ class MovingPartitionSimTest {
                 before.shape(), before.epoch().next(), members, before.ownership(), before.group(), before.level());
     }
 
-    /** Whoever forwards goes by an older ring, in which that one stands in first: it has to find somebody else. */
+    /** The sender uses an older ring, in which the leaving member is the first fallback. It must choose another. */
     @Test
     void aMemberThatLeavesCoordinatesNothingForAbsentOwners() {
         TestNode leaver = cluster.node(others[0]);
@@ -113,7 +113,7 @@ class MovingPartitionSimTest {
     }
 
     @Test
-    void aMemberThatLeavesTakesNoHintOfWhoeverStillTakesItForAFallback() {
+    void aLeavingMemberRejectsHintsFromANodeWithAnOlderRing() {
         TestNode leaver = cluster.node(others[0]);
         leaver.publish(leaving(leaver.index));
         cluster.kill(cluster.owner(KEY, 1));
@@ -126,7 +126,7 @@ class MovingPartitionSimTest {
     }
 
     @Test
-    void readsComeFromTheCurrentRowAlone() {
+    void readsUseOnlyTheCurrentReplicaSet() {
         cluster.publish(moving());
         TestNode reader = cluster.node(others[0]);
         assertThat(reader.get(KEY)).isInstanceOf(ReadResult.NotFound.class);
@@ -134,7 +134,7 @@ class MovingPartitionSimTest {
     }
 
     @Test
-    void aCoordinatorWithAnOldRingPullsTheNewOneAndFinishesByIt() {
+    void aCoordinatorWithAnOldRingFetchesTheNewOneAndCompletesUnderIt() {
         ReplicaSet switched = ReplicaSet.of(current.owner(0), others[0], others[1]);
         Ring after = with(switched, ReplicaSet.EMPTY, before);
         TestNode writer = cluster.node(current.owner(0));
@@ -143,19 +143,19 @@ class MovingPartitionSimTest {
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result::set);
         cluster.runFor(50);
-        assertThat(writer.wanted).contains(after.epoch());
+        assertThat(writer.requestedEpochs).contains(after.epoch());
         assertThat(result.get()).isNull();
         cluster.publish(after);
         cluster.runFor(50);
         CoordinationSimTest.written(result.get());
         for (int slot = 0; slot < 3; slot++) {
-            assertThat(cluster.node(switched.owner(slot)).held(KEY)).isNotNull();
+            assertThat(cluster.node(switched.owner(slot)).localRecord(KEY)).isNotNull();
         }
     }
 
-    /** The former owner has no room for a hint, and the ring changes once more before the write is answered. */
+    /** The former owner has no space for a hint, and the ring changes again before the write completes. */
     @Test
-    void aWriteWhoseCoordinatorCannotKeepItEndsThoughTheRingChangesTwice() {
+    void aWriteThatItsCoordinatorCannotStoreEndsDespiteTwoRingChanges() {
         Ring next = with(ReplicaSet.of(others[0], others[1], current.owner(1)), ReplicaSet.EMPTY, before);
         Ring last = with(ReplicaSet.of(others[0], others[1], current.owner(2)), ReplicaSet.EMPTY, next);
         TestNode writer = cluster.node(current.owner(0));
@@ -172,10 +172,10 @@ class MovingPartitionSimTest {
         cluster.runFor(50);
         CoordinationSimTest.written(result.get());
         cluster.runFor(10_000);
-        assertThat(writer.shard.underWay()).isZero();
+        assertThat(writer.shard.inFlight()).isZero();
     }
 
-    /** The other owner is enough for W; the newer ring comes long after the answer. */
+    /** The other owner satisfies W; the newer ring arrives long after the response. */
     @Test
     void anOwnerThatRefusedAnAnsweredWriteForItsNewerRingGetsAHint() {
         TestNode writer = cluster.owner(KEY, 0);
@@ -186,13 +186,13 @@ class MovingPartitionSimTest {
                 .forEach(node -> node.publish(after));
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(3_000);
-        assertThat(ahead.held(KEY)).isNull();
+        assertThat(ahead.localRecord(KEY)).isNull();
         assertThat(writer.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);
-        assertThat(writer.shard.underWay()).isZero();
+        assertThat(writer.shard.inFlight()).isZero();
     }
 
     @Test
-    void aReadByAnOldRingBeginsAnewByTheNewOne() {
+    void aReadUnderAnOldRingRestartsUnderTheNewOne() {
         ReplicaSet switched = ReplicaSet.of(others[0], others[1], others[2]);
         Ring after = with(switched, ReplicaSet.EMPTY, before);
         TestNode reader = cluster.node(current.owner(0));
@@ -206,7 +206,7 @@ class MovingPartitionSimTest {
         cluster.runFor(50);
         assertThat(CoordinationSimTest.values(result.get())).containsExactly("v");
         cluster.runFor(3_000);
-        assertThat(reader.shard.underWay()).isZero();
+        assertThat(reader.shard.inFlight()).isZero();
     }
 
     @Test
@@ -217,14 +217,14 @@ class MovingPartitionSimTest {
         cluster.nodes.stream().filter(node -> node != late).forEach(node -> node.publish(after));
         CoordinationSimTest.written(cluster.node(current.owner(0)).put(KEY, "v", null));
         cluster.runFor(20);
-        assertThat(late.wanted).contains(after.epoch());
-        assertThat(late.held(KEY)).isNull();
+        assertThat(late.requestedEpochs).contains(after.epoch());
+        assertThat(late.localRecord(KEY)).isNull();
         cluster.publish(after);
         cluster.runFor(50);
-        assertThat(late.held(KEY)).isNotNull();
+        assertThat(late.localRecord(KEY)).isNotNull();
     }
 
-    /** A ring that gives another partition other rows. */
+    /** Returns a ring in which another partition has different replica sets. */
     private Ring elsewhere(int term) {
         int other = (partition + 1) % before.shape().partitions().count();
         Epoch epoch = new Epoch(term, before.epoch().number() + 1);
@@ -235,20 +235,20 @@ class MovingPartitionSimTest {
     }
 
     @Test
-    void aReplicaWithAnOldRingServesAtOnceWhatTheNewOneLeavesAsItIs() {
+    void aReplicaWithAnOldRingServesUnchangedPartitionsImmediately() {
         Ring after = elsewhere(before.epoch().term());
         TestNode writer = cluster.owner(KEY, 0);
         writer.publish(after);
         CoordinationSimTest.written(writer.put(KEY, "v", null));
         cluster.runFor(20);
         for (int slot = 1; slot < current.size(); slot++) {
-            assertThat(cluster.owner(KEY, slot).held(KEY)).isNotNull();
-            assertThat(cluster.owner(KEY, slot).wanted).contains(after.epoch());
+            assertThat(cluster.owner(KEY, slot).localRecord(KEY)).isNotNull();
+            assertThat(cluster.owner(KEY, slot).requestedEpochs).contains(after.epoch());
         }
         assertThat(CoordinationSimTest.values(writer.get(KEY))).containsExactly("v");
     }
 
-    /** A recovery may have left a ring behind that says something else of this partition. */
+    /** After a recovery, a ring of another term may assign this partition differently. */
     @Test
     void aReplicaWithARingOfAnotherTermWaits() {
         TestNode writer = cluster.owner(KEY, 0);
@@ -257,16 +257,16 @@ class MovingPartitionSimTest {
         writer.coordinator.execute(
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(20);
-        assertThat(cluster.owner(KEY, 1).held(KEY)).isNull();
-        assertThat(cluster.owner(KEY, 1).wanted).contains(after.epoch());
+        assertThat(cluster.owner(KEY, 1).localRecord(KEY)).isNull();
+        assertThat(cluster.owner(KEY, 1).requestedEpochs).contains(after.epoch());
         cluster.publish(after);
         cluster.runFor(50);
-        assertThat(cluster.owner(KEY, 1).held(KEY)).isNotNull();
+        assertThat(cluster.owner(KEY, 1).localRecord(KEY)).isNotNull();
     }
 
-    /** It says for whom by the numbers of the sender's ring. */
+    /** A hint identifies its owners by their node indices in the sender's ring. */
     @Test
-    void aHintWaitsForTheRingOfWhoeverSendsIt() {
+    void aHintWaitsForItsSendersRing() {
         cluster.kill(cluster.owner(KEY, 1));
         cluster.kill(cluster.owner(KEY, 2));
         TestNode writer = cluster.owner(KEY, 0);
@@ -277,7 +277,7 @@ class MovingPartitionSimTest {
                 TestCluster.request(KEY, "v", null, null, WriteRequest.Options.DEFAULT), result -> {});
         cluster.runFor(50);
         assertThat(fallback.hints.lookup(KEY)).isEqualTo(HintStore.Missing.MISSING);
-        assertThat(fallback.wanted).contains(after.epoch());
+        assertThat(fallback.requestedEpochs).contains(after.epoch());
         fallback.publish(after);
         cluster.runFor(50);
         assertThat(fallback.hints.lookup(KEY)).isInstanceOf(HintStore.Held.class);

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Counts by trying every way to give each answering node at most one of its slots. */
+/** Counts by trying every way to assign each responding node at most one of its slots. */
 public final class NaiveTally {
     private final List<Set<Integer>> choices = new ArrayList<>();
 
-    /** A node answered for these slots, named by their owners. */
+    /** Records a node's reply for the given slots, which are identified by their owners. */
     public void add(Set<Integer> owners) {
         choices.add(owners);
     }

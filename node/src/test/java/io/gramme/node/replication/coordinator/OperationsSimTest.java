@@ -56,9 +56,9 @@ class OperationsSimTest {
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("v");
     }
 
-    /** Its quorum read shows the node what others wrote since, and the client nothing of it. */
+    /** The quorum read reveals later writes to the node, but the client's response must not cover them. */
     @Test
-    void aRetryOfAConditionalWriteIsAnsweredWithItsOwnVersionAlone() {
+    void aRetryOfAConditionalWriteReturnsOnlyItsOwnVersion() {
         Options ifNone = new Options(null, null, new Preconditions(List.of(), true, false), false);
         WriteRequest request = TestCluster.request(KEY, "v", null, ID, ifNone);
         WriteResult.Written one = CoordinationSimTest.written(first.put(request));
@@ -71,7 +71,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aRetryThatFailsWhereTheFirstTryIsStoredDoesNotDenyIt() {
+    void aFailedRetryOfAStoredWriteHasAnUnknownOutcome() {
         cluster.kill(second);
         cluster.kill(third);
         Options alone = new Options(1, null, Preconditions.NONE, false);
@@ -85,7 +85,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aRetryThatMeetsAnOwnerWithoutTheFirstTryCollapses() {
+    void aRetryAtAnOwnerThatMissedTheFirstAttemptIsDeduplicated() {
         WriteRequest request = TestCluster.request(KEY, "v", null, ID, Options.DEFAULT);
         cluster.network.fault(first.id, second.id, FakeNetwork.Fault.REQUEST_LOST);
         cluster.network.fault(first.id, third.id, FakeNetwork.Fault.REQUEST_LOST);
@@ -101,27 +101,27 @@ class OperationsSimTest {
     @Test
     void aForwardedWriteWhoseReplyIsLostIsMadeOnceThroughTheNextOwner() {
         TestCluster five = new TestCluster(5);
-        TestNode stranger = five.fallback(KEY, 0);
+        TestNode nonOwner = five.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
             five.network.fault(
-                    stranger.id,
+                    nonOwner.id,
                     five.owner(KEY, slot).id,
                     slot == 0 ? FakeNetwork.Fault.BROKEN : FakeNetwork.Fault.NONE);
         }
-        CoordinationSimTest.written(stranger.put(KEY, "v", null));
+        CoordinationSimTest.written(nonOwner.put(KEY, "v", null));
         five.runFor(200);
         assertThat(CoordinationSimTest.values(five.owner(KEY, 1).get(KEY))).containsExactly("v");
     }
 
-    /** Cut off, not dead: requests vanish, and each would be waited for in vain. */
+    /** The owners are cut off, not dead: requests are lost, so waiting for each would only time out. */
     @Test
-    void aFallbackDoesNotWaitForOwnersThatTheDetectorHoldsForDead() {
+    void aFallbackDoesNotWaitForOwnersThatAreConsideredDead() {
         TestCluster six = new TestCluster(6);
         TestNode writer = six.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
             TestNode owner = six.owner(KEY, slot);
             six.nodes().forEach(other -> six.network.fault(other.id, owner.id, FakeNetwork.Fault.REQUEST_LOST));
-            six.nodes().forEach(other -> other.believes(owner, false));
+            six.nodes().forEach(other -> other.setLiveness(owner, false));
         }
         assertThat(CoordinationSimTest.written(writer.put(KEY, "v", null))
                         .achieved()
@@ -129,14 +129,14 @@ class OperationsSimTest {
                 .isEqualTo(2);
     }
 
-    /** One owner is known to be away, two fall silent during the write: two fallbacks are two nodes for two slots. */
+    /** One owner is known to be down and two stop responding during the write. Two fallbacks fill two slots. */
     @Test
     void twoFallbacksMakeUpTheQuorumHoweverTheOwnersFail() {
         TestCluster five = new TestCluster(5);
         TestNode writer = five.fallback(KEY, 0);
         for (int slot = 0; slot < 3; slot++) {
             TestNode owner = five.owner(KEY, slot);
-            five.nodes().forEach(other -> other.believes(owner, false));
+            five.nodes().forEach(other -> other.setLiveness(owner, false));
             FakeNetwork.Fault fault = slot == 0 ? FakeNetwork.Fault.UNREACHABLE : FakeNetwork.Fault.REQUEST_LOST;
             five.nodes().forEach(other -> five.network.fault(other.id, owner.id, fault));
         }
@@ -148,11 +148,11 @@ class OperationsSimTest {
     }
 
     @Test
-    void theDeadlineIsUnknownAndKeptToTheTick() {
+    void timesOutWithinATickOfTheDeadlineWithAnUnknownOutcome() {
         for (TestNode other : List.of(second, third)) {
             cluster.network.fault(first.id, other.id, FakeNetwork.Fault.REPLY_LOST);
         }
-        long began = cluster.loop.nowNanos();
+        long startNanos = cluster.loop.nowNanos();
         WriteRequest request = new WriteRequest(
                 KEY,
                 TestCluster.request(KEY, "v", null, null, Options.DEFAULT).mutation(),
@@ -163,12 +163,12 @@ class OperationsSimTest {
                 "w");
         RequestFailure failure = CoordinationSimTest.failure(first.put(request));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
-        assertThat(cluster.loop.nowNanos() - began).isLessThanOrEqualTo(320_000_000L);
-        assertThat(second.held(KEY)).as("it did happen").isNotNull();
+        assertThat(cluster.loop.nowNanos() - startNanos).isLessThanOrEqualTo(320_000_000L);
+        assertThat(second.localRecord(KEY)).as("it did happen").isNotNull();
     }
 
     @Test
-    void aDeleteWantsAContextAndLeavesATombstoneThatReadsAsNotFound() {
+    void aDeleteRequiresAContextAndLeavesATombstoneThatReadsAsNotFound() {
         CausalContext context = write(first, "v", null);
         assertThat(CoordinationSimTest.failure(delete(first, null, false)).reason())
                 .isEqualTo(Reason.CONTEXT_REQUIRED);
@@ -178,7 +178,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aForcedDeleteTakesExactlyWhatItsReadShowsAndNothingWhenTheReadFails() {
+    void aForcedDeleteRemovesExactlyTheVersionsReadAndNoneIfTheReadFails() {
         write(first, "a", null);
         write(second, "b", null);
         CoordinationSimTest.written(delete(third, null, true));
@@ -186,13 +186,13 @@ class OperationsSimTest {
         write(first, "c", null);
         cluster.kill(first);
         cluster.kill(second);
-        third.believes(first, false);
+        third.setLiveness(first, false);
         RequestFailure failure = CoordinationSimTest.failure(delete(third, null, true));
         assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
     }
 
     @Test
-    void preconditionsAreJudgedByAQuorum() {
+    void evaluatesPreconditionsAgainstAQuorum() {
         Options ifNew = new Options(null, null, new Preconditions(List.of(), true, false), false);
         String etag = CoordinationSimTest.written(put(first, "v", null, ifNew)).etag();
         RequestFailure exists = CoordinationSimTest.failure(put(second, "w", null, ifNew));
@@ -207,7 +207,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aWriteThatRejectsSiblingsIsToldTheContext() {
+    void aWriteThatRejectsSiblingsReceivesTheContext() {
         Options reject = new Options(null, null, new Preconditions(List.of(), false, true), false);
         CausalContext context =
                 CoordinationSimTest.written(put(first, "v", null, reject)).context();
@@ -230,7 +230,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aHundredSiblingsAreTheMostAClientMayLeave() {
+    void limitsClientWritesToAHundredSiblings() {
         for (int i = 0; i < 100; i++) {
             write(first, "v" + i, null);
         }
@@ -242,7 +242,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void lastWriterWinsKeepsOneAndLaterStampsAreAbove() {
+    void lastWriterWinsKeepsOneValueAndTimestampsIncrease() {
         cluster.bucket =
                 new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.LWW, null, null, null);
         write(first, "a", null);
@@ -253,7 +253,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aBucketsTimeToLiveEndsAValue() {
+    void aValueExpiresAfterItsBucketsTtl() {
         cluster.bucket = new BucketSettings(null, null, null, null, null, null, 60_000L, null, null);
         write(first, "v", null);
         assertThat(CoordinationSimTest.values(second.get(KEY))).containsExactly("v");
@@ -278,10 +278,10 @@ class OperationsSimTest {
     }
 
     @Test
-    void whatCannotBeReadIsNoVoteForNotFound() {
+    void anUnreadableCopyDoesNotCountAsNotFound() {
         breakCopy(second);
         cluster.kill(third);
-        first.believes(third, false);
+        first.setLiveness(third, false);
         assertThat(CoordinationSimTest.failure(first.get(KEY)).reason()).isEqualTo(Reason.QUORUM_FAILED);
         assertThat(CoordinationSimTest.failure(second.get(KEY)).reason()).isEqualTo(Reason.QUORUM_FAILED);
     }
@@ -293,27 +293,28 @@ class OperationsSimTest {
     }
 
     @Test
-    void aConsistentReadIsOnROwnersBeforeItAnswers() {
+    void aConsistentReadStoresItsResultOnROwnersBeforeReturning() {
         cluster.kill(second);
         cluster.kill(third);
         first.put(KEY, "partial", null);
         cluster.revive(second);
         cluster.revive(third);
-        assertThat(second.held(KEY)).isNull();
+        assertThat(second.localRecord(KEY)).isNull();
         ReadResult result = first.get(new ReadRequest(KEY, null, null, 2_000, true, null, "r"));
         assertThat(CoordinationSimTest.values(result)).containsExactly("partial");
-        assertThat(second.held(KEY) != null || third.held(KEY) != null).isTrue();
+        assertThat(second.localRecord(KEY) != null || third.localRecord(KEY) != null)
+                .isTrue();
     }
 
     @Test
-    void aReadAfterAsksOnUntilItIsCoveredElseItIsStale() {
+    void aReadAfterContinuesUntilItsContextIsCoveredOrFailsAsStale() {
         TestCluster six = new TestCluster(6);
         six.kill(six.owner(KEY, 0));
         six.kill(six.owner(KEY, 1));
         CausalContext context = CoordinationSimTest.written(six.fallback(KEY, 0).put(KEY, "v", null))
                 .context();
         TestNode owner = six.owner(KEY, 2);
-        assertThat(owner.held(KEY)).isNotNull();
+        assertThat(owner.localRecord(KEY)).isNotNull();
         ReadRequest after = new ReadRequest(KEY, 1, null, 2_000, false, context, "r");
         assertThat(CoordinationSimTest.values(owner.get(after))).containsExactly("v");
         CausalContext future = CausalContext.of(new io.gramme.node.store.causality.Dot(77, 1), 1);
@@ -322,7 +323,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void aLargeValueTravelsOnceWhereDigestsAgree() {
+    void transfersALargeValueOnceIfDigestsAgree() {
         write(first, "x".repeat(20_000), null);
         cluster.runFor(50);
         assertThat(CoordinationSimTest.values(first.get(KEY)).get(0)).hasSize(20_000);
@@ -333,12 +334,12 @@ class OperationsSimTest {
         cluster.revive(second);
         assertThat(CoordinationSimTest.values(first.get(KEY)).get(0)).startsWith("y");
         cluster.runFor(100);
-        KeyRecord repaired = Objects.requireNonNull(first.held(KEY));
+        KeyRecord repaired = Objects.requireNonNull(first.localRecord(KEY));
         assertThat(repaired.siblings().get(0).content().value().toString()).startsWith("y");
     }
 
     @Test
-    void whoHoldsTheSameVersionsSaysSoAndSendsNoRecord() {
+    void aReplicaWithTheSameVersionsSendsNoRecord() {
         CausalContext old = write(first, "a", null);
         cluster.runFor(50);
         List<String> replies = new ArrayList<>();
@@ -358,11 +359,11 @@ class OperationsSimTest {
         assertThat(CoordinationSimTest.values(third.get(KEY))).containsExactly("b");
         cluster.runFor(50);
         assertThat(replies).containsExactly("ReadRecord", "ReadRecord");
-        assertThat(Objects.requireNonNull(third.held(KEY)).siblings()).hasSize(1);
+        assertThat(Objects.requireNonNull(third.localRecord(KEY)).siblings()).hasSize(1);
     }
 
     @Test
-    void primariesAreCountedApart() {
+    void countsPrimariesSeparately() {
         TestCluster six = new TestCluster(6);
         six.kill(six.owner(KEY, 1));
         six.kill(six.owner(KEY, 2));
@@ -372,11 +373,11 @@ class OperationsSimTest {
         RequestFailure failure = CoordinationSimTest.failure(put(writer, "w", null, twoPrimaries));
         assertThat(failure.reason()).isEqualTo(Reason.PRIMARIES_UNAVAILABLE);
         assertThat(failure.needed()).isEqualTo(2);
-        assertThat(failure.got()).isEqualTo(1);
+        assertThat(failure.received()).isEqualTo(1);
     }
 
     @Test
-    void parametersOutOfRangeAndQuorumsAboveTheRowAreToldApart() {
+    void distinguishesInvalidQuorumsFromThoseLargerThanTheReplicaSet() {
         Options four = new Options(4, null, Preconditions.NONE, false);
         assertThat(CoordinationSimTest.failure(put(first, "v", null, four)).reason())
                 .isEqualTo(Reason.INVALID_PARAMETER);
@@ -390,7 +391,7 @@ class OperationsSimTest {
     }
 
     @Test
-    void moreRequestsThanTheGateAllowsAreTurnedAwayAtOnce() {
+    void rejectsRequestsBeyondTheAdmissionLimitImmediately() {
         for (int i = 0; i < 1_000; i++) {
             first.gate.enter(AdmissionMetrics.Kind.CLIENT);
         }
@@ -410,12 +411,12 @@ class OperationsSimTest {
         cluster.runFor(3_000);
         for (TestNode node : cluster.nodes) {
             assertThat(node.gate.clients()).isZero();
-            assertThat(node.shard.underWay()).isZero();
+            assertThat(node.shard.inFlight()).isZero();
         }
     }
 
     @Test
-    void aNodeThatMayNotCoordinatePassesItsWritesOn() {
+    void aNodeThatMayNotCoordinateForwardsItsWrites() {
         first.mayCoordinate = false;
         first.publish(cluster.ring());
         CoordinationSimTest.written(first.put(KEY, "v", null));

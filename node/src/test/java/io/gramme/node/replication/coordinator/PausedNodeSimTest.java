@@ -15,7 +15,7 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where the last writer wins, a node that stood still does not put old writes above newer ones. */
+/** Under last-writer-wins, a node that was paused must not order old writes after newer ones. */
 class PausedNodeSimTest {
     private static final Key KEY = Key.of("sessions", "alice");
     private static final BucketSettings LWW =
@@ -27,7 +27,7 @@ class PausedNodeSimTest {
         return TestCluster.request(KEY, value, null, new RequestId(1, id), WriteRequest.Options.DEFAULT);
     }
 
-    /** It hears nothing, and none of its timers fires. */
+    /** A paused node receives no messages, and none of its timers fires. */
     private static void pause(TestCluster cluster, TestNode node) {
         cluster.kill(node);
         node.executor.pause();
@@ -38,9 +38,9 @@ class PausedNodeSimTest {
         node.executor.resume();
     }
 
-    /** The twin is one variable: what the last acknowledged write put there. */
+    /** The model is one variable: the value of the last acknowledged write. */
     @Test
-    void whateverIsTakenUpLateTheLastAcknowledgedWriteWins() {
+    void theLastAcknowledgedWriteWinsOverDelayedRequests() {
         for (int seed = 1; seed <= PLAYS; seed++) {
             Randomness random = new SeededRandomness(seed);
             TestCluster cluster = new TestCluster(3 + random.nextInt(3));
@@ -55,7 +55,7 @@ class PausedNodeSimTest {
         }
     }
 
-    /** One node stands still with the first try of a write; returns what the key must hold in the end. */
+    /** Pauses one node during the first attempt of a write, and returns the key's expected final value. */
     private static String play(TestCluster cluster, Randomness random, int round) {
         int number = random.nextInt(cluster.nodes.size());
         TestNode paused = cluster.node(number);
@@ -81,7 +81,7 @@ class PausedNodeSimTest {
     }
 
     @Test
-    void answersThatWaitedForTheNodeDoNotSayWhatIsNewest() {
+    void rejectsAConditionalWriteWhoseReadSpannedAPause() {
         TestCluster cluster = new TestCluster(3);
         cluster.bucket = LWW;
         TestNode node = cluster.node(0);
@@ -98,13 +98,13 @@ class PausedNodeSimTest {
     }
 
     @Test
-    void onlyWritesThatOlderOnesCouldBeatAreLookedForFirst() {
+    void readsFirstOnlyForRetryableLwwWritesSoonAfterAPause() {
         TestCluster cluster = new TestCluster(3);
         TestNode node = cluster.node(0);
         node.clock.stepWall(1_500);
         written(node.put(request("siblings are kept", 1)));
         cluster.bucket = LWW;
-        written(node.put(KEY, "nobody sends it again", null));
+        written(node.put(KEY, "sent once", null));
         assertThat(reads(cluster)).isZero();
         written(node.put(request("may be late", 2)));
         long reads = reads(cluster);

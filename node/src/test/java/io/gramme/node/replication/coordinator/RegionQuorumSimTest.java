@@ -4,7 +4,7 @@ import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.cluster.buckets.RegionQuorum.MAJORITY;
 import static io.gramme.node.replication.coordinator.TestRegions.KEY;
-import static io.gramme.node.replication.coordinator.TestRegions.held;
+import static io.gramme.node.replication.coordinator.TestRegions.localValues;
 import static io.gramme.node.replication.coordinator.TestRegions.read;
 import static io.gramme.node.replication.coordinator.TestRegions.values;
 import static io.gramme.node.replication.coordinator.TestRegions.write;
@@ -79,7 +79,7 @@ class RegionQuorumSimTest {
 
         assertThat(failure.detail()).contains("only 1 of 2 regions", "missing: us", "stored in eu");
         assertThat(failure.failed()).hasSize(3).allMatch(node -> "us".equals(node.region()));
-        assertThat(held(eu())).containsExactly("a");
+        assertThat(localValues(eu())).containsExactly("a");
     }
 
     @Test
@@ -117,7 +117,7 @@ class RegionQuorumSimTest {
         assertThat(values(regions.fallback("eu").get(read(LOCAL, null)))).containsExactly("a");
         regions.cluster.runFor(1_000);
 
-        assertThat(held(regions.owner("eu", 2))).containsExactly("a");
+        assertThat(localValues(regions.owner("eu", 2))).containsExactly("a");
         assertThat(regions.cluster.network.log).isNotEmpty().allMatch(line -> line.matches("[0-3] -> [0-3] .*"));
     }
 
@@ -152,7 +152,7 @@ class RegionQuorumSimTest {
         regions.cluster.runFor(100);
 
         assertThat(regions.owners("eu"))
-                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a", "b"));
+                .allSatisfy(owner -> assertThat(localValues(owner)).containsExactly("a", "b"));
     }
 
     @Test
@@ -165,7 +165,7 @@ class RegionQuorumSimTest {
         assertThat(values(result)).containsExactly("a", "b");
         for (String region : List.of("eu", "us")) {
             assertThat(regions.owners(region))
-                    .filteredOn(owner -> held(owner).size() == 2)
+                    .filteredOn(owner -> localValues(owner).size() == 2)
                     .hasSizeGreaterThanOrEqualTo(2);
         }
         assertThat(regions.ended).isEmpty();
@@ -192,7 +192,7 @@ class RegionQuorumSimTest {
         regions.cluster.runFor(100);
 
         assertThat(regions.owners("eu"))
-                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a"));
+                .allSatisfy(owner -> assertThat(localValues(owner)).containsExactly("a"));
     }
 
     @Test
@@ -223,7 +223,7 @@ class RegionQuorumSimTest {
     }
 
     @Test
-    void conditionsAreJudgedOverTheRegionsOfTheWrite() {
+    void evaluatesConditionsOverTheRegionsOfTheWrite() {
         regions.putOnlyIn("us", "taken");
         WriteRequest.Options create =
                 new WriteRequest.Options(null, null, new Preconditions(List.of(), true, false), false, EACH);
@@ -236,7 +236,7 @@ class RegionQuorumSimTest {
         regions.putOnlyIn("us", "taken");
         regions.link("us", Fault.UNREACHABLE);
         failure(eu().put(write("a", EACH).withOptions(create)), Reason.QUORUM_FAILED, Outcome.NONE);
-        assertThat(eu().held(KEY)).isNull();
+        assertThat(eu().localRecord(KEY)).isNull();
         assertThat(reached(eu().put(write("a", LOCAL).withOptions(create.withRegions(LOCAL)))))
                 .containsExactly("eu");
     }

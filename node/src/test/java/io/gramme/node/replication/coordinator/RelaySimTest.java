@@ -3,7 +3,7 @@ package io.gramme.node.replication.coordinator;
 import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.replication.coordinator.TestRegions.KEY;
-import static io.gramme.node.replication.coordinator.TestRegions.held;
+import static io.gramme.node.replication.coordinator.TestRegions.localValues;
 import static io.gramme.node.replication.coordinator.TestRegions.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,11 +62,11 @@ class RelaySimTest {
         assertThat(written.achieved().regions()).isEqualTo(new AchievedRegions(List.of("sa"), 3));
         assertThat(three.delivered(Relay.class)).hasSize(2);
         assertThat(three.ended).containsExactlyInAnyOrder("eu answered", "us answered");
-        KeyRecord record = three.owner("sa", 1).held(KEY);
+        KeyRecord record = three.owner("sa", 1).localRecord(KEY);
         assertThat(three.cluster.nodes)
-                .allSatisfy(node -> assertThat(node.held(KEY)).isEqualTo(record));
+                .allSatisfy(node -> assertThat(node.localRecord(KEY)).isEqualTo(record));
         assertThat(three.cluster.nodes)
-                .allSatisfy(node -> assertThat(node.shard.underWay()).isZero());
+                .allSatisfy(node -> assertThat(node.shard.inFlight()).isZero());
     }
 
     @Test
@@ -81,7 +81,7 @@ class RelaySimTest {
         coordinator.put(attempt.get());
         cluster.runFor(100);
 
-        assertThat(gateway.held(KEY).siblings()).extracting(Sibling::dot).containsExactly(dot);
+        assertThat(gateway.localRecord(KEY).siblings()).extracting(Sibling::dot).containsExactly(dot);
     }
 
     @Test
@@ -93,7 +93,7 @@ class RelaySimTest {
                 .isInstanceOf(WriteResult.Written.class);
         cluster.runFor(100);
 
-        assertThat(held(gateway)).containsExactly("a");
+        assertThat(localValues(gateway)).containsExactly("a");
     }
 
     @Test
@@ -109,7 +109,7 @@ class RelaySimTest {
         cluster.runFor(100);
 
         assertThat(result).isInstanceOf(WriteResult.Written.class);
-        assertThat(held(gateway)).containsExactly("a");
+        assertThat(localValues(gateway)).containsExactly("a");
     }
 
     /** Starts to move the key's partition in us from its last owner to the fallback, and returns that node. */
@@ -131,9 +131,9 @@ class RelaySimTest {
         assertThat(regions.put(coordinator, "a", EACH)).isInstanceOf(WriteResult.Written.class);
         cluster.runFor(100);
 
-        assertThat(held(gaining)).containsExactly("a");
+        assertThat(localValues(gaining)).containsExactly("a");
         assertThat(regions.owners("us"))
-                .allSatisfy(owner -> assertThat(held(owner)).containsExactly("a"));
+                .allSatisfy(owner -> assertThat(localValues(owner)).containsExactly("a"));
     }
 
     @Test
@@ -217,7 +217,7 @@ class RelaySimTest {
     @Test
     void nothingIsSentToARegionThatIsKnownToBeDown() {
         regions.link("us", Fault.REQUEST_LOST);
-        regions.owners("us").forEach(owner -> coordinator.believes(owner, false));
+        regions.owners("us").forEach(owner -> coordinator.setLiveness(owner, false));
 
         assertThat(regions.put(coordinator, "a", LOCAL)).isInstanceOf(WriteResult.Written.class);
 
@@ -291,10 +291,10 @@ class RelaySimTest {
     @Test
     void aDelayedRelayOfAPurgedValueLeavesNoCopyOrHint() {
         regions.putOnlyIn("eu", "old");
-        KeyRecord old = coordinator.held(KEY);
+        KeyRecord old = coordinator.localRecord(KEY);
         LedgerEntry purged = LedgerEntry.purging(old);
         for (TestNode owner : regions.owners("us")) {
-            owner.seat(new RecordStore(
+            owner.useStore(new RecordStore(
                     owner.treed, owner.records.identity(), TestCluster.TREE_KEY, key -> LedgerRead.of(purged)));
         }
         cluster.kill(regions.owner("us", 1));
@@ -303,7 +303,7 @@ class RelaySimTest {
         cluster.runFor(1_000);
 
         assertThat(regions.owners("us"))
-                .allSatisfy(owner -> assertThat(owner.held(KEY)).isNull());
+                .allSatisfy(owner -> assertThat(owner.localRecord(KEY)).isNull());
         assertThat(regions.fallback("us").hints.lookup(KEY)).isInstanceOf(HintStore.Missing.class);
     }
 
@@ -314,19 +314,19 @@ class RelaySimTest {
             Epoch before = cluster.ring().epoch();
             cluster.publish(movedIn(moved));
 
-            assertThat(relay(coordinator.held(KEY), before)).as(moved).isInstanceOf(Failure.Refused.class);
+            assertThat(relay(coordinator.localRecord(KEY), before)).as(moved).isInstanceOf(Failure.Refused.class);
         }
-        assertThat(gateway.held(KEY)).isNull();
+        assertThat(gateway.localRecord(KEY)).isNull();
     }
 
     @Test
     void aRelayFromANodeThatIsNoMemberIsRefused() {
         regions.putOnlyIn("eu", "old");
-        Transport stranger = cluster.network.join(new NodeId(0, 99));
+        Transport nonMember = cluster.network.join(new NodeId(0, 99));
 
-        assertThat(relay(stranger, coordinator.held(KEY), cluster.ring().epoch()))
+        assertThat(relay(nonMember, coordinator.localRecord(KEY), cluster.ring().epoch()))
                 .isInstanceOf(Failure.Refused.class);
-        assertThat(gateway.held(KEY)).isNull();
+        assertThat(gateway.localRecord(KEY)).isNull();
     }
 
     @Test
@@ -335,7 +335,7 @@ class RelaySimTest {
         regions.owners("us").forEach(owner -> owner.publish(next));
         regions.put(coordinator, "a", LOCAL);
         cluster.runFor(100);
-        assertThat(coordinator.wanted()).contains(next.epoch());
+        assertThat(coordinator.requestedEpochs()).contains(next.epoch());
         assertThat(regions.ended).isEmpty();
 
         cluster.publish(next);

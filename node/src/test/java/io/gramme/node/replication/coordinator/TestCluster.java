@@ -98,7 +98,7 @@ public final class TestCluster {
             initialMembers.add(
                     new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address)));
         }
-        Change change = InitialRing.found(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
+        Change change = InitialRing.create(RingShape.of(new ClusterId(1, 1), partitions, replicas), initialMembers);
         return ((Change.Changed) change).next();
     }
 
@@ -170,7 +170,7 @@ public final class TestCluster {
         final AdmissionGate gate = new AdmissionGate(1_000, 1_000, AdmissionMetrics.NONE);
         final ShardCoordinator shard;
         final Coordinator coordinator;
-        final List<Epoch> wanted = new ArrayList<>();
+        final List<Epoch> requestedEpochs = new ArrayList<>();
         final List<Integer> missed = new ArrayList<>();
         boolean refusesMarks;
         private final Map<Integer, ClusterView.PeerView> peers = new HashMap<>();
@@ -209,14 +209,14 @@ public final class TestCluster {
                             gate,
                             CoordinatorMetrics.NONE,
                             () -> peersMillis,
-                            new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE)),
+                            new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE)),
                     settings);
             ShardActorNumbers epochs = new ShardActorNumbers();
             epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             this.coordinator = new Coordinators(0, this, List.of(executor), List.of(shard));
-            shard.open(new ShardStore(records, hints, epochs, (partition, onNoted) -> {
+            shard.open(new ShardStore(records, hints, epochs, (partition, onRecorded) -> {
                 missed.add(partition);
-                onNoted.accept(!refusesMarks);
+                onRecorded.accept(!refusesMarks);
             }));
         }
 
@@ -232,25 +232,25 @@ public final class TestCluster {
         }
 
         /** Switches the coordinator to another record store. */
-        public void seat(RecordStore other) {
+        public void useStore(RecordStore other) {
             ShardActorNumbers epochs = new ShardActorNumbers();
             epochs.refill(new CounterRangeAllocator.Granted(0, 1_000_000));
             shard.open(new ShardStore(other, hints, epochs, TargetMisses.NONE));
         }
 
         /** The epochs whose rings this node has requested. */
-        public List<Epoch> wanted() {
-            return wanted;
+        public List<Epoch> requestedEpochs() {
+            return requestedEpochs;
         }
 
         /** Sets this node's view of a peer's liveness; the peer remains reachable. */
-        void believes(TestNode other, Liveness liveness) {
+        void setLiveness(TestNode other, Liveness liveness) {
             peers.put(other.index, new ClusterView.PeerView(liveness, true));
             publish(known);
         }
 
         /** Sets whether this node considers a peer alive and reachable. */
-        public void believes(TestNode other, boolean reachable) {
+        public void setLiveness(TestNode other, boolean reachable) {
             peers.put(other.index, new ClusterView.PeerView(reachable ? Liveness.ALIVE : Liveness.DEAD, reachable));
             publish(known);
         }
@@ -266,8 +266,8 @@ public final class TestCluster {
         }
 
         @Override
-        public void wantRing(Epoch epoch, NodeId from) {
-            wanted.add(epoch);
+        public void requestRing(Epoch epoch, NodeId from) {
+            requestedEpochs.add(epoch);
         }
 
         /** Like membership, treats a peer as unreachable from a failure until its next message. */
@@ -275,7 +275,7 @@ public final class TestCluster {
         public void peerOutcome(NodeId peer, boolean arrived) {
             for (TestNode other : nodes) {
                 if (other.id.equals(peer) && view.peer(other.index).reachable() != arrived) {
-                    believes(other, arrived);
+                    setLiveness(other, arrived);
                 }
             }
         }
@@ -285,9 +285,9 @@ public final class TestCluster {
             return member == null ? "?" : member.name();
         }
 
-        public @Nullable KeyRecord held(Key key) {
-            return records.lookup(Space.LIVE, key) instanceof RecordStore.Held held
-                    ? held.stored().record()
+        public @Nullable KeyRecord localRecord(Key key) {
+            return records.lookup(Space.LIVE, key) instanceof RecordStore.Held localRecord
+                    ? localRecord.stored().record()
                     : null;
         }
 

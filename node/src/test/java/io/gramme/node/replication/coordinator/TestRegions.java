@@ -50,7 +50,7 @@ final class TestRegions {
             members.add(new JoiningNode(
                     new NodeId(0, i), "n" + i, "z", 1, new Addresses(address, address, address), regions[i]));
         }
-        Change founded = InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SPOKEN);
+        Change founded = InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
         cluster = new TestCluster(((Change.Changed) founded).next());
         cluster.network.tap((message, bytes) -> messages.add(message));
         cluster.nodes.forEach(node -> node.shard.relayLog(new Log()));
@@ -73,15 +73,15 @@ final class TestRegions {
             pending++;
             return new Entry() {
                 @Override
-                public void answered() {
+                public void replied() {
                     pending--;
                     ended.add(name + " answered");
                 }
 
                 @Override
-                public void missed(Miss why) {
+                public void missed(Miss reason) {
                     pending--;
-                    ended.add(name + " " + why);
+                    ended.add(name + " " + reason);
                 }
             };
         }
@@ -130,7 +130,7 @@ final class TestRegions {
 
     void heal(String region) {
         link(region, FakeNetwork.Fault.NONE);
-        cluster.nodes.forEach(node -> cluster.nodes.forEach(other -> node.believes(other, true)));
+        cluster.nodes.forEach(node -> cluster.nodes.forEach(other -> node.setLiveness(other, true)));
         cluster.runFor(1_100);
         messages.clear();
         ended.clear();
@@ -165,8 +165,8 @@ final class TestRegions {
     }
 
     /** Returns the values in a node's own copy of {@link #KEY}. */
-    static List<String> held(TestNode node) {
-        KeyRecord record = node.held(KEY);
+    static List<String> localValues(TestNode node) {
+        KeyRecord record = node.localRecord(KEY);
         return record == null ? List.of() : texts(record.siblings());
     }
 

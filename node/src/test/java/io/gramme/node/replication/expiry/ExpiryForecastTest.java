@@ -14,8 +14,8 @@ class ExpiryForecastTest {
         forecast.addKeys(100_000);
         forecast.add(10_000, 1_000_000);
         forecast.add(3_600_000, 6_000_000);
-        assertThat(forecast.isWorthAScan(3_599_999)).isFalse();
-        assertThat(forecast.isWorthAScan(3_600_000)).isTrue();
+        assertThat(forecast.shouldScan(3_599_999)).isFalse();
+        assertThat(forecast.shouldScan(3_600_000)).isTrue();
     }
 
     @Test
@@ -30,12 +30,12 @@ class ExpiryForecastTest {
                 forecast.add(due, 1_000);
                 exact.merge(due, 1_000, Integer::sum);
             }
-            assertThat(forecast.isWorthAScan(exact.firstKey() - 1)).isFalse();
+            assertThat(forecast.shouldScan(exact.firstKey() - 1)).isFalse();
             long bytes = 0;
             for (var each : exact.entrySet()) {
                 bytes += each.getValue();
                 if (bytes > 1_000 * ExpiryForecast.BYTES_PER_KEY) {
-                    assertThat(forecast.isWorthAScan(each.getKey()))
+                    assertThat(forecast.shouldScan(each.getKey()))
                             .as("seed %s", seed)
                             .isTrue();
                 }

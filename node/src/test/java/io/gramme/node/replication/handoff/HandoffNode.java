@@ -64,13 +64,13 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     SimExecutor executor = new SimExecutor(loop, "shard");
     SimTimers timers = new SimTimers(loop, executor, clock);
     final Map<Integer, ClusterView.PeerView> peers = new TreeMap<>();
-    final Map<Integer, Map<Key, KeyRecord>> held = new TreeMap<>();
+    final Map<Integer, Map<Key, KeyRecord>> peerRecords = new TreeMap<>();
     final List<ReplicaWrite> sent = new ArrayList<>();
     final List<Integer> due = new ArrayList<>();
-    final List<Epoch> wanted = new ArrayList<>();
+    final List<Epoch> requestedEpochs = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
     /** Produces a peer's response; by default, the peer stores the record. */
-    BiFunction<Integer, ReplicaWrite, Outcome> answers = this::store;
+    BiFunction<Integer, ReplicaWrite, Outcome> responder = this::store;
 
     long pending;
     long pendingBytes;
@@ -78,7 +78,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     long dropped;
     long refused;
     int inFlight;
-    int mostInFlight;
+    int maxInFlight;
 
     Ring ring = TestCluster.initialRing(NODES, 3, 16);
     MemoryStorage storage;
@@ -171,30 +171,30 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     /** Returns a key that this node does not own. */
-    Key foreignKey(int which) {
-        return key(which, false);
+    Key foreignKey(int ordinal) {
+        return key(ordinal, false);
     }
 
     /** Returns a key that this node owns. */
-    Key ownKey(int which) {
-        return key(which, true);
+    Key ownKey(int ordinal) {
+        return key(ordinal, true);
     }
 
-    private Key key(int which, boolean own) {
+    private Key key(int ordinal, boolean own) {
         return IntStream.range(0, 10_000)
                 .mapToObj(i -> Key.of("b", "k" + i))
                 .filter(key -> ring.lookup(key).contains(SELF) == own)
-                .skip(which)
+                .skip(ordinal)
                 .findFirst()
                 .orElseThrow();
     }
 
-    HintStore.Obligation owed(Key key, int... owners) {
+    HintStore.Obligation obligation(Key key, int... owners) {
         return new HintStore.Obligation(ring.partition(key), owners, 2);
     }
 
     HintStore.Outcome keep(Key key, KeyRecord record, int... owners) {
-        return hints.keep(key, record, owed(key, owners), durability -> {});
+        return hints.keep(key, record, obligation(key, owners), durability -> {});
     }
 
     static KeyRecord record(int writer, String value) {
@@ -210,7 +210,7 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
 
     @Nullable
     KeyRecord at(int node, Key key) {
-        return held.getOrDefault(node, Map.of()).get(key);
+        return peerRecords.getOrDefault(node, Map.of()).get(key);
     }
 
     int[] owners(Key key) {
@@ -219,7 +219,8 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
 
     private Outcome store(int node, ReplicaWrite write) {
         try {
-            held.computeIfAbsent(node, ignored -> new HashMap<>())
+            peerRecords
+                    .computeIfAbsent(node, ignored -> new HashMap<>())
                     .merge(write.key(), RecordCodec.decode(write.record()), KeyRecord::merge);
         } catch (MalformedRecordException malformed) {
             throw new AssertionError(malformed);
@@ -232,9 +233,9 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
         ReplicaWrite write = (ReplicaWrite) message;
         sent.add(write);
         inFlight++;
-        mostInFlight = Math.max(mostInFlight, inFlight);
+        maxInFlight = Math.max(maxInFlight, inFlight);
         timers.schedule(1, () -> {
-            Outcome outcome = answers.apply((int) peer.low(), write);
+            Outcome outcome = responder.apply((int) peer.low(), write);
             timers.schedule(1, () -> {
                 inFlight--;
                 onOutcome.onOutcome(outcome);
@@ -273,8 +274,8 @@ final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
     }
 
     @Override
-    public void wantRing(Epoch epoch, NodeId from) {
-        wanted.add(epoch);
+    public void requestRing(Epoch epoch, NodeId from) {
+        requestedEpochs.add(epoch);
     }
 
     @Override

@@ -15,46 +15,46 @@ class HintCountsPropertyTest {
     private static final int CHANGES = 10_000;
     private static final long NOW = 3_600_000;
 
-    private record Hint(int partition, HintDeliveryState terms, int bytes) {}
+    private record Hint(int partition, HintDeliveryState state, int bytes) {}
 
     @Test
     void agreesWithARecountAfterEveryChange() {
         long seed = Long.getLong("gramme.seed", 20_261_120);
         Random random = new Random(seed);
         HintCounts counts = new HintCounts();
-        List<Hint> twin = new ArrayList<>();
+        List<Hint> model = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
-            if (random.nextInt(40) < 21 - twin.size() / 4) {
+            if (random.nextInt(40) < 21 - model.size() / 4) {
                 Hint hint = hint(random);
-                twin.add(hint);
-                counts.add(hint.partition, hint.terms, hint.bytes);
-            } else if (!twin.isEmpty()) {
-                Hint hint = twin.remove(random.nextInt(twin.size()));
-                counts.remove(hint.partition, hint.terms, hint.bytes);
+                model.add(hint);
+                counts.add(hint.partition, hint.state, hint.bytes);
+            } else if (!model.isEmpty()) {
+                Hint hint = model.remove(random.nextInt(model.size()));
+                counts.remove(hint.partition, hint.state, hint.bytes);
             }
-            compare(counts, twin, "-Dgramme.seed=" + seed + ", change " + i);
+            compare(counts, model, "-Dgramme.seed=" + seed + ", change " + i);
         }
     }
 
     private static Hint hint(Random random) {
         NodeSet owners = NodeSet.of(random.ints(1 + random.nextInt(3), 0, 6).toArray());
-        HintDeliveryState terms = new HintDeliveryState(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW));
-        return new Hint(random.nextInt(8), terms, 1 + random.nextInt(100));
+        HintDeliveryState state = new HintDeliveryState(owners, NodeSet.EMPTY, 2, random.nextInt((int) NOW));
+        return new Hint(random.nextInt(8), state, 1 + random.nextInt(100));
     }
 
-    private static void compare(HintCounts counts, List<Hint> twin, String where) {
-        assertThat(counts.pending()).as(where).isEqualTo(twin.size());
+    private static void compare(HintCounts counts, List<Hint> model, String where) {
+        assertThat(counts.pending()).as(where).isEqualTo(model.size());
         assertThat(counts.bytes())
                 .as(where)
-                .isEqualTo(twin.stream().mapToLong(Hint::bytes).sum());
+                .isEqualTo(model.stream().mapToLong(Hint::bytes).sum());
         List<HintTarget> view = counts.view(NOW);
-        TreeSet<Integer> nodes = twin.stream()
-                .flatMap(hint -> Arrays.stream(hint.terms.owners().toArray()).boxed())
+        TreeSet<Integer> nodes = model.stream()
+                .flatMap(hint -> Arrays.stream(hint.state.owners().toArray()).boxed())
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(view).as(where).extracting(HintTarget::node).containsExactlyElementsOf(nodes);
         for (HintTarget target : view) {
-            List<Hint> kept = twin.stream()
-                    .filter(hint -> hint.terms.owners().contains(target.node()))
+            List<Hint> kept = model.stream()
+                    .filter(hint -> hint.state.owners().contains(target.node()))
                     .toList();
             assertThat(target.pending()).as(where).isEqualTo(kept.size());
             assertThat(target.bytes())
@@ -62,7 +62,7 @@ class HintCountsPropertyTest {
                     .isEqualTo(kept.stream().mapToLong(Hint::bytes).sum());
             long oldest = (NOW
                             - kept.stream()
-                                    .mapToLong(hint -> hint.terms.createdMillis())
+                                    .mapToLong(hint -> hint.state.createdMillis())
                                     .min()
                                     .orElseThrow())
                     / 1000;

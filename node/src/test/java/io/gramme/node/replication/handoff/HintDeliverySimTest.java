@@ -37,7 +37,7 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void isDeliveredOnceTheOwnerHasBeenAliveForASecondAndThenNothingTicks() {
+    void deliversOnceTheOwnerHasBeenAliveForASecondAndThenStopsItsTimer() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         int owner = owner(node, key, 0);
@@ -64,7 +64,7 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void whoFlapsGetsNothing() {
+    void deliversNothingToAFlappingOwner() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         int owner = owner(node, key, 0);
@@ -99,23 +99,23 @@ class HintDeliverySimTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void goesToWhoeverOwnsThePartitionWhenTheOwnerWasReplaced(boolean oldOwnerIsBack) {
+    void deliversToTheCurrentOwnersIfTheOwnerWasReplaced(boolean oldOwnerIsBack) {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         ReplicaSet row = node.ring.lookup(key);
         int replaced = row.owner(0);
-        int heir = node.ring.fallbacks(node.ring.partition(key))[0] == HandoffNode.SELF
+        int successor = node.ring.fallbacks(node.ring.partition(key))[0] == HandoffNode.SELF
                 ? node.ring.fallbacks(node.ring.partition(key))[1]
                 : node.ring.fallbacks(node.ring.partition(key))[0];
         node.keep(key, ONE, replaced);
         node.runFor(2_000);
-        node.rows(key, ReplicaSet.of(heir, row.owner(1), row.owner(2)), ReplicaSet.EMPTY);
-        node.alive(heir);
+        node.rows(key, ReplicaSet.of(successor, row.owner(1), row.owner(2)), ReplicaSet.EMPTY);
+        node.alive(successor);
         if (oldOwnerIsBack) {
             node.alive(replaced);
         }
         node.runFor(4_000);
-        assertThat(node.at(heir, key)).isEqualTo(ONE);
+        assertThat(node.at(successor, key)).isEqualTo(ONE);
         assertThat(node.at(replaced, key)).isNull();
         assertThat(node.owners(key)).containsExactlyInAnyOrder(row.owner(1), row.owner(2));
         node.alive(row.owner(1), row.owner(2));
@@ -124,7 +124,7 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void goesToTheOwnerToBeAsWell() {
+    void alsoDeliversToTheFutureOwner() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         ReplicaSet row = node.ring.lookup(key);
@@ -140,15 +140,15 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void aHintThatChangedWhileItWasUnderWayStaysUntilTheChangeIsDeliveredToo() {
+    void keepsAHintThatChangedInFlightUntilTheChangeIsDelivered() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         int owner = owner(node, key, 0);
         node.alive(owner);
-        BiFunction<Integer, ReplicaWrite, Outcome> stores = node.answers;
-        node.answers = (to, write) -> {
+        BiFunction<Integer, ReplicaWrite, Outcome> stores = node.responder;
+        node.responder = (to, write) -> {
             Outcome ack = stores.apply(to, write);
-            node.answers = stores;
+            node.responder = stores;
             node.keep(key, TWO, owner);
             return ack;
         };
@@ -179,13 +179,13 @@ class HintDeliverySimTest {
             Key key = node.foreignKey(0);
             int owner = owner(node, key, 0);
             node.alive(owner);
-            BiFunction<Integer, ReplicaWrite, Outcome> stores = node.answers;
-            node.answers = (to, write) -> answer;
+            BiFunction<Integer, ReplicaWrite, Outcome> stores = node.responder;
+            node.responder = (to, write) -> answer;
             node.keep(key, ONE, owner);
             node.runFor(4_100);
             assertThat(node.sent).as("%s", answer).hasSizeBetween(1, 3);
             assertThat(node.owners(key)).as("%s", answer).containsExactly(owner);
-            node.answers = stores;
+            node.responder = stores;
             node.runFor(12_000);
             assertThat(node.at(owner, key)).as("%s", answer).isEqualTo(ONE);
             assertThat(node.scanned()).as("%s", answer).isZero();
@@ -198,14 +198,14 @@ class HintDeliverySimTest {
         Key key = node.foreignKey(0);
         int owner = owner(node, key, 0);
         node.alive(owner);
-        node.answers = (to, write) -> new WriteAck(WriteStatus.STORED, false);
+        node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, false);
         node.keep(key, ONE, owner);
         node.runFor(3_000);
         assertThat(node.scanned()).isZero();
     }
 
     @Test
-    void nearlyFullItDropsWhatIsOnEnoughOwnersAndNothingElse() {
+    void aNearlyFullStoreDropsOnlyHintsThatEnoughOwnersHave() {
         HandoffNode node = new HandoffNode(new HandoffSettings(90, 3_600_000, true));
         Key covered = node.foreignKey(0);
         Key single = node.foreignKey(1);
@@ -225,16 +225,16 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void aNewerRingIsAskedFor() {
+    void requestsANewerRing() {
         HandoffNode node = new HandoffNode();
         Key key = node.foreignKey(0);
         int owner = owner(node, key, 0);
         node.alive(owner);
-        node.answers = (to, write) ->
+        node.responder = (to, write) ->
                 new Failure.Refused(new Refusal.StaleRing(node.ring.epoch().next(), new byte[0]));
         node.keep(key, ONE, owner);
         node.runFor(2_000);
-        assertThat(node.wanted).containsOnly(node.ring.epoch().next());
+        assertThat(node.requestedEpochs).containsOnly(node.ring.epoch().next());
         assertThat(node.owners(key)).containsExactly(owner);
     }
 
@@ -271,7 +271,7 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void manyHintsGoOutWithoutEverMoreUnderWayThanAllowed() {
+    void limitsTheHintsInFlight() {
         HandoffNode node = new HandoffNode();
         for (int i = 0; i < 500; i++) {
             Key key = node.foreignKey(i);
@@ -280,7 +280,7 @@ class HintDeliverySimTest {
         node.alive(0, 1, 2, 3, 4, 6);
         node.runFor(10_000);
         assertThat(node.sent).hasSize(1_500);
-        assertThat(node.mostInFlight).isEqualTo(DeliveryWindow.MAX_IN_FLIGHT);
+        assertThat(node.maxInFlight).isEqualTo(DeliveryWindow.MAX_IN_FLIGHT);
         assertThat(node.scanned()).isZero();
         assertThat(node.hints.counts().bytes()).isZero();
         assertThat(node.hints.view()).isEmpty();
@@ -289,7 +289,7 @@ class HintDeliverySimTest {
     @Test
     void thePartitionThatMissedItsWritesLongestGetsThemFirst() {
         HandoffNode node = new HandoffNode();
-        // Partitions that one node owns, the highest first: a walk by number would bring them the other way round.
+        // Partitions of one owner in descending order, so that delivery by partition number would reverse them.
         int away = owner(node, node.foreignKey(0), 0);
         Map<Integer, Key> keys = new TreeMap<>(Comparator.reverseOrder());
         for (int i = 0; i < 300; i++) {
@@ -310,7 +310,7 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void bytesUnderWayAreBoundedToo() {
+    void limitsTheBytesInFlight() {
         HandoffNode node = new HandoffNode();
         KeyRecord large = HandoffNode.record(1, "x".repeat(100_000));
         for (int i = 0; i < 8; i++) {
@@ -320,12 +320,12 @@ class HintDeliverySimTest {
         node.alive(0, 1, 2, 3, 4, 6);
         node.runFor(10_000);
         assertThat(node.sent).hasSize(8);
-        assertThat(node.mostInFlight).isEqualTo(2);
+        assertThat(node.maxInFlight).isEqualTo(2);
         assertThat(node.scanned()).isZero();
     }
 
     @Test
-    void pastItsAgeItGoesOnlyWhenItsWriteIsKnownToBeOnEnoughOwners() {
+    void dropsAnOldHintOnlyIfEnoughOwnersAreKnownToHaveItsWrite() {
         HandoffNode node = new HandoffNode();
         Key covered = node.foreignKey(0);
         Key single = node.foreignKey(1);
@@ -336,7 +336,7 @@ class HintDeliverySimTest {
         node.runFor(5_000);
         assertThat(node.owners(covered)).containsExactly(away);
         node.keep(single, ONE, away);
-        node.answers = (to, write) -> Failure.TimedOut.TIMED_OUT;
+        node.responder = (to, write) -> Failure.TimedOut.TIMED_OUT;
         node.runFor(HandoffNode.SETTINGS.maxAgeMillis() - 10_000);
         assertThat(node.dropped).isZero();
         node.runFor(70_000);
@@ -347,14 +347,14 @@ class HintDeliverySimTest {
     }
 
     @Test
-    void goesNoFasterThanTheBackgroundBudgetGrants() {
+    void deliversNoFasterThanTheBackgroundBudgetAllows() {
         HandoffNode node = new HandoffNode();
-        List<Runnable> asked = new ArrayList<>();
+        List<Runnable> budgetRequests = new ArrayList<>();
         node.background = new Background() {
             @Override
             public boolean request(BackgroundMetrics.Task task, long bytes, Runnable onGranted) {
                 assertThat(task).isEqualTo(BackgroundMetrics.Task.HINTS);
-                return asked.add(onGranted);
+                return budgetRequests.add(onGranted);
             }
 
             @Override
@@ -367,8 +367,8 @@ class HintDeliverySimTest {
         node.keep(key, ONE, owner);
         node.runFor(10_000);
         assertThat(node.sent).isEmpty();
-        assertThat(asked).hasSize(1);
-        asked.remove(0).run();
+        assertThat(budgetRequests).hasSize(1);
+        budgetRequests.remove(0).run();
         node.runFor(1_000);
         assertThat(node.at(owner, key)).isEqualTo(ONE);
     }

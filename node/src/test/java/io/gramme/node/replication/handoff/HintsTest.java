@@ -18,7 +18,7 @@ class HintsTest {
     private static final KeyRecord TWO = HandoffNode.record(2, "two");
 
     @Test
-    void whatIsKeptIsMergedForAllItsOwners() {
+    void mergesTheHintsOfAKeyForAllTheirOwners() {
         HandoffNode node = new HandoffNode();
         var key = node.foreignKey(0);
         assertThat(node.hints.lookup(key)).isEqualTo(HintStore.Missing.MISSING);
@@ -36,18 +36,19 @@ class HintsTest {
         HandoffNode node = new HandoffNode();
         var key = node.foreignKey(0);
         List<Durability> reached = new ArrayList<>();
-        node.hints.keep(key, ONE, node.owed(key, 4), reached::add);
-        assertThat(node.hints.keep(key, ONE, node.owed(key, 4), reached::add)).isEqualTo(new HintStore.Kept(null));
+        node.hints.keep(key, ONE, node.obligation(key, 4), reached::add);
+        assertThat(node.hints.keep(key, ONE, node.obligation(key, 4), reached::add))
+                .isEqualTo(new HintStore.Kept(null));
         assertThat(reached).isEmpty();
         node.runFor(10);
         assertThat(reached).containsExactly(Durability.DURABLE, Durability.DURABLE);
-        assertThat(node.hints.keep(key, ONE, node.owed(key, 4), reached::add))
+        assertThat(node.hints.keep(key, ONE, node.obligation(key, 4), reached::add))
                 .isEqualTo(new HintStore.Kept(Durability.DURABLE));
         assertThat(reached).hasSize(2);
     }
 
     @Test
-    void aRestartFindsAndCountsWhatWasSynced() {
+    void aRestartFindsAndCountsSyncedHints() {
         HandoffNode node = new HandoffNode();
         for (int i = 0; i < 20; i++) {
             node.keep(
@@ -121,12 +122,12 @@ class HintsTest {
     }
 
     @Test
-    void aRecordCoordinatedOnTheHintKeepsItsMarkerUntilTheNodeIsSeenToHaveForgotten() {
+    void aHintKeepsItsMarkerUntilAMergeRevealsALostWriteOfThisNode() {
         HandoffNode node = new HandoffNode();
         var key = node.foreignKey(0);
         StoredRecord marked = new StoredRecord(new Marker(5, 0), ONE);
         HintStore.Reserved room = (HintStore.Reserved) node.hints.reserve(1_000);
-        node.hints.store(room.reservation(), key, marked, node.owed(key, 1, 2, 3), durability -> {});
+        node.hints.store(room.reservation(), key, marked, node.obligation(key, 1, 2, 3), durability -> {});
         node.keep(key, TWO, 4);
         HintStore.Held hint = (HintStore.Held) node.hints.lookup(key);
         assertThat(hint.stored().marker()).isEqualTo(marked.marker());

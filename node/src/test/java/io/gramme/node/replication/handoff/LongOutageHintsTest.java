@@ -40,7 +40,7 @@ class LongOutageHintsTest {
 
         assertThat(node.dropped).isEqualTo(1);
         assertThat(node.scanned()).isZero();
-        assertThat(node.held.keySet()).hasSize(ownsTheKey ? 1 : 2).doesNotContain(away);
+        assertThat(node.peerRecords.keySet()).hasSize(ownsTheKey ? 1 : 2).doesNotContain(away);
         assertThat(node.due).containsExactly(node.ring.partition(key));
     }
 
@@ -50,7 +50,7 @@ class LongOutageHintsTest {
         Key key = node.foreignKey(0);
         int away = killAnOwner(node, key);
         int synced = node.ring.lookup(key).owner(1);
-        node.answers = (to, write) -> new WriteAck(WriteStatus.STORED, to == synced);
+        node.responder = (to, write) -> new WriteAck(WriteStatus.STORED, to == synced);
         node.keep(key, RECORD, away);
         node.runFor(2 * MAX_AGE_MILLIS);
         assertThat(node.sent).isNotEmpty();

@@ -38,7 +38,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** An owner's side of a purge, over a store that loses what was not fsynced. */
+/** An owner's side of a purge, over a store that loses unsynced writes. */
 class PurgeReplicaTest {
     private static final Partitions PARTITIONS = new Partitions(16);
     private static final Key KEY = Key.of("cart", "anna");
@@ -70,7 +70,7 @@ class PurgeReplicaTest {
         return new PurgeReplica(clock, ledger, records, partition -> unsettled);
     }
 
-    /** The process dies now: what is not fsynced is gone. */
+    /** Simulates a crash, which loses all unsynced writes. */
     private void crash() {
         storage = storage.restarted(loops());
         ledger = new PurgeLedger(storage, PARTITIONS, clock, KEEP_MILLIS);
@@ -111,69 +111,69 @@ class PurgeReplicaTest {
         return new PurgeItem(KEY, records.versionHash(record), trim);
     }
 
-    private Holding judge(PurgeItem item) {
-        return replica.judge(List.of(item)).get(0);
+    private Holding evaluate(PurgeItem item) {
+        return replica.evaluate(List.of(item)).get(0);
     }
 
     private List<Holding> apply(PurgeItem item) {
-        List<Holding> told = new ArrayList<>();
-        replica.apply(List.of(item), told::addAll);
+        List<Holding> results = new ArrayList<>();
+        replica.apply(List.of(item), results::addAll);
         settle();
-        return told;
+        return results;
     }
 
-    private @Nullable StoredRecord held() {
-        return records.lookup(Space.LIVE, KEY) instanceof RecordStore.Held held ? held.stored() : null;
+    private @Nullable StoredRecord storedRecord() {
+        return records.lookup(Space.LIVE, KEY) instanceof RecordStore.Held storedRecord ? storedRecord.stored() : null;
     }
 
     @Test
-    void agreesOnlyToWhatItHasFsynced() {
+    void agreesOnlyToFsyncedRecords() {
         store(StoredRecord.unmarked(tombstone()));
         PurgeItem item = item(tombstone(), false);
-        assertThat(judge(item)).isEqualTo(Holding.NOT_NOW);
+        assertThat(evaluate(item)).isEqualTo(Holding.NOT_NOW);
         settle();
-        assertThat(judge(item)).isEqualTo(Holding.SAME);
+        assertThat(evaluate(item)).isEqualTo(Holding.SAME);
     }
 
     @Test
-    void agreesToNothingThatCanStillBeRead() {
+    void doesNotAgreeToPurgeAReadableValue() {
         KeyRecord expiring = record(value().expiringAt(clock.wallMillis() + 5_000));
         store(StoredRecord.unmarked(expiring));
         settle();
-        assertThat(judge(item(expiring, false))).as("lives by this clock").isEqualTo(Holding.OTHER);
+        assertThat(evaluate(item(expiring, false))).as("lives by this clock").isEqualTo(Holding.OTHER);
         loop.runFor(Duration.ofSeconds(5));
-        assertThat(judge(item(expiring, false))).isEqualTo(Holding.SAME);
-        assertThat(judge(new PurgeItem(KEY, 5, false))).as("another version").isEqualTo(Holding.OTHER);
+        assertThat(evaluate(item(expiring, false))).isEqualTo(Holding.SAME);
+        assertThat(evaluate(new PurgeItem(KEY, 5, false))).as("another version").isEqualTo(Holding.OTHER);
     }
 
     @Test
-    void listsWhatItRemoves() {
+    void addsRemovedRecordsToTheLedger() {
         store(StoredRecord.unmarked(tombstone()));
         settle();
         assertThat(apply(item(tombstone(), false))).containsExactly(Holding.LISTED);
-        assertThat(held()).isNull();
+        assertThat(storedRecord()).isNull();
         assertThat(Objects.requireNonNull(records.purged(KEY)).context())
                 .isEqualTo(tombstone().context());
         assertThat(apply(item(tombstone(), false))).as("asked again").containsExactly(Holding.LISTED);
         crash();
-        assertThat(judge(item(tombstone(), false))).isEqualTo(Holding.LISTED);
+        assertThat(evaluate(item(tombstone(), false))).isEqualTo(Holding.LISTED);
     }
 
     @Test
     void removesNothingThatChangedSinceItAgreed() {
         store(StoredRecord.unmarked(tombstone()));
         settle();
-        assertThat(judge(item(tombstone(), false))).isEqualTo(Holding.SAME);
+        assertThat(evaluate(item(tombstone(), false))).isEqualTo(Holding.SAME);
         Dot other = new Dot(Actor.of(2, 0, 1), 1);
-        KeyRecord news = new KeyRecord(
+        KeyRecord newWrite = new KeyRecord(
                 CausalContext.of(other, 5),
                 List.of(new Sibling(other, 5, value(), null, List.of())),
                 SiblingsMode.KEEP,
                 List.of());
-        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, news, durability -> {});
+        records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, newWrite, durability -> {});
         settle();
         assertThat(apply(item(tombstone(), false))).containsExactly(Holding.OTHER);
-        assertThat(Objects.requireNonNull(held()).record().siblings()).hasSize(2);
+        assertThat(Objects.requireNonNull(storedRecord()).record().siblings()).hasSize(2);
     }
 
     @Test
@@ -184,12 +184,14 @@ class PurgeReplicaTest {
         Storage.Reserved room = (Storage.Reserved) storage.reserve(Storage.WriteKind.RELIEF, entry.payload().length);
         ledger.store(room.reservation(), KEY, entry, durability -> {});
         settle();
-        assertThat(judge(item(tombstone(), false))).as("a crash fell between").isEqualTo(Holding.SAME);
+        assertThat(evaluate(item(tombstone(), false)))
+                .as("a crash fell between")
+                .isEqualTo(Holding.SAME);
         apply(item(tombstone(), false));
-        assertThat(held()).isNull();
+        assertThat(storedRecord()).isNull();
     }
 
-    /** More actors than a clock is left alone with, all but one without anything alive. */
+    /** Enough actors for the clock to be trimmed; only one of them has a live version. */
     private static KeyRecord longClock(long ownActor) {
         KeyRecord record = KeyRecord.empty(SiblingsMode.KEEP);
         CausalContext context = CausalContext.of(new Dot(ownActor, 1), 1);
@@ -202,19 +204,19 @@ class PurgeReplicaTest {
     }
 
     @Test
-    void aLongClockLosesTheActorsThatNameNothingAliveAndTheirMarker() {
+    void trimsActorsWithoutLiveVersionsAndTheirMarkerFromALongClock() {
         Marker own = new ActorIdentity(SELF, 0, 0).newMarker(9);
         KeyRecord full = longClock(own.actor());
         store(new StoredRecord(own, full));
         settle();
         assertThat(apply(item(full, true))).containsExactly(Holding.LISTED);
-        StoredRecord shorter = Objects.requireNonNull(held());
+        StoredRecord shorter = Objects.requireNonNull(storedRecord());
         assertThat(shorter.record().context().vector().size()).isEqualTo(1);
         assertThat(shorter.record().siblings()).isEqualTo(full.siblings());
         assertThat(shorter.marker()).as("its next dot would be its first again").isNull();
         records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, full, durability -> {});
         settle();
-        assertThat(Objects.requireNonNull(held()).record())
+        assertThat(Objects.requireNonNull(storedRecord()).record())
                 .as("a late copy does not bring them back")
                 .isEqualTo(shorter.record());
     }
@@ -223,11 +225,11 @@ class PurgeReplicaTest {
     void aShortClockIsNotTrimmed() {
         store(StoredRecord.unmarked(record(value())));
         settle();
-        assertThat(judge(item(record(value()), true))).isEqualTo(Holding.OTHER);
+        assertThat(evaluate(item(record(value()), true))).isEqualTo(Holding.OTHER);
     }
 
     @Test
-    void whatAnotherLedgerListsMeetsWhatIsHere() throws Exception {
+    void anAdoptedLedgerEntryPurgesTheLocalRecord() throws Exception {
         store(StoredRecord.unmarked(tombstone()));
         settle();
         byte[] listed = PurgeLedgerCodec.encode(
@@ -236,14 +238,14 @@ class PurgeReplicaTest {
         assertThat(ledger.adopt(records, KEY, records.versionHash(tombstone()), listed))
                 .isTrue();
         settle();
-        assertThat(held()).isNull();
+        assertThat(storedRecord()).isNull();
         KeyRecord late = RecordCodec.decode(RecordCodec.encode(tombstone()));
         records.receive(Storage.WriteKind.ORDINARY, Cause.REPAIR, KEY, late, durability -> {});
-        assertThat(held()).isNull();
+        assertThat(storedRecord()).isNull();
     }
 
     @Test
-    void aMemberReportsHintsStrayDataAndWhatItHasNotPushed() {
+    void aMemberReportsHintsStrayDataAndUnpushedWrites() {
         assertThat(replica.report(PARTITION, false).isClean()).isTrue();
         store(StoredRecord.unmarked(tombstone()));
         assertThat(replica.report(PARTITION, true).isClean()).isTrue();
@@ -258,7 +260,7 @@ class PurgeReplicaTest {
     }
 
     @Test
-    void theLedgerForgetsWhatItsTimeIsOverForAndNotWhatWasRenewed() {
+    void theLedgerDropsExpiredEntriesAndKeepsRenewedOnes() {
         store(StoredRecord.unmarked(tombstone()));
         settle();
         apply(item(tombstone(), false));

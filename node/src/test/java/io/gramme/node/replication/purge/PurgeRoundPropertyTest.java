@@ -18,13 +18,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Rounds against what the conditions say in one sentence each, with answers in every order, lost and doubled. */
+/** Compares rounds with a direct statement of the purge conditions, under reordered, lost and duplicated replies. */
 class PurgeRoundPropertyTest {
     private static final int ROUNDS = 20_000;
 
-    /** What every node would answer, decided before anything is asked. */
+    /** Every node's replies, chosen before the round starts. */
     private static final class World {
-        final SeededRandomness chance;
+        final SeededRandomness random;
         final int[] owners;
         final int[] members;
         final List<PurgeItem> items;
@@ -36,50 +36,50 @@ class PurgeRoundPropertyTest {
         final boolean[] silentLast;
 
         World(long seed) {
-            chance = new SeededRandomness(seed);
-            members = IntStream.range(0, 1 + chance.nextInt(5)).toArray();
-            owners = IntStream.range(0, 1 + chance.nextInt(Math.min(3, members.length)))
+            random = new SeededRandomness(seed);
+            members = IntStream.range(0, 1 + random.nextInt(5)).toArray();
+            owners = IntStream.range(0, 1 + random.nextInt(Math.min(3, members.length)))
                     .toArray();
-            items = IntStream.range(0, 1 + chance.nextInt(4))
-                    .mapToObj(i -> new PurgeItem(Key.of("b", "k" + i), i, chance.nextInt(4) == 0))
+            items = IntStream.range(0, 1 + random.nextInt(4))
+                    .mapToObj(i -> new PurgeItem(Key.of("b", "k" + i), i, random.nextInt(4) == 0))
                     .toList();
-            double trouble = chance.nextInt(3) * 0.1;
-            prepared = words(trouble, Holding.SAME);
-            applied = words(trouble, Holding.LISTED);
-            clean = flags(1 - trouble / 2);
-            silentFirst = flags(trouble / 3);
-            silentMember = flags(trouble / 3);
-            silentLast = flags(trouble / 3);
+            double faultRate = random.nextInt(3) * 0.1;
+            prepared = drawHoldings(faultRate, Holding.SAME);
+            applied = drawHoldings(faultRate, Holding.LISTED);
+            clean = flags(1 - faultRate / 2);
+            silentFirst = flags(faultRate / 3);
+            silentMember = flags(faultRate / 3);
+            silentLast = flags(faultRate / 3);
         }
 
         private boolean[] flags(double likely) {
             boolean[] flags = new boolean[members.length];
             for (int i = 0; i < flags.length; i++) {
-                flags[i] = chance.nextDouble() < likely;
+                flags[i] = random.nextDouble() < likely;
             }
             return flags;
         }
 
-        private Holding[][] words(double trouble, Holding usual) {
-            Holding[][] words = new Holding[members.length][items.size()];
-            for (Holding[] row : words) {
+        private Holding[][] drawHoldings(double faultRate, Holding normal) {
+            Holding[][] table = new Holding[members.length][items.size()];
+            for (Holding[] row : table) {
                 for (int i = 0; i < row.length; i++) {
-                    row[i] = chance.nextDouble() < trouble ? Holding.values()[chance.nextInt(4)] : usual;
+                    row[i] = random.nextDouble() < faultRate ? Holding.values()[random.nextInt(4)] : normal;
                 }
             }
-            return words;
+            return table;
         }
 
-        /** The conditions, item by item, with no thought of messages. */
-        boolean goes(int item) {
+        /** Evaluates the purge conditions for one item, without any messages. */
+        boolean isPurged(int item) {
             boolean all = IntStream.of(members).allMatch(node -> clean[node] && !silentMember[node]);
             boolean agreed = IntStream.of(owners).allMatch(node -> !silentFirst[node] && prepared[node][item].agrees());
             boolean done = IntStream.of(owners).allMatch(node -> applied[node][item] == Holding.LISTED);
-            return all && agreed && done && lastAnswered();
+            return all && agreed && done && allRepliedToApply();
         }
 
-        /** Owners that are told to purge; the one that drives is told only what is left. */
-        private boolean lastAnswered() {
+        /** Whether all owners reply to the purge request. The driving owner is sent only the remaining items. */
+        private boolean allRepliedToApply() {
             boolean others = IntStream.of(owners).skip(1).noneMatch(node -> silentLast[node]);
             return others && !silentLast[0];
         }
@@ -89,8 +89,8 @@ class PurgeRoundPropertyTest {
     private static final class Run {
         final World world;
         final PurgeRound round;
-        final List<PurgeEffect> under = new ArrayList<>();
-        final boolean[][] told;
+        final List<PurgeEffect> inFlight = new ArrayList<>();
+        final boolean[][] applySent;
         int preparedOwners;
         int reports;
 
@@ -99,17 +99,17 @@ class PurgeRoundPropertyTest {
 
         Run(World world) {
             this.world = world;
-            this.told = new boolean[world.members.length][world.items.size()];
+            this.applySent = new boolean[world.members.length][world.items.size()];
             this.round = new PurgeRound(new Parties(0, world.owners, world.members), world.items);
         }
 
-        PurgeResult toTheEnd() {
+        PurgeResult runToEnd() {
             take(round.start());
-            while (!under.isEmpty()) {
-                PurgeEffect effect = under.remove(world.chance.nextInt(under.size()));
-                take(answer(effect));
-                if (world.chance.nextInt(10) == 0) {
-                    take(answer(effect));
+            while (!inFlight.isEmpty()) {
+                PurgeEffect effect = inFlight.remove(world.random.nextInt(inFlight.size()));
+                take(respond(effect));
+                if (world.random.nextInt(10) == 0) {
+                    take(respond(effect));
                 }
             }
             return java.util.Objects.requireNonNull(result);
@@ -121,7 +121,7 @@ class PurgeRoundPropertyTest {
                     assertThat(result).isNull();
                     result = finish.result();
                 } else {
-                    under.add(effect);
+                    inFlight.add(effect);
                 }
                 if (effect instanceof AskHoldings) {
                     assertThat(preparedOwners)
@@ -137,22 +137,22 @@ class PurgeRoundPropertyTest {
             assertThat(reports).isGreaterThanOrEqualTo(world.members.length);
             for (PurgeItem item : apply.items()) {
                 int number = world.items.indexOf(item);
-                told[apply.node()][number] = true;
+                applySent[apply.node()][number] = true;
                 for (int owner : world.owners) {
                     assertThat(world.prepared[owner][number].agrees()).isTrue();
-                    boolean before = owner == 0 || apply.node() != 0 || told[owner][number];
+                    boolean before = owner == 0 || apply.node() != 0 || applySent[owner][number];
                     assertThat(before).as("this node purges last").isTrue();
                 }
             }
         }
 
-        private List<PurgeEffect> answer(PurgeEffect effect) {
+        private List<PurgeEffect> respond(PurgeEffect effect) {
             if (effect instanceof Prepare prepare) {
                 if (world.silentFirst[prepare.node()]) {
                     return round.onSilent(prepare.node());
                 }
                 preparedOwners++;
-                return round.onHoldings(prepare.node(), words(world.prepared[prepare.node()], prepare.items()));
+                return round.onHoldings(prepare.node(), holdingsOf(world.prepared[prepare.node()], prepare.items()));
             } else if (effect instanceof AskHoldings ask) {
                 if (world.silentMember[ask.node()]) {
                     return round.onSilent(ask.node());
@@ -163,31 +163,31 @@ class PurgeRoundPropertyTest {
             Apply apply = (Apply) effect;
             return world.silentLast[apply.node()]
                     ? round.onSilent(apply.node())
-                    : round.onHoldings(apply.node(), words(world.applied[apply.node()], apply.items()));
+                    : round.onHoldings(apply.node(), holdingsOf(world.applied[apply.node()], apply.items()));
         }
 
-        private List<Holding> words(Holding[] all, List<PurgeItem> asked) {
-            return asked.stream().map(item -> all[world.items.indexOf(item)]).toList();
+        private List<Holding> holdingsOf(Holding[] all, List<PurgeItem> items) {
+            return items.stream().map(item -> all[world.items.indexOf(item)]).toList();
         }
     }
 
     @Test
-    void purgesWhatTheConditionsAllowAndNothingElse() {
+    void purgesExactlyTheItemsThatMeetTheConditions() {
         int purges = 0;
         for (long seed = 0; seed < ROUNDS; seed++) {
             World world = new World(seed);
-            PurgeResult result = new Run(world).toTheEnd();
+            PurgeResult result = new Run(world).runToEnd();
             int trimmed = 0;
             int purged = 0;
             for (int item = 0; item < world.items.size(); item++) {
                 boolean trim = world.items.get(item).trim();
-                trimmed += world.goes(item) && trim ? 1 : 0;
-                purged += world.goes(item) && !trim ? 1 : 0;
+                trimmed += world.isPurged(item) && trim ? 1 : 0;
+                purged += world.isPurged(item) && !trim ? 1 : 0;
             }
             int left = world.items.size() - trimmed - purged;
             assertThat(result.purged()).as("seed %d: purged", seed).isEqualTo(purged);
             assertThat(result.trimmed()).as("seed %d: trimmed", seed).isEqualTo(trimmed);
-            assertThat(result.left()).as("seed %d: left", seed).isEqualTo(left);
+            assertThat(result.remaining()).as("seed %d: left", seed).isEqualTo(left);
             assertThat(result.first() == null)
                     .as("seed %d: a reason if anything is left", seed)
                     .isEqualTo(left == 0);

@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Records of one partition on their way out of the live key space. */
+/** Moving the records of one partition out of the live key space. */
 class LocalSweepTest {
     private static final Partitions PARTITIONS = new Partitions(16);
     private static final int KEYS = 3_000;
@@ -49,14 +49,16 @@ class LocalSweepTest {
             }),
             MemoryStorage.Limits.GENEROUS);
     private boolean scansBreak;
-    /** Forces are held up here while the disk is slow. */
-    private final List<Object[]> heldForces = new ArrayList<>();
+    /** The fsyncs that are delayed while the disk is slow. */
+    private final List<Object[]> delayedForces = new ArrayList<>();
 
     private boolean forcesWait;
     private final RecordStore records = new RecordStore(
             breakable(), new ActorIdentity(3, 0, 0), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
 
-    /** The store, whose scans find an unreadable page at once while {@link #scansBreak}, and whose forces may be held up. */
+    /**
+     * The store. Its scans fail on an unreadable page while {@link #scansBreak} is set, and its fsyncs can be delayed.
+     */
     private Storage breakable() {
         return (Storage) Proxy.newProxyInstance(
                 Storage.class.getClassLoader(), new Class<?>[] {Storage.class}, (proxy, method, arguments) -> {
@@ -64,7 +66,7 @@ class LocalSweepTest {
                         return new BrokenScan();
                     }
                     if (forcesWait && method.getName().equals("force")) {
-                        heldForces.add(arguments);
+                        delayedForces.add(arguments);
                         return null;
                     }
                     try {
@@ -150,7 +152,7 @@ class LocalSweepTest {
     }
 
     @Test
-    void aPartitionGoesAndComesBackWholeAndNoOtherIsTouched() {
+    void movesAWholePartitionOutAndBackWithoutAffectingOthers() {
         fill();
         int all = count(Space.LIVE, PARTITION);
         int other = count(Space.LIVE, PARTITION + 1);
@@ -166,7 +168,7 @@ class LocalSweepTest {
     }
 
     @Test
-    void aScanThatTheDiskBreaksOffIsNoEnd() {
+    void aScanThatFailsOnADiskErrorDoesNotCompleteTheSweep() {
         fill();
         scansBreak = true;
         assertThat(sweep(LocalSweep.Kind.RETIRE)).containsExactly(false);
@@ -177,13 +179,13 @@ class LocalSweepTest {
 
     /** Found by the simulator (swarm seed 1182): under {@code sync: interval} the role was durable before its work was. */
     @Test
-    void aSweepHasEndedWhenAllOfItIsForcedAndNotBefore() {
+    void aSweepEndsOnlyAfterAllItsChangesAreSynced() {
         fill();
         forcesWait = true;
         List<Boolean> ended = sweep(LocalSweep.Kind.RETIRE);
         assertThat(count(Space.LIVE, PARTITION)).isZero();
         assertThat(ended).isEmpty();
-        heldForces.forEach(arguments -> storage.force((Runnable) arguments[0]));
+        delayedForces.forEach(arguments -> storage.force((Runnable) arguments[0]));
         loop.runFor(Duration.ofSeconds(1));
         assertThat(ended).containsExactly(true);
     }

@@ -18,28 +18,28 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What rings make of a node's part in a partition, and what its disk remembers of that. */
+/** How ring changes affect a node's role in a partition, and how that role is persisted. */
 class PartitionRoleTest {
     private static final Cursor HALFWAY = new Cursor(Key.of("cart", "anna"), false);
 
-    private static RingPosition standing(boolean owner, boolean target, long changedAt, boolean gapless) {
+    private static RingPosition position(boolean owner, boolean target, long changedAt, boolean gapless) {
         return new RingPosition(owner, target, changedAt, gapless);
     }
 
-    private static final RingPosition OUT = standing(false, false, 9, true);
-    private static final RingPosition OWNER = standing(true, false, 9, true);
-    private static final RingPosition TARGET = standing(false, true, 9, true);
-    private static final RingPosition TARGET_AFTER_A_GAP = standing(false, true, 9, false);
+    private static final RingPosition OUT = position(false, false, 9, true);
+    private static final RingPosition OWNER = position(true, false, 9, true);
+    private static final RingPosition TARGET = position(false, true, 9, true);
+    private static final RingPosition TARGET_AFTER_A_GAP = position(false, true, 9, false);
 
     @Test
-    void aNewcomerCopiesAndOwnsWhenItsTargetBecomesCurrent() {
+    void aJoiningNodeCopiesAndOwnsWhenItsTargetBecomesCurrent() {
         PartitionRole copying = PartitionRole.NONE.under(TARGET);
         assertThat(copying).isEqualTo(PartitionRole.incoming(9));
         assertThat(copying.under(OWNER)).isEqualTo(PartitionRole.OWNER);
     }
 
     @Test
-    void anOwnerThatLostThePartitionTakesNothingUntilItsDataIsOutOfTheWayAndPushed() {
+    void aFormerOwnerAcceptsNothingUntilItsDataIsMovedAsideAndPushed() {
         PartitionRole leaving = PartitionRole.OWNER.under(TARGET);
         assertThat(leaving.state()).as("though it shall own it again").isEqualTo(State.RETIRING);
         assertThat(leaving.takesRecords()).isFalse();
@@ -49,23 +49,23 @@ class PartitionRoleTest {
         PartitionRole handedOff = pending.done(TARGET, 5);
         assertThat(handedOff).isEqualTo(PartitionRole.handedOff(5));
         assertThat(handedOff.takesRecords()).as("what it kept is still there").isFalse();
-        assertThat(handedOff.done(TARGET, 6)).as("only now it begins anew").isEqualTo(PartitionRole.incoming(9));
+        assertThat(handedOff.done(TARGET, 6)).as("it restarts only now").isEqualTo(PartitionRole.incoming(9));
         assertThat(handedOff.done(OUT, 6)).isEqualTo(PartitionRole.NONE);
     }
 
     @Test
-    void aCopyGoesOnUnderAnotherTargetOnlyWhenNoRingCameBetween() {
+    void aCopyContinuesUnderAnotherTargetOnlyIfNoRingWasSkipped() {
         PartitionRole copying = PartitionRole.incoming(7).with(1, HALFWAY);
         assertThat(copying.under(TARGET)).isEqualTo(PartitionRole.incoming(9).with(1, HALFWAY));
         assertThat(copying.under(TARGET_AFTER_A_GAP).state()).isEqualTo(State.DROPPING);
-        assertThat(copying.under(standing(false, true, 7, false)))
+        assertThat(copying.under(position(false, true, 7, false)))
                 .as("the same rows")
                 .isEqualTo(copying);
         assertThat(copying.under(OUT).state()).isEqualTo(State.DROPPING);
     }
 
     @Test
-    void aHigherTermThatMakesAFormerOwnerOneAgainBringsItsDataBack() {
+    void aHigherTermThatReinstatesAFormerOwnerRestoresItsData() {
         PartitionRole returning = PartitionRole.of(State.HANDOFF_PENDING).under(OWNER);
         assertThat(returning.state()).isEqualTo(State.REINSTATING);
         assertThat(returning.done(OWNER, 5)).isEqualTo(PartitionRole.OWNER);
@@ -91,7 +91,7 @@ class PartitionRoleTest {
     }
 
     @Test
-    void cursorsOutliveARestart() throws IOException {
+    void cursorsSurviveARestart() throws IOException {
         boolean[] durable = {false};
         Map<Integer, PartitionRole> all = Map.of(
                 3, PartitionRole.incoming(9).with(1, HALFWAY).with(2, new Cursor(null, true)),
@@ -105,7 +105,7 @@ class PartitionRoleTest {
     }
 
     @Test
-    void aCursorOfADiskThatLostSomethingIsVoid() throws IOException {
+    void discardsTheCursorOfADiskThatLostData() throws IOException {
         store(0).change(Map.of(3, PartitionRole.incoming(9).with(1, HALFWAY)), 12, now, () -> {});
         assertThat(store(1).roles()).isEqualTo(Map.of(3, PartitionRole.incoming(9)));
     }

@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** When a partition may switch: rows {0, 1, 2} become {0, 1, 3}. */
+/** When a partition may switch from the replica set {0, 1, 2} to {0, 1, 3}. */
 class SwitchRulesTest {
     private static final int PARTITION = 0;
     private static final Set<Integer> ALL = Set.of(0, 1, 2, 3);
@@ -39,7 +39,7 @@ class SwitchRulesTest {
                     new JoiningNode(new NodeId(1, i), "n" + i, "a", 100, new Addresses("d:1", "a:1", "p:" + (i + 1))));
         }
         Ring founded =
-                ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 2), 1, 3), initialMembers)).next();
+                ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 2), 1, 3), initialMembers)).next();
         Ownership ownership = founded.ownership()
                 .with(
                         Map.of(PARTITION, new Ownership.ReplicaSets(ReplicaSet.of(0, 1, 2), target)),
@@ -77,7 +77,7 @@ class SwitchRulesTest {
     }
 
     @Test
-    void nothingSwitchesBeforeTheNewcomerHasComparedWithEveryLiveOwner() {
+    void nothingSwitchesBeforeTheNewOwnerHasComparedWithEveryLiveOwner() {
         threeOwners();
         states.put(3, new MovesState(ring.epoch(), true, -1, List.of(), List.of()));
         assertThat(next(ALL).toSeal()).isEmpty();
@@ -89,7 +89,7 @@ class SwitchRulesTest {
     }
 
     @Test
-    void aWriteThatTheTargetMissedSinceTheCheckHoldsTheSwitchUp() {
+    void aWriteThatTheTargetMissedSinceTheCheckBlocksTheSwitch() {
         threeOwners();
         joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0));
         owner(1, 1, false);
@@ -97,26 +97,26 @@ class SwitchRulesTest {
     }
 
     @Test
-    void aProofOfAnOwnersEarlierRunIsNone() {
+    void ignoresAProofFromBeforeAnOwnersRestart() {
         threeOwners();
         joiningNode(new Proof(0, 5, 0), new Proof(1, 4, 0), new Proof(2, 5, 0));
         assertThat(next(ALL).toSeal()).isEmpty();
     }
 
     @Test
-    void anOwnerThatLivesAndIsSilentHoldsTheSwitchUpAndADeadOneDoesNot() {
+    void anUnresponsiveLiveOwnerBlocksTheSwitchButADeadOneDoesNot() {
         threeOwners();
         joiningNode(new Proof(0, 5, 0), new Proof(1, 5, 0));
         states.remove(2);
         assertThat(next(ALL).toSeal()).isEmpty();
         assertThat(next(Set.of(0, 1, 3)).toSeal()).containsOnlyKeys(0, 1);
         assertThat(next(Set.of(3)).toSeal())
-                .as("nobody is left to compare with")
+                .as("no owner is left to compare with")
                 .isEmpty();
     }
 
     @Test
-    void whatAllLiveOwnersConfirmedSwitchesThoughTheNewcomerHasDied() {
+    void switchesOnceAllLiveOwnersConfirmedEvenIfTheNewOwnerDied() {
         for (int node = 0; node < 3; node++) {
             owner(node, 0, true);
         }
@@ -126,7 +126,7 @@ class SwitchRulesTest {
     }
 
     @Test
-    void whatWasSaidOfOtherRowsDoesNotCount() {
+    void ignoresReportsAboutOtherReplicaSets() {
         threeOwners();
         Checked old = new Checked(
                 PARTITION, attempt - 1, List.of(new Proof(0, 5, 0), new Proof(1, 5, 0), new Proof(2, 5, 0)));
@@ -144,10 +144,10 @@ class SwitchRulesTest {
     }
 
     @Test
-    void whereARowGetsShorterThoseWhoStayAreComparedToo() {
+    void comparesTheRemainingOwnersWhenAReplicaSetShrinks() {
         Ring shrinking = moving(ReplicaSet.of(0, 1));
-        assertThat(SwitchRules.stayersCheck(shrinking, PARTITION)).isTrue();
-        assertThat(SwitchRules.stayersCheck(ring, PARTITION)).isFalse();
+        assertThat(SwitchRules.survivorsMustVerify(shrinking, PARTITION)).isTrue();
+        assertThat(SwitchRules.survivorsMustVerify(ring, PARTITION)).isFalse();
         threeOwners();
         assertThat(SwitchRules.next(shrinking, ALL, states).toSeal()).isEmpty();
         for (int node = 0; node < 2; node++) {

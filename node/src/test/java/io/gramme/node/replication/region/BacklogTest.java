@@ -23,7 +23,7 @@ class BacklogTest {
     @Test
     void aMissDuringARoundOutlastsIt() {
         backlog.mark(2, 100);
-        backlog.began(2);
+        backlog.startRound(2);
         backlog.mark(2, 500);
         assertThat(lag(1_000).millis()).isEqualTo(900);
 
@@ -38,7 +38,7 @@ class BacklogTest {
         backlog.mark(0, 0);
         long now = 0;
         for (long seconds : new long[] {1, 2, 4, 8, 16, 32, 32}) {
-            backlog.began(0);
+            backlog.startRound(0);
             backlog.ended(0, Result.FAILED, now);
             now += seconds * 1_000;
             assertThat(next(now - 1)).isNotZero();
@@ -55,7 +55,7 @@ class BacklogTest {
 
         for (int expected : new int[] {2, 0, 4}) {
             assertThat(next(INTERVAL)).isEqualTo(expected);
-            backlog.began(expected);
+            backlog.startRound(expected);
         }
 
         assertThat(lag(INTERVAL).due().stream()).containsExactly(0, 2);
@@ -64,7 +64,7 @@ class BacklogTest {
     @Test
     void anUntrustedCopyIsPushedAgainAfterItsRepair() {
         backlog.mark(0, 0);
-        backlog.began(0);
+        backlog.startRound(0);
         backlog.ended(0, Result.COMPLETE_UNTRUSTED, 0);
         backlog.markTrusted(partition -> false, 5_000);
         assertThat(lag(5_000).due().stream()).containsExactly(0);
@@ -79,7 +79,7 @@ class BacklogTest {
     void theLagHasNoBoundUntilTheFirstRoundAndIncludesUnansweredRelays() {
         backlog.mark(0, 0);
         backlog.neverPushed(0);
-        backlog.began(0);
+        backlog.startRound(0);
         assertThat(lag(0).bounded()).isFalse();
 
         backlog.ended(0, Result.COMPLETE, 0);

@@ -52,7 +52,7 @@ class GatewayQueuesTest {
     private static RegionPorts stalled() {
         Timers never = (delayMillis, task) -> () -> {};
         ClusterViews views =
-                RegionScene.found("eu:1", Duration.ofMillis(100)).node(0).views(0);
+                RegionScene.bootstrap("eu:1", Duration.ofMillis(100)).node(0).views(0);
         return new RegionPorts(null, never, null, views, null, RegionMetrics.NONE);
     }
 

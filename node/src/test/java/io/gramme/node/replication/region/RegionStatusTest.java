@@ -41,7 +41,7 @@ class RegionStatusTest {
         List<JoiningNode> members = IntStream.range(0, regions.length)
                 .mapToObj(i -> new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, addresses[i], regions[i]))
                 .toList();
-        Change founded = InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SPOKEN);
+        Change founded = InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), members, FeatureLevel.SUPPORTED);
         return ((Change.Changed) founded).next();
     }
 

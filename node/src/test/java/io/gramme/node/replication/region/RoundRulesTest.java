@@ -56,7 +56,7 @@ class RoundRulesTest {
 
             LeafChoice choice =
                     LeafChoice.of(branches(mine, fanOut), branches(theirs, fanOut), leaves -> select(mine, leaves));
-            int[] chosen = choice.resolve(select(mine, choice.doubtful()), select(theirs, choice.doubtful()));
+            int[] chosen = choice.resolve(select(mine, choice.uncertain()), select(theirs, choice.uncertain()));
 
             assertThat(IntStream.of(chosen).boxed().toList())
                     .as("seed %d", seed)

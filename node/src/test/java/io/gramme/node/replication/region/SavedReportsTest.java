@@ -26,7 +26,7 @@ class SavedReportsTest {
         NodeReport loaded = SavedReports.decode(GOLDEN, 500, 13_000).get(4);
 
         assertThat(loaded.isSaved()).isTrue();
-        assertThat(loaded.askedMillis()).isEqualTo(-2_500);
+        assertThat(loaded.polledMillis()).isEqualTo(-2_500);
         assertThat(loaded.completeUntilMillis(1)).isEqualTo(9_800);
         assertThat(loaded.report().epoch()).isEqualTo(Epoch.NONE);
     }

@@ -26,17 +26,18 @@ class TransitionWatchTest {
 
     @BeforeAll
     static void startLeaving() {
-        RegionScene scene = RegionScene.found("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
+        RegionScene scene = RegionScene.bootstrap("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
         Ring ring = scene.commit(0, new Edit.RemoveRegion(1, false));
         view = new ClusterView(ring, ring.member(scene.ringIndex(0)).id(), Map.of(), true);
     }
 
-    private boolean isDue(Epoch epoch, long askedMillis, long nowMillis, int... due) {
+    private boolean isDue(Epoch epoch, long requestedMillis, long nowMillis, int... due) {
         BitSet partitions = new BitSet();
         IntStream.of(due).forEach(partitions::set);
         LagReport report = new LagReport(epoch, 1, true, List.of(new Lag(0, 0, true, partitions)));
         int leaving = view.ring().members().in(1).get(0).index();
-        Map<Integer, NodeReport> reports = Map.of(leaving, new NodeReport(report, askedMillis, askedMillis, 100));
+        Map<Integer, NodeReport> reports =
+                Map.of(leaving, new NodeReport(report, requestedMillis, requestedMillis, 100));
         return watch.onReports(new Reports(view, view.ring(), reports, Set.of(), nowMillis)) != null;
     }
 

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store of millions of numbered keys, all with the same record, in twelve bytes each, and of what was changed since. Two
- * stores may share the keys. For measurements of what an exchange costs, on one loop.
+ * A store of millions of numbered keys that share one record, at twelve bytes per key, plus later changes. Two stores
+ * may share the keys. Used on one loop to measure the cost of an exchange.
  */
 final class CompactStore implements Storage, Trees {
     private final Keys keys;
@@ -56,7 +56,7 @@ final class CompactStore implements Storage, Trees {
             return Key.of("b", "key" + number);
         }
 
-        /** The first position whose hash is not below. */
+        /** Returns the first position whose hash is at least the given one. */
         private int position(long hash) {
             int low = 0;
             int high = hashes.length;
@@ -81,7 +81,7 @@ final class CompactStore implements Storage, Trees {
         }
     }
 
-    /** @param filled whether all keys are there at first, or none */
+    /** @param filled whether the store starts with all keys or with none */
     CompactStore(Keys keys, boolean filled, SerialExecutor loop, TreeKey treeKey) {
         this.keys = filled ? keys : new Keys(keys.partitions, 0, keys.entry);
         this.loop = loop;

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Two owners of all partitions over compact stores, and what their exchanges cost, on virtual time. */
+/** Measures the cost of exchanges between two owners of all partitions, over compact stores on virtual time. */
 final class ExchangeCost {
     private static final TreeKey TREE = new TreeKey(3, 4);
 
@@ -52,7 +52,7 @@ final class ExchangeCost {
             CompactStore store = new CompactStore(keys, i == 0 || !secondIsEmpty, node.executor, TREE);
             RecordStore over =
                     new RecordStore(store, new ActorIdentity(i, 0, 0), TestCluster.TREE_KEY, LedgerLookup.NONE);
-            node.seat(over);
+            node.useStore(over);
             ExchangePorts ports = new ExchangePorts(
                     node.clock,
                     node.timers,
@@ -113,16 +113,21 @@ final class ExchangeCost {
                         durability -> {});
     }
 
-    /** What one exchange cost. */
+    /** The cost of one exchange. */
     record Cost(
-            ExchangeResult how, long messages, long otherBytes, long recordBytes, double seconds, double cpuSeconds) {
-        /** Of both, one after the other. */
+            ExchangeResult result,
+            long messages,
+            long otherBytes,
+            long recordBytes,
+            double seconds,
+            double cpuSeconds) {
+        /** Returns the combined cost of two consecutive exchanges. */
         Cost and(Cost other) {
             ExchangeResult both = new ExchangeResult(
-                    how.pulled() + other.how.pulled(),
-                    how.pushed() + other.how.pushed(),
-                    how.bytes() + other.how.bytes(),
-                    how.complete() && other.how.complete(),
+                    result.pulled() + other.result.pulled(),
+                    result.pushed() + other.result.pushed(),
+                    result.bytes() + other.result.bytes(),
+                    result.complete() && other.result.complete(),
                     false,
                     null);
             return new Cost(
@@ -139,24 +144,24 @@ final class ExchangeCost {
         long messagesBefore = messages;
         long bytesBefore = messageBytes;
         long recordsBefore = recordBytes;
-        long began = cluster.loop.nowNanos();
+        long startNanos = cluster.loop.nowNanos();
         long cpu = System.nanoTime();
         List<ExchangeResult> ended = new ArrayList<>();
         repairs.get(from).exchange(partition, 1 - from, Task.REPAIR, ended::add);
         while (ended.isEmpty() && cluster.loop.step()) {
             continue;
         }
-        @Nullable ExchangeResult how = ended.isEmpty() ? null : ended.get(0);
-        if (how == null) {
+        @Nullable ExchangeResult result = ended.isEmpty() ? null : ended.get(0);
+        if (result == null) {
             throw new AssertionError("the exchange did not end");
         }
         long records = recordBytes - recordsBefore;
         return new Cost(
-                how,
+                result,
                 messages - messagesBefore,
                 messageBytes - bytesBefore - records,
                 records,
-                (cluster.loop.nowNanos() - began) / 1e9,
+                (cluster.loop.nowNanos() - startNanos) / 1e9,
                 (System.nanoTime() - cpu) / 1e9);
     }
 }

@@ -23,11 +23,11 @@ class ExchangeSimTest {
     private static final int PARTITION = 3;
 
     @Test
-    void equalReplicasAreTwoMessages() {
+    void equalReplicasExchangeTwoMessages() {
         RepairWorld world = new RepairWorld();
         world.keys(PARTITION, 500).forEach(key -> world.plantEverywhere(key, RepairWorld.record(1, 1, "v")));
-        ExchangeResult how = world.exchange(0, 1, PARTITION);
-        assertThat(how.isEqual()).isTrue();
+        ExchangeResult result = world.exchange(0, 1, PARTITION);
+        assertThat(result.isEqual()).isTrue();
         assertThat(world.messages).isEqualTo(2);
         assertThat(world.bytesExchanged()).isLessThan(40);
     }
@@ -68,14 +68,16 @@ class ExchangeSimTest {
                 }
             }
         }
-        ExchangeResult how = world.exchange(0, 1, PARTITION);
-        assertThat(how.complete()).isTrue();
-        assertThat(how.failure()).isNull();
-        assertThat(how.treeSuspect()).isFalse();
-        assertThat(how.repaired()).isBetween((long) different, 2L * different);
-        assertThat(world.held(0, PARTITION)).isEqualTo(world.held(1, PARTITION)).hasSize(5_000);
+        ExchangeResult result = world.exchange(0, 1, PARTITION);
+        assertThat(result.complete()).isTrue();
+        assertThat(result.failure()).isNull();
+        assertThat(result.treeSuspect()).isFalse();
+        assertThat(result.repaired()).isBetween((long) different, 2L * different);
+        assertThat(world.versionHashes(0, PARTITION))
+                .isEqualTo(world.versionHashes(1, PARTITION))
+                .hasSize(5_000);
         merged.forEach((key, record) -> {
-            KeyRecord held = world.cluster.node(0).held(key);
+            KeyRecord held = world.cluster.node(0).localRecord(key);
             assertThat(held).isNotNull();
             assertThat(held.sameVersions(record)).isTrue();
         });
@@ -89,18 +91,20 @@ class ExchangeSimTest {
         for (Key key : world.keys(PARTITION, 3_000)) {
             world.plant(0, key, RepairWorld.record(1, 1, "v"));
         }
-        ExchangeResult how = world.exchange(from, 1 - from, PARTITION);
-        assertThat(from == 0 ? how.pushed() : how.pulled()).isEqualTo(3_000);
-        assertThat(how.repaired()).isEqualTo(3_000);
-        assertThat(world.held(1, PARTITION)).isEqualTo(world.held(0, PARTITION)).hasSize(3_000);
+        ExchangeResult result = world.exchange(from, 1 - from, PARTITION);
+        assertThat(from == 0 ? result.pushed() : result.pulled()).isEqualTo(3_000);
+        assertThat(result.repaired()).isEqualTo(3_000);
+        assertThat(world.versionHashes(1, PARTITION))
+                .isEqualTo(world.versionHashes(0, PARTITION))
+                .hasSize(3_000);
     }
 
     @Test
-    void writesUnderWayAreNoDifferences() {
+    void writesInFlightDoNotCountAsDifferences() {
         RepairWorld world = new RepairWorld();
         List<Key> keys = world.keys(PARTITION, 200);
         keys.forEach(key -> world.plantEverywhere(key, RepairWorld.record(1, 1, "v")));
-        // Node 1 hears of every write a moment later than node 0.
+        // Node 1 receives every write slightly later than node 0.
         List<ExchangeResult> ended = new ArrayList<>();
         int[] written = {0};
         Runnable[] writer = new Runnable[1];
@@ -128,7 +132,7 @@ class ExchangeSimTest {
     }
 
     @Test
-    void aLostWriteIsRepairedWhileOthersAreUnderWay() {
+    void aLostWriteIsRepairedWhileOthersAreInFlight() {
         RepairWorld world = new RepairWorld();
         List<Key> keys = world.keys(PARTITION, 300);
         List<Key> lost = keys.subList(0, 20);
@@ -150,7 +154,7 @@ class ExchangeSimTest {
         world.cluster.node(0).timers.schedule(0, writer[0]);
         assertThat(world.exchange(1, 0, PARTITION).complete()).isTrue();
         for (Key key : lost) {
-            KeyRecord there = world.cluster.node(1).held(key);
+            KeyRecord there = world.cluster.node(1).localRecord(key);
             assertThat(there).isNotNull();
             assertThat(there.context()
                             .covers(RepairWorld.record(9, 1, "")
@@ -160,41 +164,43 @@ class ExchangeSimTest {
                     .isTrue();
         }
         world.cluster.runFor(6_000);
-        assertThat(world.held(0, PARTITION)).isEqualTo(world.held(1, PARTITION));
+        assertThat(world.versionHashes(0, PARTITION)).isEqualTo(world.versionHashes(1, PARTITION));
     }
 
     @Test
     void messagesThatArriveTwiceDoNoHarm() {
         RepairWorld world = new RepairWorld();
-        world.cluster.network.doubling(true);
+        world.cluster.network.duplicating(true);
         for (Key key : world.keys(PARTITION, 400)) {
             world.plant(key.hashCode() & 1, key, RepairWorld.record(1, 1, "v"));
         }
-        ExchangeResult how = world.exchange(0, 1, PARTITION);
-        assertThat(how.complete()).isTrue();
-        assertThat(world.held(0, PARTITION)).isEqualTo(world.held(1, PARTITION)).hasSize(400);
+        ExchangeResult result = world.exchange(0, 1, PARTITION);
+        assertThat(result.complete()).isTrue();
+        assertThat(world.versionHashes(0, PARTITION))
+                .isEqualTo(world.versionHashes(1, PARTITION))
+                .hasSize(400);
     }
 
     @Test
-    void whoCountsOtherOwnersIsRefused() {
+    void refusesAPeerWithADifferentReplicaSet() {
         RepairWorld world = new RepairWorld();
         world.plant(0, world.keys(PARTITION, 1).get(0), RepairWorld.record(1, 1, "v"));
         Ring before = world.cluster.ring();
         Ring after = with(before, PARTITION, ReplicaSet.of(2, 1, 0));
         world.cluster.node(1).publish(after);
-        ExchangeResult how = world.exchange(0, 1, PARTITION);
-        assertThat(how.failure()).contains("different owners");
-        assertThat(how.complete()).isFalse();
-        assertThat(world.cluster.node(0).wanted()).contains(after.epoch());
-        // Another partition's rows are the same in both rings.
+        ExchangeResult result = world.exchange(0, 1, PARTITION);
+        assertThat(result.failure()).contains("different owners");
+        assertThat(result.complete()).isFalse();
+        assertThat(world.cluster.node(0).requestedEpochs()).contains(after.epoch());
+        // Another partition has the same replica sets in both rings.
         assertThat(world.exchange(0, 1, PARTITION + 1).isEqual()).isTrue();
-        // And the newer side is told to wait by the older one, which asks for the ring.
+        // The node with the older ring postpones the exchange and requests the newer ring.
         assertThat(world.exchange(1, 0, PARTITION).failure()).contains("not ready");
-        assertThat(world.cluster.node(0).wanted()).contains(after.epoch());
+        assertThat(world.cluster.node(0).requestedEpochs()).contains(after.epoch());
     }
 
     @Test
-    void whoIsNoOwnerIsRefused() {
+    void refusesANonOwner() {
         RepairWorld world = new RepairWorld();
         Ring after = with(world.cluster.ring(), PARTITION, ReplicaSet.of(0, 1));
         world.cluster.publish(after);
@@ -234,7 +240,7 @@ class ExchangeSimTest {
     }
 
     @Test
-    void aPeerThatDoesNotAnswerEndsItInTime() {
+    void anExchangeWithAnUnresponsivePeerTimesOut() {
         RepairWorld world = new RepairWorld();
         TestNode peer = world.cluster.node(1);
         world.cluster.link(peer, io.gramme.node.replication.coordinator.FakeNetwork.Fault.REQUEST_LOST);
@@ -269,7 +275,7 @@ class ExchangeSimTest {
     }
 
     @Test
-    void pushesAreMerges() {
+    void mergesPushedRecords() {
         RepairWorld world = new RepairWorld();
         Key key = world.keys(PARTITION, 1).get(0);
         world.plant(0, key, RepairWorld.record(1, 1, "one"));
@@ -280,13 +286,13 @@ class ExchangeSimTest {
                 writes.add(write);
             }
         });
-        ExchangeResult how = world.exchange(0, 1, PARTITION);
-        assertThat(how.pulled()).isEqualTo(1);
-        assertThat(how.pushed()).isEqualTo(1);
+        ExchangeResult result = world.exchange(0, 1, PARTITION);
+        assertThat(result.pulled()).isEqualTo(1);
+        assertThat(result.pushed()).isEqualTo(1);
         assertThat(writes).hasSize(1);
         assertThat(writes.get(0).kind())
                 .isEqualTo(io.gramme.node.cluster.transport.ReplicaMessage.WriteKind.ANTI_ENTROPY);
-        KeyRecord held = world.cluster.node(1).held(key);
+        KeyRecord held = world.cluster.node(1).localRecord(key);
         assertThat(held).isNotNull();
         assertThat(held.siblings()).hasSize(2);
     }

@@ -17,12 +17,12 @@ import io.gramme.ring.Key;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A record of the first node cannot be read; what the other owners hold decides what becomes of it. */
+/** A record on the first node is unreadable; the other owners' copies determine how it is repaired. */
 class RecordRepairTest {
     private static final Key KEY = Key.of("b", "damaged");
 
     @Test
-    void anotherOwnersCopyTakesItsPlace() {
+    void replacesAnUnreadableRecordWithAnotherOwnersCopy() {
         TestCluster cluster = new TestCluster(3);
         cluster.node(1)
                 .records
@@ -38,7 +38,7 @@ class RecordRepairTest {
     }
 
     @Test
-    void whatNobodyElseHasGoesOnceAllOthersHaveSaidSo() {
+    void removesTheRecordOnceAllOtherOwnersReportNoCopy() {
         TestCluster cluster = new TestCluster(3);
         damage(cluster.node(0));
         assertThat(rescue(cluster)).isEqualTo(Result.REDUCED);
@@ -46,7 +46,7 @@ class RecordRepairTest {
     }
 
     @Test
-    void whatAnotherOwnerKnowsOnlyByItsClockGoesAndNothingEmptyIsStored() {
+    void removesTheRecordAndStoresNoEmptyOneIfAnotherOwnerHasOnlyItsClock() {
         TestCluster cluster = new TestCluster(3);
         KeyRecord purged =
                 new KeyRecord(RepairWorld.record(1, 1, "gone").context(), List.of(), SiblingsMode.KEEP, List.of());
@@ -57,7 +57,7 @@ class RecordRepairTest {
     }
 
     @Test
-    void itWaitsForAnOwnerThatDoesNotAnswer() {
+    void waitsForAnUnresponsiveOwner() {
         TestCluster cluster = new TestCluster(3);
         damage(cluster.node(0));
         damage(cluster.node(2));
@@ -66,7 +66,7 @@ class RecordRepairTest {
     }
 
     @Test
-    void anOnlyOwnerKeepsWhatCannotBeRead() {
+    void aSoleOwnerKeepsAnUnreadableRecord() {
         TestCluster cluster = new TestCluster(1, 1);
         damage(cluster.node(0));
         assertThat(rescue(cluster)).isEqualTo(Result.WAITING);
@@ -77,7 +77,7 @@ class RecordRepairTest {
         return cluster.node(0).records.lookup(Space.LIVE, KEY);
     }
 
-    /** Something is stored that is no record. */
+    /** Stores bytes that are not a valid record. */
     private static void damage(TestNode node) {
         Storage storage = node.records.storage();
         byte[] payload = {1, 2, 3};

@@ -27,7 +27,10 @@ class RepairScheduleTest {
         return pairs;
     }
 
-    /** Two nodes' schedules over the same partitions, a second a step; returns the longest time between two rounds. */
+    /**
+     * Runs two nodes' schedules over the same partitions in one-second steps, and returns the longest gap between
+     * rounds.
+     */
     private static long longestGap(RepairSchedule one, RepairSchedule other, int partitions, long horizon) {
         one.pairs(0, pairs(partitions, 1), 0);
         other.pairs(1, pairs(partitions, 0), 0);
@@ -39,7 +42,7 @@ class RepairScheduleTest {
                 RepairSchedule seen = node == 0 ? other : one;
                 Pair pair = begins.next(now, ignored -> true);
                 if (pair != null) {
-                    begins.began(pair);
+                    begins.started(pair);
                     seen.seen(new Pair(pair.partition(), node), now);
                     begins.ended(pair, EQUAL, now);
                     gap = Math.max(gap, now - last.getOrDefault(pair.partition(), 0L));
@@ -51,7 +54,7 @@ class RepairScheduleTest {
         return gap;
     }
 
-    /** Whoever is first sends what was lost: neither of two others is left with all of it. */
+    /** The first peer of a partition sends the lost data, so the two peers must share that position. */
     @Test
     void ownersOfPartitionsThatAreDueAsAWholeTakeTurns() {
         int partitions = 256;
@@ -63,7 +66,7 @@ class RepairScheduleTest {
         for (int i = 0; i < 2 * partitions; i++) {
             Pair pair = schedule.next(6 * SECOND, ignored -> true);
             assertThat(pair).isNotNull();
-            schedule.began(pair);
+            schedule.started(pair);
             schedule.ended(pair, EQUAL, 6 * SECOND);
             first.putIfAbsent(pair.partition(), pair.peer());
         }
@@ -72,12 +75,12 @@ class RepairScheduleTest {
     }
 
     @Test
-    void whatThePeerPutsOffIsTriedAgainAfterARest() {
+    void retriesAPostponedRoundAfterADelay() {
         schedule.pairs(0, pairs(1, 1), 0);
         schedule.markDue(0, 0);
         Pair pair = schedule.next(0, ignored -> true);
         assertThat(pair).isNotNull();
-        schedule.began(pair);
+        schedule.started(pair);
         schedule.ended(pair, ExchangeResult.postponed(80), 0);
         assertThat(schedule.due()).isEqualTo(1);
         assertThat(schedule.next(SECOND, ignored -> true)).isNull();
@@ -93,23 +96,23 @@ class RepairScheduleTest {
     @Test
     void onlyOneOfTwoOwnersBeginsTheRoundsOfAPartition() {
         schedule.pairs(0, pairs(10, 1), 0);
-        List<Integer> begun = new ArrayList<>();
+        List<Integer> started = new ArrayList<>();
         for (long now = 0; now < INTERVAL * 4 / 5; now += SECOND) {
             Pair pair = schedule.next(now, ignored -> true);
             if (pair != null) {
-                schedule.began(pair);
+                schedule.started(pair);
                 schedule.ended(pair, EQUAL, now);
-                begun.add(pair.partition());
+                started.add(pair.partition());
             }
             for (int odd = 1; odd < 10; odd += 2) {
                 schedule.seen(new Pair(odd, 1), now);
             }
         }
-        assertThat(begun).containsExactlyInAnyOrder(0, 2, 4, 6, 8);
+        assertThat(started).containsExactlyInAnyOrder(0, 2, 4, 6, 8);
     }
 
     @Test
-    void whatIsDueComesFirstLongestDueFirst() {
+    void duePartitionsComeFirstOldestFirst() {
         schedule.pairs(0, pairs(10, 1, 2), 0);
         long now = 2 * INTERVAL;
         schedule.markDue(7, now);
@@ -121,7 +124,7 @@ class RepairScheduleTest {
             Pair next = schedule.next(now + 3, ignored -> true);
             assertThat(next).isNotNull();
             order.add(next);
-            schedule.began(next);
+            schedule.started(next);
             schedule.ended(next, EQUAL, now + 3);
         }
         assertThat(order.subList(0, 2)).containsExactlyInAnyOrder(new Pair(7, 1), new Pair(7, 2));
@@ -130,11 +133,11 @@ class RepairScheduleTest {
     }
 
     @Test
-    void whatBecomesDueDuringItsRoundStaysDue() {
+    void aPartitionThatBecomesDueDuringItsRoundStaysDue() {
         Pair pair = new Pair(0, 1);
         schedule.pairs(0, List.of(pair), 0);
         schedule.markDue(0, 1);
-        schedule.began(pair);
+        schedule.started(pair);
         schedule.markDue(0, 2);
         schedule.ended(pair, EQUAL, 3);
         assertThat(schedule.due()).isEqualTo(1);
@@ -142,7 +145,7 @@ class RepairScheduleTest {
     }
 
     @Test
-    void aPairThatFailsRestsLongerEachTimeAndHoldsUpNobody() {
+    void aFailingPairBacksOffWithoutDelayingOthers() {
         schedule.pairs(0, pairs(2, 1), 0);
         schedule.markDue(0, 1);
         schedule.markDue(1, 2);
@@ -152,7 +155,7 @@ class RepairScheduleTest {
             now += SECOND;
             Pair next = schedule.next(now, ignored -> true);
             if (next != null) {
-                schedule.began(next);
+                schedule.started(next);
                 if (next.partition() == 0) {
                     tries.add(now / SECOND);
                     schedule.ended(next, ExchangeResult.failed("unreachable"), now);
@@ -166,7 +169,7 @@ class RepairScheduleTest {
     }
 
     @Test
-    void whoIsNoOwnerAnyMoreIsForgottenAndTheOthersAreKept() {
+    void dropsFormerOwnersAndKeepsTheOthers() {
         schedule.pairs(0, pairs(4, 1, 2), 0);
         schedule.markDue(2, 1);
         schedule.pairs(0, pairs(4, 1, 3), 2);

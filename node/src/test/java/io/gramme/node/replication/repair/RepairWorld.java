@@ -42,11 +42,11 @@ final class RepairWorld {
     RepairWorld() {
         int[] all = IntStream.range(0, partitions()).toArray();
         for (TestNode node : cluster.nodes) {
-            AntiEntropy made = new AntiEntropy(ports(node), new AntiEntropy.Settings(INTERVAL, 2));
-            node.onChange(made::onView);
-            repairs.add(made);
-            made.pause(true);
-            made.open(node.records, node.treed, cluster.ring().shape().partitions(), all);
+            AntiEntropy repair = new AntiEntropy(ports(node), new AntiEntropy.Settings(INTERVAL, 2));
+            node.onChange(repair::onView);
+            repairs.add(repair);
+            repair.pause(true);
+            repair.open(node.records, node.treed, cluster.ring().shape().partitions(), all);
         }
         cluster.network.tap((message, length) -> {
             messages++;
@@ -54,7 +54,7 @@ final class RepairWorld {
         });
     }
 
-    /** What a node of such a cluster compares and repairs with; nothing slows it down. */
+    /** Returns the ports for a node's exchanges, without a throttle. */
     static ExchangePorts ports(TestNode node) {
         return new ExchangePorts(
                 node.clock,
@@ -74,7 +74,7 @@ final class RepairWorld {
         return cluster.ring().partition(key);
     }
 
-    /** The number-th key of a partition. */
+    /** Returns the key with the given number within a partition. */
     List<Key> keys(int partition, int count) {
         return IntStream.range(0, Integer.MAX_VALUE)
                 .mapToObj(i -> Key.of("b", "key" + i))
@@ -90,7 +90,7 @@ final class RepairWorld {
         return new KeyRecord(CausalContext.of(dot, 100 + counter), List.of(sibling), SiblingsMode.KEEP, List.of());
     }
 
-    /** Puts a record on one node only, behind everybody's back. */
+    /** Stores a record on one node only, bypassing replication. */
     void plant(int node, Key key, KeyRecord record) {
         cluster.node(node).records.receive(Storage.WriteKind.RELIEF, Cause.REPAIR, key, record, durability -> {});
     }
@@ -109,8 +109,8 @@ final class RepairWorld {
         return bytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Everything a node holds of a partition: version hashes by key. */
-    Map<String, Long> held(int node, int partition) {
+    /** Returns the version hashes of a node's records in a partition, by key. */
+    Map<String, Long> versionHashes(int node, int partition) {
         Map<String, Long> found = new TreeMap<>();
         try (Cursor cursor = cluster.node(node).treed.scan(Space.LIVE, partition, null)) {
             while (cursor.next()) {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the schedules of several owners do of themselves. */
+/** The repairs that the schedules of several owners start automatically. */
 class ScheduledRepairSimTest {
     private static final int PARTITIONS = 6;
     private static final int KEYS = 300;
@@ -26,7 +26,7 @@ class ScheduledRepairSimTest {
         }
     }
 
-    private void runUntilNobodyHasAnythingDue(List<Integer> nodes) {
+    private void runUntilNothingIsDue(List<Integer> nodes) {
         for (int node : nodes) {
             world.repairs.get(node).markAllDue();
             world.repairs.get(node).pause(false);
@@ -38,26 +38,28 @@ class ScheduledRepairSimTest {
             }
         }
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            assertThat(world.held(WIPED, partition)).hasSize(KEYS).isEqualTo(world.held(0, partition));
+            assertThat(world.versionHashes(WIPED, partition))
+                    .hasSize(KEYS)
+                    .isEqualTo(world.versionHashes(0, partition));
         }
     }
 
-    /** Bytes of values that travelled, in values of all keys. */
+    /** Returns the value bytes transferred, as a multiple of the size of all values. */
     private double copiesMoved() {
         long moved = world.bytes.getOrDefault("RecordList", 0L) + world.bytes.getOrDefault("ReplicaWrite", 0L);
         return (double) moved / (PARTITIONS * KEYS * (VALUE.length() + 60));
     }
 
     @Test
-    void anOwnerThatLostAllIsSentEachRecordByOneOfTheOthers() {
+    void aWipedOwnerReceivesEachRecordFromOnePeer() {
         fillTheOthers();
-        runUntilNobodyHasAnythingDue(List.of(WIPED));
+        runUntilNothingIsDue(List.of(WIPED));
         assertThat(world.repairs.get(WIPED).totals().repaired()).isEqualTo(PARTITIONS * KEYS);
         assertThat(copiesMoved()).isBetween(0.9, 1.1);
     }
 
     @Test
-    void aSecondOwnerIsPutOffWhileAnotherFindsDifferencesAndAnsweredWhereItIsEqual() {
+    void postponesASecondOwnerDuringARepairUnlessItIsInSync() {
         fillTheOthers();
         List<ExchangeResult> first = new ArrayList<>();
         world.repairs.get(0).exchange(0, WIPED, Task.REPAIR, first::add);
@@ -73,10 +75,10 @@ class ScheduledRepairSimTest {
     }
 
     @Test
-    void soItIsWhenTheOthersBeginRoundsToo() {
+    void aWipedOwnerReceivesFewDuplicatesWhenItsPeersAlsoStartRounds() {
         fillTheOthers();
-        runUntilNobodyHasAnythingDue(List.of(0, 1, WIPED));
-        // Two that begin within one turn of messages do the same work.
+        runUntilNothingIsDue(List.of(0, 1, WIPED));
+        // Two owners that start within one round trip do the same work.
         assertThat(copiesMoved()).isBetween(0.9, 1.5);
     }
 }

@@ -26,7 +26,7 @@ class ScrubberSimTest {
 
     private final RepairWorld world = new RepairWorld();
     private final TestNode node = world.cluster.node(0);
-    private final List<String> found = new ArrayList<>();
+    private final List<String> findings = new ArrayList<>();
     private final ExchangePorts ports = new ExchangePorts(
             node.clock,
             node.timers,
@@ -36,22 +36,22 @@ class ScrubberSimTest {
             new SeededRandomness(1),
             AntiEntropyMetrics.NONE);
     private final DamagedRecords damaged =
-            new DamagedRecords(ports, (partition, lossless) -> found.add("rescued " + partition + " " + lossless));
+            new DamagedRecords(ports, (partition, lossless) -> findings.add("rescued " + partition + " " + lossless));
     private final Scrubber audit = new Scrubber(ports, WEEK, new Scrubber.Listener() {
         @Override
         public void onDrift(int partition, int leaves) {
-            found.add("drift " + partition + " " + leaves);
+            findings.add("drift " + partition + " " + leaves);
         }
 
         @Override
         public void onDamage(int partition, Key key, String reason) {
-            found.add("damage " + partition);
-            damaged.found(partition, key);
+            findings.add("damage " + partition);
+            damaged.enqueue(partition, key);
         }
 
         @Override
         public void onIndexDamage(int partition, String reason) {
-            found.add("index " + partition);
+            findings.add("index " + partition);
         }
     });
 
@@ -72,7 +72,7 @@ class ScrubberSimTest {
 
     /** The store closes half a second after the node began to stop. */
     @Test
-    void afterItsStopItLooksAtNothingAnyMore() {
+    void readsNothingAfterItIsStopped() {
         fill(20);
         start();
         audit.suspect(PARTITION);
@@ -81,7 +81,7 @@ class ScrubberSimTest {
         long steps = audit.progress().records();
         world.cluster.runFor(Duration.ofDays(1).toMillis());
         assertThat(audit.progress().records()).isEqualTo(steps);
-        assertThat(found).isEmpty();
+        assertThat(findings).isEmpty();
     }
 
     private PartitionTree tree() {
@@ -89,7 +89,7 @@ class ScrubberSimTest {
     }
 
     @Test
-    void aSoundStoreIsReadWholeInAWeekAndNothingIsFound() {
+    void readsAnIntactStoreWithinAWeekAndReportsNothing() {
         fill(1_000);
         start();
         world.cluster.loop.runFor(Duration.ofDays(5));
@@ -97,19 +97,19 @@ class ScrubberSimTest {
         world.cluster.loop.runFor(Duration.ofDays(2));
         assertThat(audit.progress().passes()).isEqualTo(1);
         assertThat(audit.progress().records()).isGreaterThanOrEqualTo(1_000);
-        assertThat(found).isEmpty();
+        assertThat(findings).isEmpty();
     }
 
     @Test
-    void deliberateDriftIsFoundWithinAWeekAndPutRight() {
+    void findsAndCorrectsDriftWithinAWeek() {
         List<Key> keys = fill(300);
-        // One key counted with another version: exchanges would never see that node 0's record differs.
+        // The tree counts one key with a wrong version, so exchanges would never detect that node 0's record differs.
         Key key = keys.get(7);
         tree().add(world.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
         assertThat(world.exchange(1, 0, PARTITION).treeSuspect()).isTrue();
         start();
         world.cluster.loop.runFor(WEEK);
-        assertThat(found).containsExactly("drift " + PARTITION + " 1");
+        assertThat(findings).containsExactly("drift " + PARTITION + " 1");
         assertThat(world.exchange(1, 0, PARTITION).isEqual()).isTrue();
     }
 
@@ -118,22 +118,22 @@ class ScrubberSimTest {
         List<Key> keys = fill(300);
         Key key = keys.get(7);
         int leaf = world.cluster.ring().shape().partitions().leaf(key.hash());
-        KeyRecord before = Objects.requireNonNull(node.held(key));
+        KeyRecord before = Objects.requireNonNull(node.localRecord(key));
         world.plant(0, key, RepairWorld.record(4, 1, "only here"));
-        KeyRecord after = Objects.requireNonNull(node.held(key));
+        KeyRecord after = Objects.requireNonNull(node.localRecord(key));
         tree().replace(leaf, key.hash(), node.records.versionHash(after), node.records.versionHash(before));
         assertThat(world.exchange(0, 1, PARTITION).isEqual())
                 .as("the tree hides it")
                 .isTrue();
         start();
         world.cluster.loop.runFor(WEEK);
-        assertThat(found).containsExactly("drift " + PARTITION + " 1");
+        assertThat(findings).containsExactly("drift " + PARTITION + " 1");
         assertThat(world.exchange(0, 1, PARTITION).pushed()).isEqualTo(1);
     }
 
-    /** A bad page of its index is met by each of a partition's leaves. */
+    /** The scan of each of a partition's leaves hits the same bad index page. */
     @Test
-    void anIndexThatCannotBeReadIsToldOnceARoundAndPartition() {
+    void reportsAnUnreadableIndexOncePerRoundAndPartition() {
         fill(300);
         Trees damagedTrees = new Trees() {
             @Override
@@ -160,18 +160,18 @@ class ScrubberSimTest {
         audit.open(node.records, damagedTrees, world.cluster.ring().shape().partitions(), all);
         world.cluster.loop.runFor(WEEK);
         assertThat(audit.progress().passes()).isEqualTo(1);
-        assertThat(found).containsExactly("index " + PARTITION);
+        assertThat(findings).containsExactly("index " + PARTITION);
     }
 
     @Test
-    void aSuspectPartitionIsLookedAtWithinAMinute() {
+    void checksASuspectPartitionWithinAMinute() {
         Key key = fill(300).get(7);
         tree().add(world.cluster.ring().shape().partitions().leaf(key.hash()), key.hash(), 99);
         start();
         world.cluster.loop.runFor(Duration.ofHours(1));
         audit.suspect(PARTITION);
         world.cluster.loop.runFor(Duration.ofMinutes(1));
-        assertThat(found).containsExactly("drift " + PARTITION + " 1");
+        assertThat(findings).containsExactly("drift " + PARTITION + " 1");
     }
 
     @Test
@@ -181,7 +181,7 @@ class ScrubberSimTest {
         node.treed.damage(keys.get(1));
         start();
         world.cluster.loop.runFor(WEEK);
-        assertThat(found)
+        assertThat(findings)
                 .containsExactlyInAnyOrder(
                         "damage " + PARTITION,
                         "damage " + PARTITION,
@@ -192,31 +192,31 @@ class ScrubberSimTest {
     }
 
     @Test
-    void versionsThatOnlyTheDamagedRecordHadAreSaidToBeLost() {
+    void reportsTheLossOfVersionsThatOnlyTheDamagedRecordHad() {
         List<Key> keys = fill(50);
         world.plant(0, keys.get(0), RepairWorld.record(4, 1, "only here"));
         node.treed.damage(keys.get(0));
         damaged.open(node.records);
-        damaged.found(PARTITION, keys.get(0));
+        damaged.enqueue(PARTITION, keys.get(0));
         world.cluster.loop.runFor(Duration.ofSeconds(5));
-        assertThat(found).containsExactly("rescued " + PARTITION + " false");
+        assertThat(findings).containsExactly("rescued " + PARTITION + " false");
         assertThat(node.records.lookup(Space.LIVE, keys.get(0))).isInstanceOf(RecordStore.Held.class);
     }
 
     @Test
-    void nothingIsGivenUpWhileAnOwnerThatMayHoldItIsAway() {
+    void discardsNothingWhileAnOwnerThatMayHaveACopyIsDown() {
         List<Key> keys = fill(50);
         world.plant(0, keys.get(0), RepairWorld.record(4, 1, "here and on 2"));
         world.plant(2, keys.get(0), RepairWorld.record(4, 1, "here and on 2"));
         node.treed.damage(keys.get(0));
         world.cluster.kill(world.cluster.node(2));
         damaged.open(node.records);
-        damaged.found(PARTITION, keys.get(0));
+        damaged.enqueue(PARTITION, keys.get(0));
         world.cluster.loop.runFor(Duration.ofMinutes(5));
-        assertThat(found).isEmpty();
+        assertThat(findings).isEmpty();
         assertThat(damaged.waiting()).isEqualTo(1);
         world.cluster.revive(world.cluster.node(2));
         world.cluster.loop.runFor(Duration.ofMinutes(1));
-        assertThat(found).containsExactly("rescued " + PARTITION + " true");
+        assertThat(findings).containsExactly("rescued " + PARTITION + " true");
     }
 }

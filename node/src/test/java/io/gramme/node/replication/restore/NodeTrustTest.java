@@ -74,19 +74,19 @@ class NodeTrustTest {
         } catch (IOException fault) {
             throw new AssertionError(fault);
         }
-        return kept.doubtful();
+        return kept.untrusted();
     }
 
-    /** Else a crash in between leaves a disk that is old and trusted. */
+    /** Otherwise a crash in between would leave stale data that is trusted. */
     @Test
-    void theMarkOfARestoredDirectoryGoesOnlyWhenTheDoubtsOfAllShardsAreOnTheDisk() {
+    void clearsTheRestoreMarkOnlyAfterAllShardsPersistedTheirUntrustedPartitions() {
         NodeTrust trust = trust();
         trust.begin();
         run(0);
         run(1);
         List<List<Integer>> whenCleared = new ArrayList<>();
         trust.onIdentityRaised(null);
-        trust.onceKept(() -> whenCleared.add(distrusted()));
+        trust.whenPersisted(() -> whenCleared.add(distrusted()));
         run(0);
         assertThat(whenCleared).isEmpty();
         run(1);

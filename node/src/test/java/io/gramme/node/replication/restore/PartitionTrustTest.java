@@ -11,20 +11,20 @@ class PartitionTrustTest {
     private final PartitionTrust trust = new PartitionTrust();
 
     @Test
-    void oneRoundWithEachOtherOwnerEndsADoubt() {
-        trust.doubt(new int[] {3, 4}, Level.NOTHING);
+    void oneRoundWithEachOtherOwnerRestoresTrust() {
+        trust.markUntrusted(new int[] {3, 4}, Level.NOTHING);
         trust.onRound(3, 1, new int[] {1, 2});
         trust.onRound(3, 1, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.NOTHING);
         trust.onRound(3, 2, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.FULL);
         assertThat(trust.level(4)).isEqualTo(Level.NOTHING);
-        assertThat(trust.doubtful()).containsExactly(4);
+        assertThat(trust.untrusted()).containsExactly(4);
     }
 
     @Test
-    void whoLeftIsNotWaitedForAndWhoCameIs() {
-        trust.doubt(new int[] {3}, Level.NO_ABSENCE);
+    void waitsForNewOwnersButNotForFormerOnes() {
+        trust.markUntrusted(new int[] {3}, Level.NO_ABSENCE);
         trust.onRound(3, 1, new int[] {1, 2});
         trust.onOwners(3, new int[] {1, 5});
         assertThat(trust.level(3)).isEqualTo(Level.NO_ABSENCE);
@@ -34,29 +34,29 @@ class PartitionTrustTest {
 
     @Test
     void theOnlyOwnerIsTrusted() {
-        trust.doubt(new int[] {3}, Level.NOTHING);
+        trust.markUntrusted(new int[] {3}, Level.NOTHING);
         trust.onOwners(3, new int[0]);
         assertThat(trust.level(3)).isEqualTo(Level.FULL);
     }
 
     @Test
-    void aNewDoubtBeginsAnewAndTheStrongerOneStays() {
-        trust.doubt(new int[] {3}, Level.NOTHING);
+    void distrustingAgainResetsProgressAndKeepsTheStricterLevel() {
+        trust.markUntrusted(new int[] {3}, Level.NOTHING);
         trust.onRound(3, 1, new int[] {1, 2});
-        trust.doubt(new int[] {3}, Level.NO_ABSENCE);
+        trust.markUntrusted(new int[] {3}, Level.NO_ABSENCE);
         trust.onRound(3, 2, new int[] {1, 2});
         assertThat(trust.level(3)).isEqualTo(Level.NOTHING);
     }
 
     @Test
-    void doubtsOutliveTheProcessEachOnItsShard() {
-        trust.doubt(new int[] {3, 4_095}, Level.NOTHING);
-        trust.doubt(new int[] {8}, Level.NO_ABSENCE);
+    void untrustedPartitionsSurviveARestartOnTheirShards() {
+        trust.markUntrusted(new int[] {3, 4_095}, Level.NOTHING);
+        trust.markUntrusted(new int[] {8}, Level.NO_ABSENCE);
         trust.onRound(3, 4_094, new int[] {4_094, 2});
         byte[] encoded = trust.encode();
         PartitionTrust next = new PartitionTrust();
         next.decode(encoded, new int[] {3, 8});
-        assertThat(next.doubtful()).containsExactly(3, 8);
+        assertThat(next.untrusted()).containsExactly(3, 8);
         assertThat(next.level(8)).isEqualTo(Level.NO_ABSENCE);
         next.onRound(3, 2, new int[] {4_094, 2});
         assertThat(next.level(3)).isEqualTo(Level.FULL);
@@ -64,18 +64,18 @@ class PartitionTrustTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Releases that do not know it decode the same bytes. */
+    /** Releases that predate the term decode the same bytes. */
     @Test
-    void theTermOfARestoreIsPassedOverWhereDoubtsAreRead() {
-        trust.doubt(new int[] {3}, Level.NOTHING);
-        byte[] doubts = trust.encode();
-        byte[] both = Arrays.copyOf(doubts, doubts.length + 8);
-        System.arraycopy(RestoredTerm.encode(70_000), 0, both, doubts.length, 8);
+    void decodingSkipsTheTermOfARestore() {
+        trust.markUntrusted(new int[] {3}, Level.NOTHING);
+        byte[] untrusted = trust.encode();
+        byte[] both = Arrays.copyOf(untrusted, untrusted.length + 8);
+        System.arraycopy(RestoredTerm.encode(70_000), 0, both, untrusted.length, 8);
         PartitionTrust next = new PartitionTrust();
         next.decode(both, new int[] {3, 8});
-        assertThat(next.doubtful()).containsExactly(3);
+        assertThat(next.untrusted()).containsExactly(3);
         assertThat(RestoredTerm.in(both)).isEqualTo(70_000);
-        assertThat(RestoredTerm.in(doubts)).isZero();
+        assertThat(RestoredTerm.in(untrusted)).isZero();
         assertThat(RestoredTerm.in(RestoredTerm.encode(0))).isZero();
     }
 }

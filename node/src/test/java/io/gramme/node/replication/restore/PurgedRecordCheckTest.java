@@ -42,7 +42,7 @@ class PurgedRecordCheckTest {
     private boolean stopped;
 
     @Test
-    void whatNobodyAskedForIsNotLookedAtOnceTheNodeStops() {
+    void readsNothingOnceTheNodeStops() {
         stopped = true;
         PurgedRecordCheck.start(ports(), new Closed(), partition, ended::add);
         assertThat(ended).isEmpty();
@@ -61,7 +61,7 @@ class PurgedRecordCheckTest {
     }
 
     @Test
-    void withoutAStopItEnds() {
+    void completesIfTheNodeKeepsRunning() {
         PurgedRecordCheck.start(ports(), new Held(node.records), partition, ended::add);
         assertThat(ended).containsExactly(true);
     }
@@ -73,18 +73,21 @@ class PurgedRecordCheckTest {
 
         finish();
 
-        assertThat(node.held(KEY)).isNull();
+        assertThat(node.localRecord(KEY)).isNull();
     }
 
     @Test
     void keepsAWriteThatReplacedTheRecordWhileTheOwnersWereQueried() {
         node.put(KEY, "restored", null);
         startAgainstOwnersThatKnowNothing();
-        node.put(KEY, "acknowledged", Objects.requireNonNull(node.held(KEY)).context());
+        node.put(
+                KEY,
+                "acknowledged",
+                Objects.requireNonNull(node.localRecord(KEY)).context());
 
         finish();
 
-        assertThat(node.held(KEY)).isNotNull();
+        assertThat(node.localRecord(KEY)).isNotNull();
     }
 
     @Test

@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A partition of a cluster that was, under the key of the one that is. */
+/** Rehashes a partition of a former cluster with the tree key of the current one. */
 class RehashTest {
     private static final int KEYS = 6_000;
     private static final int PARTITION = 5;
@@ -77,9 +77,9 @@ class RehashTest {
         return keys;
     }
 
-    /** Clients write into a partition while it is gone through, or before. */
+    /** Clients write to a partition before or during its rehash. */
     @Test
-    void whatWasWrittenSinceHidesNothingThatWasThereBefore() {
+    void newWritesHideNoRestoredRecord() {
         for (int i = 0; i < KEYS; i++) {
             store(before, Key.of("cart", "k" + i), i + 1, SimClock.START_MILLIS);
         }

@@ -18,47 +18,49 @@ class UntrustedPartitionStoreTest {
                 throw new AssertionError(message, cause);
             });
 
-    private static byte[] doubtOf(int partition) {
+    private static byte[] encodeUntrusted(int partition) {
         PartitionTrust trust = new PartitionTrust();
-        trust.doubt(new int[] {partition}, Level.NOTHING);
+        trust.markUntrusted(new int[] {partition}, Level.NOTHING);
         return trust.encode();
     }
 
-    private byte[] kept() throws IOException {
+    private byte[] savedBytes() throws IOException {
         return cell.read().orElseThrow();
     }
 
     private PartitionTrust read() throws IOException {
         PartitionTrust trust = new PartitionTrust();
-        trust.decode(kept(), new int[] {0, 1});
+        trust.decode(savedBytes(), new int[] {0, 1});
         return trust;
     }
 
-    /** A crash while a node starts forgets no doubt: the cell is all that knows those of the other shards. */
+    /**
+     * A crash during startup must lose no untrusted partition: the cell has the only copy of those of the other shards.
+     */
     @Test
-    void doubtsThatAShardHasNotTakenUpYetStayOnTheDisk() throws IOException {
+    void keepsUntrustedPartitionsThatTheirShardHasNotLoadedYet() throws IOException {
         UntrustedPartitionStore before = new UntrustedPartitionStore(writer, 2, 0);
-        before.keep(0, doubtOf(0));
-        before.keep(1, doubtOf(1));
-        assertThat(read().doubtful()).containsExactly(0, 1);
+        before.keep(0, encodeUntrusted(0));
+        before.keep(1, encodeUntrusted(1));
+        assertThat(read().untrusted()).containsExactly(0, 1);
 
         UntrustedPartitionStore restarted = new UntrustedPartitionStore(writer, 2, 0);
-        restarted.keep(0, doubtOf(0));
+        restarted.keep(0, encodeUntrusted(0));
         restarted.keepTerm(TERM);
-        assertThat(read().doubtful()).containsExactly(0, 1);
-        restarted.keep(1, doubtOf(1));
-        assertThat(read().doubtful()).containsExactly(0, 1);
-        assertThat(RestoredTerm.in(kept())).isEqualTo(TERM);
+        assertThat(read().untrusted()).containsExactly(0, 1);
+        restarted.keep(1, encodeUntrusted(1));
+        assertThat(read().untrusted()).containsExactly(0, 1);
+        assertThat(RestoredTerm.in(savedBytes())).isEqualTo(TERM);
     }
 
     @Test
-    void theTermIsKeptAsLongAsThereAreDoubts() throws IOException {
+    void keepsTheTermWhileAnyPartitionIsUntrusted() throws IOException {
         UntrustedPartitionStore store = new UntrustedPartitionStore(writer, 2, TERM);
-        store.keep(0, doubtOf(0));
+        store.keep(0, encodeUntrusted(0));
         store.keep(1, new byte[0]);
         store.keepTerm(TERM + 1);
-        assertThat(RestoredTerm.in(kept())).isEqualTo(TERM);
+        assertThat(RestoredTerm.in(savedBytes())).isEqualTo(TERM);
         store.keep(0, new byte[0]);
-        assertThat(kept()).isEmpty();
+        assertThat(savedBytes()).isEmpty();
     }
 }

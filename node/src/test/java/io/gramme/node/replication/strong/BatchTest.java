@@ -63,7 +63,7 @@ class BatchTest {
     }
 
     private Refusal refusal(StrongCommand command) {
-        return ((Refused) run(first(command))).why();
+        return ((Refused) run(first(command))).reason();
     }
 
     private String value() {
@@ -125,14 +125,14 @@ class BatchTest {
     void aRetryWhoseReceiptWasDroppedIsTooLate() {
         Proposal add = first(StrongCommand.add(1, 0));
         StrongResult result = run(add);
-        for (int i = 1; i < Receipts.MOST; i++) {
+        for (int i = 1; i < Receipts.MAX_KEPT; i++) {
             applied(StrongCommand.add(1, 0));
         }
         assertThat(run(add.repeated())).isEqualTo(result);
         applied(StrongCommand.add(1, 0));
 
         assertThat(run(add.repeated())).isInstanceOf(TooLate.class);
-        assertThat(value()).isEqualTo(Integer.toString(Receipts.MOST + 1));
+        assertThat(value()).isEqualTo(Integer.toString(Receipts.MAX_KEPT + 1));
     }
 
     @Test
@@ -143,7 +143,7 @@ class BatchTest {
         nowMillis += Receipts.KEEP_MILLIS + 1;
         applied(StrongCommand.add(1, 0));
 
-        assertThat(StrongState.of(record).receipts().list()).hasSize(Receipts.LEAST);
+        assertThat(StrongState.of(record).receipts().list()).hasSize(Receipts.MIN_KEPT);
     }
 
     @Test

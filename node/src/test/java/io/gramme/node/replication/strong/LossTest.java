@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LossTest {
-    private static final Ring FIRST = ((Change.Changed) InitialRing.found(
+    private static final Ring FIRST = ((Change.Changed) InitialRing.create(
                     RingShape.of(new ClusterId(1, 1), 16, 1),
                     List.of(new JoiningNode(new NodeId(0, 1), "n1", "z", 1, new Addresses("a:1", "a:2", "a:3")))))
             .next();
@@ -30,7 +30,7 @@ class LossTest {
                 FIRST.members(),
                 FIRST.ownership(),
                 FIRST.group(),
-                FeatureLevel.SPOKEN.withStrongSince(strongSince));
+                FeatureLevel.SUPPORTED.withStrongSince(strongSince));
     }
 
     private boolean isAcceptedIn(Ring ring, long restoredAt, boolean resumed) {

@@ -124,7 +124,7 @@ class PromisesTest {
     }
 
     @Test
-    void onlySoManyTasksWaitForAStalledDisk() throws IOException {
+    void limitsTheTasksThatWaitForAStalledDisk() throws IOException {
         Promises promises = start(0, 0);
         promises.raise(0, BALLOT);
         List<Integer> run = new ArrayList<>();

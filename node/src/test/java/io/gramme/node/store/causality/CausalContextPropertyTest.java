@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Contexts beside their naive twin, a set of dots: 20 000 random pairs. */
+/** Compares contexts with a naive model, a set of dots, over 20 000 random pairs. */
 class CausalContextPropertyTest {
     private static TreeSet<Dot> randomDots(Random random) {
         TreeSet<Dot> dots = new TreeSet<>();

@@ -8,35 +8,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The oracle: it knows every write by number and, explicitly, everything each write's author had been shown. No dots decide
- * here, so a dot that names two writes, or a context that claims too much, shows as a difference.
+ * The oracle. It numbers every write and explicitly tracks the writes that its author had observed. It does not rely on
+ * dots, so a dot that identifies two writes, or a context that covers too much, appears as a difference.
  */
 final class CausalHistories {
-    /** One write: what its author was shown, and the name and stamp that the system gave it. */
+    /** One write: the writes that its author had observed, and the dot and timestamp that the system assigned. */
     record Event(
             int number,
-            BitSet shown,
+            BitSet observed,
             Dot dot,
             long hlc,
             @Nullable RequestTag request) {}
 
-    /** What a replica should know: the writes that reached it and those that they overwrite. */
-    record Knowledge(BitSet held, BitSet overwritten) {
+    /** A replica's expected state: the writes that reached it and those that they overwrite. */
+    record Knowledge(BitSet received, BitSet overwritten) {
         static Knowledge none() {
             return new Knowledge(new BitSet(), new BitSet());
         }
 
         Knowledge copy() {
-            return new Knowledge((BitSet) held.clone(), (BitSet) overwritten.clone());
+            return new Knowledge((BitSet) received.clone(), (BitSet) overwritten.clone());
         }
 
         void join(Knowledge other) {
-            held.or(other.held);
+            received.or(other.received);
             overwritten.or(other.overwritten);
         }
 
         BitSet covered() {
-            BitSet all = (BitSet) held.clone();
+            BitSet all = (BitSet) received.clone();
             all.or(overwritten);
             return all;
         }
@@ -45,9 +45,9 @@ final class CausalHistories {
     private final List<Event> events = new ArrayList<>();
     private final TreeMap<Dot, Event> byDot = new TreeMap<>();
 
-    /** I1: a dot names one write for ever. */
-    Event written(BitSet shown, Dot dot, long hlc, @Nullable RequestTag request) {
-        Event event = new Event(events.size(), shown, dot, hlc, request);
+    /** I1: a dot always identifies the same write. */
+    Event written(BitSet observed, Dot dot, long hlc, @Nullable RequestTag request) {
+        Event event = new Event(events.size(), observed, dot, hlc, request);
         Event before = byDot.put(dot, event);
         if (before != null) {
             throw new AssertionError("dot " + dot + " names write " + before.number + " and write " + event.number);
@@ -68,9 +68,9 @@ final class CausalHistories {
         return event;
     }
 
-    /** Whether a replica has ever taken in a write with this tag. */
+    /** Whether a replica has ever received a write with this tag. */
     boolean knows(Knowledge knowledge, RequestTag request) {
-        return knowledge.held.stream().anyMatch(e -> request.equals(events.get(e).request));
+        return knowledge.received.stream().anyMatch(e -> request.equals(events.get(e).request));
     }
 
     /** The live siblings: dot to aliases. */
@@ -80,7 +80,7 @@ final class CausalHistories {
 
     private TreeMap<Dot, List<Dot>> newest(Knowledge knowledge) {
         TreeMap<Dot, List<Dot>> live = new TreeMap<>();
-        knowledge.held.stream()
+        knowledge.received.stream()
                 .mapToObj(events::get)
                 .max((one, other) ->
                         one.hlc != other.hlc ? Long.compare(one.hlc, other.hlc) : one.dot.compareTo(other.dot))
@@ -88,13 +88,16 @@ final class CausalHistories {
         return live;
     }
 
-    /** Writes that nothing known overwrites; retries of one write count once, and are dead when one of them is. */
+    /**
+     * Returns the writes that no known write overwrites. Retries of one write count once, and are dead if any of them
+     * is.
+     */
     private TreeMap<Dot, List<Dot>> concurrent(Knowledge knowledge) {
         TreeMap<Dot, List<Dot>> live = new TreeMap<>();
-        knowledge.held.stream().mapToObj(events::get).forEach(event -> {
+        knowledge.received.stream().mapToObj(events::get).forEach(event -> {
             List<Event> same = event.request == null
                     ? List.of(event)
-                    : knowledge.held.stream()
+                    : knowledge.received.stream()
                             .mapToObj(events::get)
                             .filter(other -> Objects.equals(other.request, event.request))
                             .toList();
@@ -106,7 +109,7 @@ final class CausalHistories {
         return live;
     }
 
-    /** Compares a record with what its replica should know: no loss, no phantom, exact coverage. */
+    /** Compares a record with its replica's expected state: no lost write, no phantom write, exact coverage. */
     void check(KeyRecord record, Knowledge knowledge, SiblingsMode mode, String where) {
         TreeMap<Dot, List<Dot>> found = new TreeMap<>();
         for (Sibling sibling : record.siblings()) {
@@ -139,7 +142,7 @@ final class CausalHistories {
         }
     }
 
-    /** What each write carries: its tag's value if it has one, so that retries agree, else its number. */
+    /** A write's value: that of its tag if it has one, so that retries agree, and otherwise its number. */
     static String value(Event event) {
         return event.request == null
                 ? "w" + event.number

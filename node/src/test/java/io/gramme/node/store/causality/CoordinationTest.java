@@ -13,7 +13,7 @@ class CoordinationTest {
     private static final RequestId ID = new RequestId(1, 2);
 
     @Test
-    void aBlindStormEndsWithExactlyTheConcurrentSet() {
+    void manyBlindWritesLeaveExactlyTheConcurrentVersions() {
         for (int i = 0; i < 99; i++) {
             WriteOutcome.Accepted accepted = a.put("v" + i, CausalContext.EMPTY);
             assertThat(accepted.crowded()).isEqualTo(i >= Coordination.CROWDED_SIBLINGS - 1);
@@ -45,7 +45,7 @@ class CoordinationTest {
     }
 
     @Test
-    void thePutContextNeverSwallowsASiblingItsWriterDidNotSee() {
+    void thePutContextNeverCoversASiblingItsWriterDidNotSee() {
         a.put("unseen", CausalContext.EMPTY);
         CausalContext answer = a.put("mine", CausalContext.EMPTY).context();
         assertThat(answer.isolated()).hasSize(1);
@@ -68,14 +68,14 @@ class CoordinationTest {
     }
 
     @Test
-    void aRetryThatTheRecordKnowsMakesNoDot() {
+    void aRecognisedRetryCreatesNoDot() {
         WriteOutcome.Accepted first = (WriteOutcome.Accepted) a.write("v", CausalContext.EMPTY, ID);
         b.receive(a);
         WriteOutcome retry = b.write("v", CausalContext.EMPTY, ID);
         assertThat(retry).isEqualTo(new WriteOutcome.Known(b.record(), first.dot(), first.context()));
     }
 
-    /** Lost reply, retry elsewhere, an overwrite in between, then everybody meets. */
+    /** A reply is lost, the write is overwritten and then retried on another node, and finally all replicas merge. */
     @Test
     void aRetryElsewhereAfterAnOverwriteStaysDead() {
         a.write("v", CausalContext.EMPTY, ID);
@@ -102,9 +102,9 @@ class CoordinationTest {
         assertThat(b.receive(a).values()).containsExactly("next");
     }
 
-    /** A client that retries under a newer context makes two writes overwrite each other: the newest stays, on all sides. */
+    /** A retry with a newer context makes two writes overwrite each other. The newest survives on all replicas. */
     @Test
-    void recordsThatHoldSomethingNeverMergeToNothing() {
+    void nonEmptyRecordsNeverMergeToAnEmptyOne() {
         WriteOutcome.Accepted first = (WriteOutcome.Accepted) a.write("v", CausalContext.EMPTY, ID);
         WriteOutcome.Accepted second =
                 (WriteOutcome.Accepted) b.receive(a).write("w", first.context(), new RequestId(3, 4));
@@ -134,7 +134,7 @@ class CoordinationTest {
     }
 
     @Test
-    void lastWriterWinsCountsWhatItDropsAndNotWhatWasSeen() {
+    void lastWriterWinsCountsOnlyDiscardedConcurrentVersions() {
         ScenarioNode x = new ScenarioNode(1, SiblingsMode.LWW);
         x.put("v1", CausalContext.EMPTY);
         assertThat(x.put("v2", CausalContext.EMPTY).discarded()).isEqualTo(1);
@@ -155,7 +155,7 @@ class CoordinationTest {
     }
 
     @Test
-    void aStampMustBeAboveWhatTheRecordAndTheContextCover() {
+    void aTimestampMustExceedThoseOfTheRecordAndTheContext() {
         a.put("v1", CausalContext.EMPTY);
         Write write = new Write(Content.deletion(1), a.get(), null, SiblingsMode.KEEP);
         assertThatThrownBy(() -> a.replica.coordination.write(
@@ -164,12 +164,12 @@ class CoordinationTest {
     }
 
     @Test
-    void oneDotWithTwoValuesIsReportedAndDecidedAlike() {
+    void oneDotWithTwoValuesIsReportedAndResolvedDeterministically() {
         a.put("v", CausalContext.EMPTY);
-        Sibling given = a.record().siblings().get(0);
-        Content forged =
-                Content.value(ValueBytes.of("w"), "text/plain", given.content().lastModifiedMillis());
-        Sibling doubled = new Sibling(given.dot(), given.hlc(), forged, null, List.of());
+        Sibling original = a.record().siblings().get(0);
+        Content forged = Content.value(
+                ValueBytes.of("w"), "text/plain", original.content().lastModifiedMillis());
+        Sibling doubled = new Sibling(original.dot(), original.hlc(), forged, null, List.of());
         KeyRecord other = new KeyRecord(a.get(), List.of(doubled), SiblingsMode.KEEP, List.of());
         KeyRecord.Merged merged = KeyRecord.mergeCounting(a.record(), other);
         assertThat(merged.doubledDots()).isEqualTo(1);

@@ -22,7 +22,7 @@ class CounterRangeAllocatorTest {
     }
 
     @Test
-    void moreIsAskedForAtEightyPercent() {
+    void requestsANewRangeAtEightyPercent() {
         grant();
         counterRange.take(79_999);
         assertThat(counterRange.poll()).isNull();
@@ -31,7 +31,7 @@ class CounterRangeAllocatorTest {
     }
 
     @Test
-    void neverBeyondTheDurableEnd() {
+    void neverAllocatesBeyondTheDurableEnd() {
         grant();
         assertThat(counterRange.take(99_990)).isEqualTo(new CounterRangeAllocator.Granted(0, 99_990));
         CounterRangeAllocator.PersistRangeEnd extension = counterRange.poll();
@@ -51,7 +51,7 @@ class CounterRangeAllocatorTest {
         assertThat(last.take(1)).isNull();
     }
 
-    /** Both find the same end; what each leaves out is its own. */
+    /** Both processes read the same range end, but each skips a different amount. */
     @Test
     void processesOnCopiesOfOneDiskHandOutDifferentNumbers() {
         CounterRangeAllocator original = new CounterRangeAllocator(100_000, 7);
@@ -64,7 +64,7 @@ class CounterRangeAllocatorTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Crashes at any moment, whether or not the asked-for end reached the disk: no number twice. */
+    /** No number is allocated twice after a crash at any point, whether or not the requested end reached the disk. */
     @Test
     void noNumberIsHandedOutTwiceAcrossCrashes() {
         Random random = new Random(1);
@@ -73,8 +73,8 @@ class CounterRangeAllocatorTest {
         CounterRangeAllocator node = new CounterRangeAllocator(0, 0);
         CounterRangeAllocator.PersistRangeEnd pending = null;
         for (int i = 0; i < 20_000; i++) {
-            CounterRangeAllocator.PersistRangeEnd asked = node.poll();
-            pending = asked == null ? pending : asked;
+            CounterRangeAllocator.PersistRangeEnd request = node.poll();
+            pending = request == null ? pending : request;
             if (pending != null && random.nextInt(3) == 0) {
                 disk = pending.end();
                 if (random.nextInt(4) > 0) {
@@ -97,7 +97,7 @@ class CounterRangeAllocatorTest {
     }
 
     @Test
-    void aShardHoldsAtMostTwoRangesAndSaysWhenItIsLow() {
+    void aShardHoldsAtMostTwoRangesAndReportsWhenItIsLow() {
         ShardActorNumbers range = new ShardActorNumbers();
         assertThat(range.isExhausted()).isTrue();
         range.refill(new CounterRangeAllocator.Granted(5, 6));
@@ -112,7 +112,7 @@ class CounterRangeAllocatorTest {
     }
 
     @Test
-    void generationsAndRunsEndMarkers() {
+    void aNewGenerationOrRunInvalidatesMarkers() {
         ActorIdentity identity = new ActorIdentity(7, 2, 1);
         Marker marker = identity.newMarker(3);
         assertThat(marker.actor()).isEqualTo(Actor.of(7, 2, 3));

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** The scenarios by which dvvset (Gonçalves 2012) explains itself, on our classes. */
+/** The scenarios from the documentation of dvvset (Gonçalves 2012), run on Gramme's classes. */
 class DottedVersionVectorsTest {
     private final ScenarioNode a = new ScenarioNode(1);
     private final ScenarioNode b = new ScenarioNode(2);
 
-    /** Mary writes blind, Peter reads, Mary writes blind again, Peter writes what follows the first: false conflicts end. */
+    /**
+     * Mary writes blindly, Peter reads, Mary writes blindly again, and Peter overwrites the first write: no false
+     * conflict.
+     */
     @Test
-    void aWriteReplacesExactlyWhatItsWriterRead() {
+    void aWriteReplacesExactlyTheVersionsThatItsWriterRead() {
         a.put("v1", CausalContext.EMPTY);
         CausalContext peter = a.get();
         a.put("v2", CausalContext.EMPTY);
@@ -41,7 +44,7 @@ class DottedVersionVectorsTest {
     }
 
     @Test
-    void anOlderHistoryNeverBringsBackWhatANewerOneReplaced() {
+    void anOlderHistoryNeverResurrectsAReplacedVersion() {
         a.put("v1", CausalContext.EMPTY);
         KeyRecord old = a.record();
         a.put("v2", a.get());
@@ -49,9 +52,12 @@ class DottedVersionVectorsTest {
         assertThat(KeyRecord.merge(a.record(), old)).isSameAs(a.record());
     }
 
-    /** README, "Riak with version vectors": two clients, each always one write behind, explode; here 2 remain. */
+    /**
+     * README, "Riak with version vectors": two clients, each one write behind, cause a sibling explosion; here 2
+     * remain.
+     */
     @Test
-    void interleavedClientsThatWriteBlindToEachOtherDoNotExplode() {
+    void interleavedClientsCauseNoSiblingExplosion() {
         CausalContext mary = CausalContext.EMPTY;
         CausalContext peter = CausalContext.EMPTY;
         for (int i = 0; i < 50; i++) {
@@ -61,10 +67,10 @@ class DottedVersionVectorsTest {
         assertThat(a.values()).containsExactly("m49", "p49");
     }
 
-    /** README, the second figure: each client reads, then both write: never more than a handful. */
+    /** README, the second figure: each client reads, then both write. The number of siblings stays small. */
     @Test
-    void aThousandInterleavedWritesAfterReadsStayAHandful() {
-        int most = 0;
+    void aThousandInterleavedWritesAfterReadsLeaveFewSiblings() {
+        int maxSiblings = 0;
         CausalContext mary = a.get();
         CausalContext peter = a.get();
         for (int i = 0; i < 500; i++) {
@@ -72,9 +78,9 @@ class DottedVersionVectorsTest {
             mary = a.get();
             a.put("p" + i, peter);
             peter = a.get();
-            most = Math.max(most, a.values().size());
+            maxSiblings = Math.max(maxSiblings, a.values().size());
         }
-        assertThat(most).isLessThanOrEqualTo(3);
+        assertThat(maxSiblings).isLessThanOrEqualTo(3);
     }
 
     @Test

@@ -82,7 +82,7 @@ class EncodedContextsTest {
     }
 
     @Test
-    void whatIsNoTokenSaysWhy() {
+    void rejectsAMalformedTokenWithAReason() {
         assertThat(tokens.decode(key, "%%%")).isEqualTo(new DecodedContext.Malformed("not base64url"));
         assertThat(tokens.decode(key, "")).isEqualTo(new DecodedContext.Malformed("only 0 bytes"));
         String version =

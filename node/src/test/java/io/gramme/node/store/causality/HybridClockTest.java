@@ -8,7 +8,7 @@ class HybridClockTest {
     private final HybridClock clock = new HybridClock(0);
 
     @Test
-    void stampsGrowWithinAMillisecondAndWhenTheWallClockGoesBack() {
+    void timestampsIncreaseWithinAMillisecondAndWhenTheWallClockGoesBack() {
         long first = clock.stamp(1_000, 0).hlc();
         assertThat(first).isEqualTo(HybridClock.of(1_000));
         assertThat(clock.stamp(1_000, 0).hlc()).isEqualTo(first + 1);
@@ -17,14 +17,14 @@ class HybridClockTest {
     }
 
     @Test
-    void aStampIsAboveItsFloor() {
+    void aTimestampExceedsItsFloor() {
         long floor = HybridClock.of(5_000) + 7;
         assertThat(clock.stamp(1_000, floor)).isEqualTo(new HybridClock.Stamp(floor + 1, false));
         assertThat(clock.stamp(1_000, 0).hlc()).isEqualTo(floor + 2);
     }
 
     @Test
-    void aFarFloorIsObeyedAlarmedAndDoesNotMoveTheClock() {
+    void aFarFutureFloorIsRespectedAndReportedButDoesNotMoveTheClock() {
         long floor = HybridClock.of(3_600_000);
         assertThat(clock.stamp(1_000, floor)).isEqualTo(new HybridClock.Stamp(floor + 1, true));
         assertThat(HybridClock.millis(clock.stamp(1_001, 0).hlc())).isEqualTo(1_001);
@@ -33,13 +33,13 @@ class HybridClockTest {
     }
 
     @Test
-    void whatWasSeenIsPassed() {
+    void advancesPastObservedTimestamps() {
         clock.observe(1_000, HybridClock.of(4_000));
         assertThat(clock.stamp(1_000, 0).hlc()).isEqualTo(HybridClock.of(4_000) + 1);
     }
 
     @Test
-    void aNodeFarAheadOfItsPeersMayNotStamp() {
+    void aNodeFarAheadOfItsPeersMayNotAssignTimestamps() {
         assertThat(HybridClock.mayStamp(20_000, 10_000)).isTrue();
         assertThat(HybridClock.mayStamp(20_001, 10_000)).isFalse();
         assertThat(HybridClock.mayStamp(20_001, -1)).isTrue();

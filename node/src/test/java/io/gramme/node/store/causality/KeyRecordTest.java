@@ -28,15 +28,15 @@ class KeyRecordTest {
     void expiryEntersNeitherTheVersionHashNorTheMerge() {
         putExpiring(a, "v", CausalContext.EMPTY, 5_000);
         putExpiring(b, "v", CausalContext.EMPTY, 9_000);
-        ScenarioNode twin = new ScenarioNode(1).at(1_000);
-        putExpiring(twin, "v", CausalContext.EMPTY, 7_777);
-        assertThat(twin.record().versionHash(TREE_KEY)).isEqualTo(a.record().versionHash(TREE_KEY));
+        ScenarioNode clone = new ScenarioNode(1).at(1_000);
+        putExpiring(clone, "v", CausalContext.EMPTY, 7_777);
+        assertThat(clone.record().versionHash(TREE_KEY)).isEqualTo(a.record().versionHash(TREE_KEY));
         assertThat(a.receive(b).record().siblings()).hasSize(2);
         assertThat(a.record().headerValues(TREE_KEY).expiryMillis()).isEqualTo(5_000);
     }
 
     @Test
-    void theVersionHashTellsContextsAndDotsApart() {
+    void theVersionHashDistinguishesContextsAndDots() {
         a.put("v1", CausalContext.EMPTY);
         long first = a.record().versionHash(TREE_KEY);
         a.put("v2", CausalContext.EMPTY);
@@ -57,7 +57,7 @@ class KeyRecordTest {
     }
 
     @Test
-    void theHeaderSaysWhatTheIndexNeeds() {
+    void theHeaderHasTheFieldsThatTheIndexNeeds() {
         a.put("v", CausalContext.EMPTY);
         a.delete(a.get());
         HeaderValues header = a.record().headerValues(TREE_KEY);
@@ -96,9 +96,12 @@ class KeyRecordTest {
         return new KeyRecord(CausalContext.of(dot, hlc), List.of(only), SiblingsMode.LWW, List.of());
     }
 
-    /** One owner has purged the deletion and then taken a write with an earlier stamp; the others still have the deletion. */
+    /**
+     * One owner has purged the deletion and then accepted a write with an earlier timestamp; the others still have the
+     * deletion.
+     */
     @Test
-    void whoForgotADeletionAgreesWithThoseWhoHaveIt() {
+    void anOwnerThatPurgedADeletionConvergesWithThoseThatHaveIt() {
         KeyRecord deletion = lastWriter(new Dot(1, 1), 9, Content.deletion(0));
         KeyRecord write = lastWriter(new Dot(2, 1), 5, Content.value(ValueBytes.of("v"), "", 0));
         LedgerEntry ledger = new LedgerEntry(LedgerEntry.Kind.PURGED, deletion.context());

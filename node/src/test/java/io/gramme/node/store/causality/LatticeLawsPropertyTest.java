@@ -30,7 +30,7 @@ class LatticeLawsPropertyTest {
 
     @ParameterizedTest
     @EnumSource(SiblingsMode.class)
-    void whatIsEncodedDecodesToItselfAndToTheSameBytes(SiblingsMode mode) throws MalformedRecordException {
+    void recordsSurviveARoundTripWithIdenticalBytes(SiblingsMode mode) throws MalformedRecordException {
         for (int seed = 0; seed < 2_000; seed++) {
             for (KeyRecord record : history(new Random(seed), mode)) {
                 byte[] bytes = RecordCodec.encode(record);
@@ -89,17 +89,17 @@ class LatticeLawsPropertyTest {
         for (int step = 0; step < 14; step++) {
             ScenarioNode node = nodes.get(random.nextInt(3)).at(1_000 + random.nextInt(50));
             CausalContext context = contexts.get(random.nextInt(contexts.size()));
-            int dice = random.nextInt(10);
-            if (dice < 4) {
+            int roll = random.nextInt(10);
+            if (roll < 4) {
                 contexts.add(node.put("v" + step, context).context());
-            } else if (dice < 6) {
+            } else if (roll < 6) {
                 int number = random.nextInt(3);
                 CausalContext first = retried[number] == null ? context : retried[number];
                 retried[number] = first;
                 node.write("t" + number, first, new RequestId(0, number));
-            } else if (dice < 7) {
+            } else if (roll < 7) {
                 contexts.add(node.delete(node.get()).context());
-            } else if (dice < 8) {
+            } else if (roll < 8) {
                 contexts.add(node.get());
             } else {
                 node.receive(nodes.get(random.nextInt(3)));

@@ -8,13 +8,14 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * A bucket's {@code lww} reaches its nodes one after the other, so some records are made as if siblings were kept, and that
- * flag wins every merge. All the same each later write leaves one version, and a reader sees one.
+ * A bucket's {@code lww} setting reaches its nodes one by one, so some records are still created with the flag that
+ * keeps siblings, which wins every merge. Each later write must nevertheless leave one version, and a reader must see
+ * one.
  */
 class LwwAfterKeepTest {
     private static final long NOW = 1_700_000_000_000L;
 
-    private static List<String> shown(KeyRecord record) {
+    private static List<String> visibleValues(KeyRecord record) {
         return record.liveAt(NOW, SiblingsMode.LWW).siblings().stream()
                 .map(sibling -> sibling.content().value().toString())
                 .toList();
@@ -40,7 +41,7 @@ class LwwAfterKeepTest {
     }
 
     @Test
-    void whatOwnersHoldBesideEachOtherReadsAsTheNewestAndIsGoneWithTheNextWrite() {
+    void siblingsReadAsTheNewestAndAreReplacedByTheNextWrite() {
         ScenarioNode a = new ScenarioNode(1).at(NOW);
         ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
         a.put("of a", CausalContext.EMPTY);
@@ -48,14 +49,14 @@ class LwwAfterKeepTest {
         a.apply(write("again of a", CausalContext.EMPTY, SiblingsMode.LWW));
         a.receive(b);
         assertThat(a.values()).containsExactly("again of a", "of b");
-        assertThat(shown(a.record())).containsExactly("of b");
+        assertThat(visibleValues(a.record())).containsExactly("of b");
         b.receive(a).apply(write("last", CausalContext.EMPTY, SiblingsMode.LWW));
         a.receive(b);
         assertThat(a.values()).containsExactly("last");
     }
 
     @Test
-    void aNewerDeletionHidesWhatStandsBesideIt() {
+    void aNewerDeletionHidesItsSiblings() {
         ScenarioNode a = new ScenarioNode(1).at(NOW);
         ScenarioNode b = new ScenarioNode(2).at(NOW + 1);
         a.put("old", CausalContext.EMPTY);
@@ -77,7 +78,7 @@ class LwwAfterKeepTest {
         }
     }
 
-    /** The same with retries through other replicas, which may bring back no value and leave no second one. */
+    /** The same with retries through other replicas, which must neither resurrect a value nor leave a second one. */
     @Test
     void retriesLeaveOneValueToo() {
         for (int seed = 0; seed < 6_000; seed++) {
@@ -89,11 +90,11 @@ class LwwAfterKeepTest {
                     history.step(step);
                 }
             }
-            assertThat(shown(history.meet())).as("seed %d", seed).hasSize(1);
+            assertThat(visibleValues(history.converge())).as("seed %d", seed).hasSize(1);
         }
     }
 
-    /** Three replicas, each with what it knows of the setting. */
+    /** Three replicas, each with its own view of the setting. */
     private static final class History {
         private static final Coordination.Limits FEW = new Coordination.Limits(4, Long.MAX_VALUE);
 
@@ -118,18 +119,18 @@ class LwwAfterKeepTest {
         void step(int step) {
             int at = random.nextInt(3);
             ScenarioNode node = nodes.get(at);
-            int dice = random.nextInt(10);
-            if (dice < 6) {
+            int roll = random.nextInt(10);
+            if (roll < 6) {
                 CausalContext context = contexts.get(random.nextInt(contexts.size()));
                 coordinate(at, step, write("v" + step, context, mode(at, step)));
-            } else if (dice < 7) {
+            } else if (roll < 7) {
                 contexts.add(node.get());
             } else {
                 node.receive(nodes.get(random.nextInt(3)));
             }
         }
 
-        /** One of six writes that have a name, first made or made again. */
+        /** Sends one of six writes that have a request id, as a first attempt or a retry. */
         void retry(int step) {
             int at = random.nextInt(3);
             int number = random.nextInt(6);
@@ -170,7 +171,7 @@ class LwwAfterKeepTest {
         }
 
         /** Writes stop and replicas exchange, in any order. */
-        KeyRecord meet() {
+        KeyRecord converge() {
             for (int round = 0; round < 2; round++) {
                 int first = random.nextInt(3);
                 for (int i = 0; i < 9; i++) {
@@ -185,7 +186,7 @@ class LwwAfterKeepTest {
         }
 
         void settle() {
-            assertThat(shown(meet())).as("seed %d", seed).containsExactly(newest);
+            assertThat(visibleValues(converge())).as("seed %d", seed).containsExactly(newest);
         }
     }
 }

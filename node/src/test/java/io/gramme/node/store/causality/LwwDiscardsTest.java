@@ -12,7 +12,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import org.junit.jupiter.api.Test;
 
-/** A replica that drops a concurrent version counts it, once, wherever the versions met. */
+/** A replica counts a discarded concurrent version once, wherever the versions were merged. */
 class LwwDiscardsTest {
     private static final Key KEY = Key.of("cart", "anna");
 
@@ -39,7 +39,7 @@ class LwwDiscardsTest {
     }
 
     @Test
-    void aMergeAtAReplicaCountsWhatItDropsOnce() {
+    void aMergeAtAReplicaCountsADiscardedVersionOnce() {
         records.onDiscarded(versions -> discarded += versions);
         KeyRecord late = written(1, 2_000);
         KeyRecord early = written(2, 1_000);

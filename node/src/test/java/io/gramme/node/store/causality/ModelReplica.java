@@ -2,9 +2,9 @@ package io.gramme.node.store.causality;
 
 import io.gramme.node.store.causality.CausalHistories.Knowledge;
 
-/** One node's copy of the model's key: what is applied, what is on disk, its identity, lease and clock. */
+/** One node's copy of the model's key: its applied and durable state, identity, counter range and clock. */
 final class ModelReplica {
-    /** What a disk or a backup holds. */
+    /** The contents of a disk or a backup. */
     record Image(byte[] payload, Knowledge knowledge, long counterRangeEnd) {}
 
     ActorIdentity identity;
@@ -43,7 +43,7 @@ final class ModelReplica {
         disk = image();
     }
 
-    /** What was applied and not synced is gone; the lease's end was durable before a number of it was used. */
+    /** Loses the unsynced changes. The end of the counter range was durable before any of its numbers was used. */
     void crash() {
         identity = new ActorIdentity(identity.nodeIndex(), identity.generation(), identity.run() + 1);
         load(disk, false);
@@ -57,7 +57,7 @@ final class ModelReplica {
         start(durableLeaseEnd);
     }
 
-    /** An old copy of the directory, lease and all; peers know the generation. */
+    /** Restores an old copy of the directory, including its counter range. Peers know the generation. */
     void restore() {
         identity = new ActorIdentity(identity.nodeIndex(), identity.generation() + 1, identity.run() + 1);
         load(backup, true);
@@ -65,7 +65,7 @@ final class ModelReplica {
         sync();
     }
 
-    /** The key is gone from this node, as after corruption or a purge elsewhere forgotten; the node does not notice. */
+    /** Silently removes the key from this node, as after corruption or a purge that is no longer recorded. */
     void forget(SiblingsMode mode) {
         applied = StoredRecord.unmarked(KeyRecord.empty(mode));
         knowledge = Knowledge.none();

@@ -39,7 +39,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void goldenBytesStayWhatTheyAre() throws IOException, MalformedRecordException {
+    void matchesItsGoldenBytes() throws IOException, MalformedRecordException {
         StoredRecord everything = new StoredRecord(new Marker(ACTOR, 300), everything());
         StoredRecord single = StoredRecord.unmarked(single());
         String golden = resource();
@@ -73,7 +73,7 @@ class RecordCodecTest {
     }
 
     @Test
-    void everyCutAndEveryTailIsRefused() {
+    void rejectsEveryTruncationAndTrailingBytes() {
         byte[] wire = RecordCodec.encode(everything());
         for (int length = 0; length < wire.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(wire, length);

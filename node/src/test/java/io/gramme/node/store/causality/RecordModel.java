@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Three to five replicas of one key under everything that happens to them, step by step against {@link CausalHistories}.
- * Every record passes the codecs on its way.
+ * Three to five replicas of one key under random operations and faults, compared with {@link CausalHistories} after
+ * each step. Every transferred record passes through the codecs.
  */
 final class RecordModel {
-    /** What a client holds: the context and the writes it was shown. */
+    /** A client's state: its context and the writes that it has observed. */
     private record Shown(CausalContext context, BitSet events) {}
 
     private record Message(byte[] wire, Knowledge knowledge) {}
 
-    private record Attempt(Write write, BitSet shown) {}
+    private record Attempt(Write write, BitSet observed) {}
 
-    /** Which buckets a run plays with. */
+    /** The sibling modes that a run uses. */
     enum Kind {
         KEEP,
         LWW,
@@ -31,7 +31,7 @@ final class RecordModel {
     private final Kind kind;
     private final CausalHistories histories = new CausalHistories();
     private final List<ModelReplica> replicas = new ArrayList<>();
-    private final List<Shown> held = new ArrayList<>();
+    private final List<Shown> observations = new ArrayList<>();
     private final List<Message> messages = new ArrayList<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private long nowMillis = 1_700_000_000_000L;
@@ -43,7 +43,7 @@ final class RecordModel {
         for (int i = 0; i < count; i++) {
             replicas.add(new ModelReplica(i + 1, mode()));
         }
-        held.add(new Shown(CausalContext.EMPTY, new BitSet()));
+        observations.add(new Shown(CausalContext.EMPTY, new BitSet()));
     }
 
     private SiblingsMode mode() {
@@ -65,34 +65,34 @@ final class RecordModel {
     }
 
     private void step(ModelReplica replica) {
-        int dice = random.nextInt(1000);
-        if (dice < 120) {
-            put(replica, held.get(0));
-        } else if (dice < 330) {
+        int roll = random.nextInt(1000);
+        if (roll < 120) {
+            put(replica, observations.get(0));
+        } else if (roll < 330) {
             put(replica, read());
-        } else if (dice < 450) {
-            put(replica, random.nextInt(3) == 0 ? any(held) : held.get(held.size() - 1));
-        } else if (dice < 500) {
+        } else if (roll < 450) {
+            put(replica, random.nextInt(3) == 0 ? any(observations) : observations.get(observations.size() - 1));
+        } else if (roll < 500) {
             retry(replica);
-        } else if (dice < 720) {
+        } else if (roll < 720) {
             replicate(replica);
-        } else if (dice < 850) {
+        } else if (roll < 850) {
             hint(replica);
         } else {
             fault(replica, random.nextInt(150));
         }
     }
 
-    private void fault(ModelReplica replica, int dice) {
-        if (dice < 60) {
+    private void fault(ModelReplica replica, int roll) {
+        if (roll < 60) {
             replica.sync();
-        } else if (dice < 90) {
+        } else if (roll < 90) {
             replica.crash();
-        } else if (dice < 110) {
+        } else if (roll < 110) {
             replica.restartCleanly();
-        } else if (dice < 125) {
+        } else if (roll < 125) {
             replica.forget(mode());
-        } else if (dice < 140) {
+        } else if (roll < 140) {
             replica.backup = replica.image();
         } else {
             replica.restore();
@@ -119,15 +119,15 @@ final class RecordModel {
         return events;
     }
 
-    private Shown keep(Shown shown) {
-        held.add(shown);
-        if (held.size() > 12) {
-            held.remove(1 + random.nextInt(10));
+    private Shown keep(Shown observed) {
+        observations.add(observed);
+        if (observations.size() > 12) {
+            observations.remove(1 + random.nextInt(10));
         }
-        return shown;
+        return observed;
     }
 
-    private void put(ModelReplica replica, Shown shown) {
+    private void put(ModelReplica replica, Shown observed) {
         boolean tagged = attempts.size() < KeyRecord.MAX_RETIRED && random.nextInt(6) == 0;
         RequestTag request = null;
         String text = "w" + histories.size();
@@ -137,22 +137,22 @@ final class RecordModel {
             content = Content.value(ValueBytes.of("r" + id.low()), "text/plain", nowMillis);
             request = RequestTag.of(id, content);
         }
-        Write write = new Write(content, shown.context, request, mode());
+        Write write = new Write(content, observed.context, request, mode());
         if (tagged) {
-            attempts.add(new Attempt(write, shown.events));
+            attempts.add(new Attempt(write, observed.events));
         }
-        coordinate(replica, write, shown.events);
+        coordinate(replica, write, observed.events);
     }
 
-    /** The reply was lost; the same request goes anywhere. */
+    /** The reply was lost, so the client sends the same request to any replica. */
     private void retry(ModelReplica replica) {
         if (!attempts.isEmpty()) {
             Attempt attempt = any(attempts);
-            coordinate(replica, attempt.write, attempt.shown);
+            coordinate(replica, attempt.write, attempt.observed);
         }
     }
 
-    private void coordinate(ModelReplica replica, Write write, BitSet shown) {
+    private void coordinate(ModelReplica replica, Write write, BitSet observed) {
         KeyRecord before = replica.applied.record();
         long floor = Coordination.stampFloor(before, write);
         HybridClock.Stamp stamp = replica.clock.stamp(nowMillis, floor);
@@ -162,29 +162,29 @@ final class RecordModel {
             if (!known) {
                 throw new AssertionError("a first write was taken for a retry: " + write);
             }
-            BitSet events = (BitSet) shown.clone();
+            BitSet events = (BitSet) observed.clone();
             events.set(histories.named(retry.dot()).number());
-            answered(new Shown(retry.context(), events));
+            checkPutContext(new Shown(retry.context(), events));
         } else if (outcome instanceof WriteOutcome.Accepted accepted) {
             if (known) {
                 throw new AssertionError("a retry made a new dot: " + write);
             }
-            accept(replica, write, shown, accepted);
+            accept(replica, write, observed, accepted);
         } else if (before.siblings().size() < Coordination.MAX_SIBLINGS) {
             throw new AssertionError("refused: " + outcome);
         }
     }
 
-    private void accept(ModelReplica replica, Write write, BitSet shown, WriteOutcome.Accepted accepted) {
+    private void accept(ModelReplica replica, Write write, BitSet observed, WriteOutcome.Accepted accepted) {
         KeyRecord record = accepted.stored().record();
         long hlc = record.sibling(accepted.dot()).hlc();
-        Event event = histories.written(shown, accepted.dot(), hlc, write.request());
+        Event event = histories.written(observed, accepted.dot(), hlc, write.request());
         replica.applied = accepted.stored();
-        replica.knowledge.held().set(event.number());
-        replica.knowledge.overwritten().or(shown);
-        BitSet events = (BitSet) shown.clone();
+        replica.knowledge.received().set(event.number());
+        replica.knowledge.overwritten().or(observed);
+        BitSet events = (BitSet) observed.clone();
         events.set(event.number());
-        answered(new Shown(accepted.context(), events));
+        checkPutContext(new Shown(accepted.context(), events));
         if (random.nextInt(3) > 0) {
             send(replica);
         }
@@ -193,12 +193,12 @@ final class RecordModel {
         }
     }
 
-    /** I: the context of a PUT covers what was shown and the new write, exactly. */
-    private void answered(Shown shown) {
-        if (shown.context.isolated().size() < Coordination.MAX_ISOLATED_DOTS) {
-            histories.checkCoverage(shown.context, shown.events, "context of a PUT");
+    /** Invariant: the context of a PUT covers exactly the observed writes and the new one. */
+    private void checkPutContext(Shown observed) {
+        if (observed.context.isolated().size() < Coordination.MAX_ISOLATED_DOTS) {
+            histories.checkCoverage(observed.context, observed.events, "context of a PUT");
         }
-        keep(shown);
+        keep(observed);
     }
 
     private void send(ModelReplica replica) {
@@ -213,7 +213,7 @@ final class RecordModel {
         to.receive(RecordCodec.encode(from.applied.record()), from.knowledge.copy());
     }
 
-    /** Late, out of order, again and again. */
+    /** Messages are delayed, reordered and duplicated. */
     private void hint(ModelReplica to) {
         if (messages.isEmpty() || random.nextInt(3) == 0) {
             send(to);
@@ -243,17 +243,17 @@ final class RecordModel {
         histories.check(merged, all, mode, when + ", all merged");
     }
 
-    /** Unlike modes: nothing is invented, nothing is emptied, coverage is exact. */
+    /** With mixed modes: no phantom version appears, no record becomes empty, and coverage is exact. */
     private void checkLoosely(ModelReplica replica) {
         KeyRecord record = replica.applied.record();
         record.siblings().forEach(sibling -> histories.named(sibling.dot()));
         histories.checkCoverage(record.context(), replica.knowledge.covered(), "mixed");
-        if (record.siblings().isEmpty() != replica.knowledge.held().isEmpty()) {
+        if (record.siblings().isEmpty() != replica.knowledge.received().isEmpty()) {
             throw new AssertionError("mixed: emptied " + record);
         }
     }
 
-    /** Everybody tells everybody, in a random order, until nothing changes: all must agree. */
+    /** All replicas exchange records in a random order until nothing changes. They must then agree. */
     private void converge() {
         for (int round = 0; round < 6; round++) {
             List<ModelReplica> order = new ArrayList<>(replicas);

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One node and one key, for scenarios told step by step. */
+/** One node and one key, for step-by-step scenarios. */
 final class ScenarioNode {
     final ModelReplica replica;
     private final SiblingsMode mode;

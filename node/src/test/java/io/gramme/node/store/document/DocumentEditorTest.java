@@ -70,18 +70,18 @@ class DocumentEditorTest {
     void aRefusedPatchLeavesNoTraceAmongTheOthersOfItsCommit() {
         KeyRecord base =
                 b.put("{'s':['p'],'text':'x'}").patch("{'inc':{'/n':5}}").record();
-        Patch unfit = parse(
+        Patch mismatched = parse(
                 Format.OPERATIONS,
                 "{'merge':{'n':null,'new':{}},'remove':{'/s':['p']},'add':{'/s':['q']},'inc':{'/m':1,'/text':1}}");
         DocumentEditor with = new DocumentEditor(base, 7, time.millis, true);
         DocumentEditor without = new DocumentEditor(base, 7, time.millis, true);
 
-        assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
+        assertThat(with.apply(edit(mismatched, null, id(1)), base.hlc() + 1)).isInstanceOf(Refused.class);
         assertThat(with.hasChanged()).isFalse();
         for (DocumentEditor editor : new DocumentEditor[] {with, without}) {
             editor.apply(operations("{'inc':{'/m':1}}"), base.hlc() + 2);
         }
-        assertThat(with.apply(edit(unfit, null, id(1)), base.hlc() + 3)).isInstanceOf(Refused.class);
+        assertThat(with.apply(edit(mismatched, null, id(1)), base.hlc() + 3)).isInstanceOf(Refused.class);
 
         assertThat(with.knows(id(1))).isFalse();
         assertThat(with.record()).isEqualTo(without.record());

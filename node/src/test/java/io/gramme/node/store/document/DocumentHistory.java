@@ -145,22 +145,22 @@ final class DocumentHistory {
 
     private void step() {
         time.millis += 1 + random.nextInt(500);
-        int dice = random.nextInt(100);
+        int roll = random.nextInt(100);
         Owner owner = anyOwner();
         if (events.contains(Event.BUSY_FOLD) && random.nextBoolean()) {
             stepOfBusyFold(owner);
-        } else if (dice < 36) {
+        } else if (roll < 36) {
             request(owner, false);
-        } else if (dice < 48) {
+        } else if (roll < 48) {
             retry(owner);
-        } else if (dice < 72) {
+        } else if (roll < 72) {
             replicate(owner);
-        } else if (dice < 79 && events.contains(Event.CRASH)) {
+        } else if (roll < 79 && events.contains(Event.CRASH)) {
             crash(owner);
-        } else if (dice < 85) {
+        } else if (roll < 85) {
             time.millis += random.nextInt(120_000);
             trace.add("time passes until " + time.millis);
-        } else if (dice < 88 && events.contains(Event.AGEING)) {
+        } else if (roll < 88 && events.contains(Event.AGEING)) {
             trace.add(owner.name + " reads all owners");
             owners.forEach(owner::receive);
             forgetCopiesThatNoOwnerHas(owner);
@@ -200,9 +200,9 @@ final class DocumentHistory {
     }
 
     private @Nullable PatchTag nextTag() {
-        int dice = random.nextInt(5);
-        if (dice < 2) {
-            return dice == 0 ? null : DocumentReplica.id(requests);
+        int roll = random.nextInt(5);
+        if (roll < 2) {
+            return roll == 0 ? null : DocumentReplica.id(requests);
         }
         PatchTag last = idleSenders.isEmpty() ? new PatchTag(requests, 0, 0) : idleSenders.pop();
         return new PatchTag(last.sender(), last.number() + 1, requests);
@@ -267,11 +267,11 @@ final class DocumentHistory {
     }
 
     private void replicate(Owner owner) {
-        int dice = random.nextInt(4);
-        if (dice == 0) {
+        int roll = random.nextInt(4);
+        if (roll == 0) {
             trace.add(owner.name + " sends copy " + inFlight.size());
             inFlight.add(owner.copy());
-        } else if (dice == 1 && !inFlight.isEmpty()) {
+        } else if (roll == 1 && !inFlight.isEmpty()) {
             int index = random.nextInt(inFlight.size());
             trace.add(owner.name + " receives copy " + index);
             owner.receive(inFlight.get(index));

@@ -41,7 +41,7 @@ class DocumentModelTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void everyReplicaShowsWhatItHasSeenMinusWhatWasRemoved(Set<Event> events) {
+    void everyReplicaMatchesItsReferenceDocument(Set<Event> events) {
         assertThat(happenedIn(events)).containsAll(events);
     }
 

@@ -66,7 +66,7 @@ class PatchReceiptsTest {
     }
 
     @Test
-    void whatWasRemovedFromOneCopyOfAPatchStaysRemoved() {
+    void aRemovalFromOneCopyOfAPatchLasts() {
         String patch = "{'merge':{'gone':1,'kept':1},'add':{'/s':['gone','kept']},'inc':{'/n':100}}";
         c.receive(a.patch(patch, id(1))).patch("{'merge':{'gone':null,'n':null},'remove':{'/s':['gone']}}");
         b.patch(INCREMENT).patch(patch, id(1));

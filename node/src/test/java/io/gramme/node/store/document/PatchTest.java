@@ -192,19 +192,21 @@ class PatchTest {
 
     @Test
     void allowsAThousandOperationsOfAllKindsTogether() {
-        String most = "{'merge':{" + list(250, i -> "'f" + i + "':null") + "},'remove':{'/s':[" + list(250, i -> "" + i)
-                + "]},'add':{'/s':[" + list(250, i -> "" + i) + "]},'inc':{" + list(250, i -> "'/n" + i + "':1");
+        String atLimit = "{'merge':{" + list(250, i -> "'f" + i + "':null") + "},'remove':{'/s':["
+                + list(250, i -> "" + i) + "]},'add':{'/s':[" + list(250, i -> "" + i) + "]},'inc':{"
+                + list(250, i -> "'/n" + i + "':1");
 
-        assertThat(parse(Format.OPERATIONS, most + "}}").increments()).hasSize(250);
-        assertThat(errorOf(Format.OPERATIONS, most + ",'/last':1}}")).contains("more than 1000 operations", "'/last'");
+        assertThat(parse(Format.OPERATIONS, atLimit + "}}").increments()).hasSize(250);
+        assertThat(errorOf(Format.OPERATIONS, atLimit + ",'/last':1}}"))
+                .contains("more than 1000 operations", "'/last'");
     }
 
     @Test
     void allowsAWholeDocumentWithMoreFieldsThanAPatch() {
-        String most = "{" + list(4_096, i -> "'f" + i + "':1");
+        String atLimit = "{" + list(4_096, i -> "'f" + i + "':1");
 
-        assertThat(JsonTree.parse(owner.put(most + "}").get())).hasSize(4_096);
-        assertThat(errorOf(Format.REPLACEMENT, most + ",'last':1}")).contains("more than 4096 fields", "'/last'");
+        assertThat(JsonTree.parse(owner.put(atLimit + "}").get())).hasSize(4_096);
+        assertThat(errorOf(Format.REPLACEMENT, atLimit + ",'last':1}")).contains("more than 4096 fields", "'/last'");
     }
 
     @Test

@@ -36,12 +36,12 @@ final class RandomPatch {
         this.random = random;
         this.request = request;
         this.mixesKinds = mixesKinds;
-        int dice = random.nextInt(100);
-        if (dice < 6) {
+        int roll = random.nextInt(100);
+        if (roll < 6) {
             cleared.add("");
             patch = Patch.DELETE;
             text = "DELETE";
-        } else if (dice < 10) {
+        } else if (roll < 10) {
             cleared.add("");
             assign();
             text = "PUT " + body.get("merge");
@@ -55,10 +55,10 @@ final class RandomPatch {
 
     private void chooseOperations() {
         while (body.isEmpty()) {
-            int dice = random.nextInt(100);
-            if (dice < 15) {
+            int roll = random.nextInt(100);
+            if (roll < 15) {
                 assign();
-            } else if (dice < 25) {
+            } else if (roll < 25) {
                 unset();
             }
             if (random.nextInt(100) < 15) {

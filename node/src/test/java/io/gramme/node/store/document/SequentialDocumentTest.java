@@ -51,17 +51,17 @@ class SequentialDocumentTest {
     }
 
     private String step(Random random, DocumentReplica owner) {
-        int dice = random.nextInt(20);
+        int roll = random.nextInt(20);
         String json = value(random, 0);
-        if (dice == 0) {
+        if (roll == 0) {
             owner.delete();
             expected.removeAll();
             return "DELETE";
-        } else if (dice == 1) {
+        } else if (roll == 1) {
             owner.put(json);
             expected.set("root", JsonTree.parse(json));
             return "PUT " + json;
-        } else if (dice < 10) {
+        } else if (roll < 10) {
             owner.merge(json);
             expected.set("root", mergePatch(expected.path("root"), JsonTree.parse(json)));
             return "merge " + json;

@@ -153,10 +153,10 @@ class CursorOrderTest {
     }
 
     private static void compare(IndexCursor cursor, Map<byte[], IndexEntry> expected, String scan) {
-        Iterator<Map.Entry<byte[], IndexEntry>> wanted = expected.entrySet().iterator();
+        Iterator<Map.Entry<byte[], IndexEntry>> remaining = expected.entrySet().iterator();
         try (cursor) {
-            while (wanted.hasNext()) {
-                Map.Entry<byte[], IndexEntry> next = wanted.next();
+            while (remaining.hasNext()) {
+                Map.Entry<byte[], IndexEntry> next = remaining.next();
                 if (cursor.next() != IndexCursor.Step.ENTRY
                         || !Arrays.equals(cursor.key(), next.getKey())
                         || !cursor.entry().equals(next.getValue())) {

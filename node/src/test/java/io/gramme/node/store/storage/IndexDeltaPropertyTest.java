@@ -57,7 +57,7 @@ class IndexDeltaPropertyTest {
     }
 
     @Test
-    void aCursorSeesWhatStaysOnceWhileTheDeltaGrows() {
+    void aCursorVisitsUnchangedKeysOnceWhileTheDeltaGrows() {
         List<byte[]> keys = IndexKeys.pool(random, 6_000);
         keys.subList(0, 3_000).forEach(this::put);
         NavigableMap<byte[], IndexEntry> unchanged = new TreeMap<>(expected);
@@ -99,14 +99,14 @@ class IndexDeltaPropertyTest {
     private void requireScan(byte[] one, byte[] other) {
         byte[] from = IndexKey.compare(one, other) <= 0 ? one : other;
         byte[] to = from == one ? other : one;
-        var wanted = expected.subMap(from, true, to, false).entrySet().iterator();
+        var remaining = expected.subMap(from, true, to, false).entrySet().iterator();
         IndexCursor cursor = delta.scan(from, to);
         while (cursor.next() == IndexCursor.Step.ENTRY) {
-            Map.Entry<byte[], IndexEntry> next = wanted.next();
+            Map.Entry<byte[], IndexEntry> next = remaining.next();
             require(IndexKey.compare(cursor.key(), next.getKey()) == 0);
             require(cursor.entry().equals(next.getValue()));
         }
-        require(!wanted.hasNext());
+        require(!remaining.hasNext());
     }
 
     private static void require(boolean condition) {

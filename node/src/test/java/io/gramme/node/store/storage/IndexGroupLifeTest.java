@@ -162,8 +162,8 @@ class IndexGroupLifeTest {
             }
 
             @Override
-            public Writer create(String name, long mostEntries) throws IOException {
-                return store.create(name, mostEntries);
+            public Writer create(String name, long maxEntries) throws IOException {
+                return store.create(name, maxEntries);
             }
 
             @Override

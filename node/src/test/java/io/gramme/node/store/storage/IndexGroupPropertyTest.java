@@ -33,29 +33,29 @@ class IndexGroupPropertyTest {
         SimFiles files = SimFiles.empty();
         files.createDirectories(DIRECTORY);
         files.forceDirectory("");
-        Twin twin = new Twin(files, seed);
+        Twin model = new Twin(files, seed);
         for (int round = 0; round < 6; round++) {
-            twin.changeAndCompare(500);
+            model.changeAndCompare(500);
             SimFiles next = files.crash(Crash.syncedOnly());
-            twin.restart(next);
+            model.restart(next);
             files = next;
         }
-        assertThat(twin.mergesOfNewer).isPositive();
-        assertThat(twin.merges).isGreaterThan(twin.mergesOfNewer);
+        assertThat(model.mergesOfNewer).isPositive();
+        assertThat(model.merges).isGreaterThan(model.mergesOfNewer);
     }
 
     @Test
     void agreesWithASortedMapOnARealDisk(@TempDir Path directory) throws Exception {
         NioFiles files = new NioFiles(directory);
         files.createDirectories(DIRECTORY);
-        Twin twin = new Twin(files, 77);
+        Twin model = new Twin(files, 77);
         for (int round = 0; round < 2; round++) {
-            twin.changeAndCompare(120);
-            twin.restart(files);
+            model.changeAndCompare(120);
+            model.restart(files);
         }
     }
 
-    /** The map, what the log would hold since the last flush, and the manifest's list of runs. */
+    /** The model: the map, the log since the last flush, and the manifest's list of runs. */
     private static final class Twin {
         private final Random random;
         private final List<byte[]> keys;
@@ -153,19 +153,20 @@ class IndexGroupPropertyTest {
         private void compareScan(byte[] from, byte[] to) {
             NavigableMap<byte[], IndexEntry> expected =
                     to == null ? live.tailMap(from, true) : live.subMap(from, true, to, false);
-            Iterator<Map.Entry<byte[], IndexEntry>> wanted = expected.entrySet().iterator();
+            Iterator<Map.Entry<byte[], IndexEntry>> remaining =
+                    expected.entrySet().iterator();
             try (IndexCursor cursor = group.scan(from, to)) {
                 while (cursor.next() == IndexCursor.Step.ENTRY) {
-                    Map.Entry<byte[], IndexEntry> next = wanted.next();
+                    Map.Entry<byte[], IndexEntry> next = remaining.next();
                     requireEqual(cursor.key(), next.getKey());
                     requireEqual(cursor.entry(), next.getValue());
                 }
                 requireEqual(cursor.next(), IndexCursor.Step.END);
             }
-            requireEqual(wanted.hasNext(), false);
+            requireEqual(remaining.hasNext(), false);
         }
 
-        /** Keys that stay as they are must be seen once, whatever happens to others and to the files. */
+        /** Unchanged keys must be visited exactly once, regardless of changes to other keys and to the files. */
         private void walkWhileChanging() throws Exception {
             NavigableMap<byte[], IndexEntry> unchanged = new TreeMap<>(IndexKey::compare);
             unchanged.putAll(live);
@@ -187,7 +188,7 @@ class IndexGroupPropertyTest {
             assertThat(unchanged).isEmpty();
         }
 
-        /** AssertJ only once it is known to fail: millions of comparisons are made. */
+        /** Calls AssertJ only on a mismatch, because the test makes millions of comparisons. */
         private static void requireEqual(Object found, Object expected) {
             if (!Objects.deepEquals(found, expected)) {
                 assertThat(found).isEqualTo(expected);

@@ -78,7 +78,7 @@ class IndexKeyTest {
         assertThat(equal).as("pairs that the rest decides").isPositive();
     }
 
-    /** Up to ten bytes, of few values, zero and the largest among them: many pairs share their beginning. */
+    /** Up to ten bytes from a few values, including zero and the maximum, so that many pairs share a prefix. */
     private static byte[] shortKey(Random random) {
         byte[] bytes = new byte[random.nextInt(11)];
         for (int i = 0; i < bytes.length; i++) {

@@ -20,7 +20,7 @@ class MergePolicyTest {
     }
 
     @Test
-    void mergesFromTheRunThatIsSmallestBesideWhatIsNewer() {
+    void mergesFromTheRunThatIsSmallestRelativeToNewerRuns() {
         assertThat(policy.choose(new long[] {1, 1, 1, 1, 1, 1, 1})).isEqualTo(new MergePolicy.Range(0, 6));
         assertThat(policy.choose(new long[] {9_000, 100, 100, 100, 100, 100, 100}))
                 .isEqualTo(new MergePolicy.Range(1, 6));
@@ -28,10 +28,12 @@ class MergePolicyTest {
                 .isEqualTo(new MergePolicy.Range(5, 6));
     }
 
-    /** Runs flushed for a long time: never more runs than allowed, and rewriting as the policy's comment says. */
+    /**
+     * Over many flushes, the number of runs stays within its limit, and rewriting within the policy's documented bound.
+     */
     @ParameterizedTest
     @CsvSource({"16, 0.9", "64, 1.9", "256, 3.5", "1000, 5.8"})
-    void keepsRunsFewAndRewritesRarely(int flushes, double mostRewrites) {
+    void keepsRunsFewAndRewritesRarely(int flushes, double maxRewrites) {
         Random random = new Random(1);
         List<Long> runs = new ArrayList<>();
         long flushed = 0;
@@ -49,13 +51,13 @@ class MergePolicyTest {
                 runs.add(range.first(), sum);
                 range = policy.choose(sizes(runs));
             }
-            assertThat(runs.size()).isLessThanOrEqualTo(policy.mostRuns());
+            assertThat(runs.size()).isLessThanOrEqualTo(policy.maxRuns());
         }
-        assertThat(written / (double) flushed).isBetween(mostRewrites / 2, mostRewrites);
+        assertThat(written / (double) flushed).isBetween(maxRewrites / 2, maxRewrites);
     }
 
     @Test
-    void removalsThatCanGoCallForAMergeUpToTheLastRunThatHasSome() {
+    void droppableRemovalsTriggerAMergeUpToTheLastRunThatHasAny() {
         assertThat(policy.chooseForRemovals(new long[] {}, new long[] {})).isNull();
         assertThat(policy.chooseForRemovals(new long[] {1_000, 500}, new long[] {0, 0}))
                 .isNull();
@@ -67,7 +69,7 @@ class MergePolicyTest {
     }
 
     @Test
-    void refusesNonsense() {
+    void rejectsInvalidParameters() {
         assertThatThrownBy(() -> new MergePolicy(0)).isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -21,8 +21,8 @@ class NameRangeTest {
     private final List<Key> keys =
             Stream.generate(this::key).limit(1_500).distinct().toList();
 
-    private byte[] bytes(int least, int most) {
-        byte[] bytes = new byte[least + random.nextInt(most - least + 1)];
+    private byte[] bytes(int minLength, int maxLength) {
+        byte[] bytes = new byte[minLength + random.nextInt(maxLength - minLength + 1)];
         // Mostly equal bytes, so that long keys are often prefixes of each other.
         Arrays.fill(bytes, ALPHABET[random.nextInt(ALPHABET.length)]);
         if (bytes.length > 0) {

@@ -47,7 +47,7 @@ class RecordStoreTest {
         TestCluster cluster = new TestCluster(3);
         cluster.owner(KEY, 0).put(KEY, "v", null);
         cluster.runFor(50);
-        return Objects.requireNonNull(cluster.owner(KEY, 0).held(KEY));
+        return Objects.requireNonNull(cluster.owner(KEY, 0).localRecord(KEY));
     }
 
     /** A response can arrive after this node has stopped owning the partition. */
@@ -57,9 +57,9 @@ class RecordStoreTest {
         former.records.takesLive(key -> false);
         assertThat(former.records.receive(WriteKind.RELIEF, Cause.REPAIR, KEY, record, durability -> {}))
                 .isInstanceOf(RecordStore.NotReadable.class);
-        assertThat(former.held(KEY)).isNull();
+        assertThat(former.localRecord(KEY)).isNull();
         assertThat(former.records.reinstate(Cause.TRANSFER, KEY, record)).isInstanceOf(RecordStore.Merged.class);
-        assertThat(former.held(KEY)).isEqualTo(record);
+        assertThat(former.localRecord(KEY)).isEqualTo(record);
     }
 
     @Test
@@ -74,8 +74,8 @@ class RecordStoreTest {
     @Test
     void reportsEveryKindOfChangeWithItsCauseInOrder() {
         Storage.Entry entry = records.entryOf(StoredRecord.unmarked(record));
-        records.store(room(entry.payload().length), Cause.CLIENT, KEY, entry, durability -> {});
-        records.remove(room(0), Cause.PURGE, Space.LIVE, KEY, durability -> {});
+        records.store(reserve(entry.payload().length), Cause.CLIENT, KEY, entry, durability -> {});
+        records.remove(reserve(0), Cause.PURGE, Space.LIVE, KEY, durability -> {});
         records.reinstate(Cause.RESTORE, KEY, record);
         records.replace(Cause.REPAIR, KEY, record);
         records.remove(Cause.TRANSFER, Space.LIVE, KEY, durability -> {});
@@ -107,7 +107,7 @@ class RecordStoreTest {
         assertThat(events).containsExactly("acknowledged");
     }
 
-    private Storage.Reservation room(int bytes) {
+    private Storage.Reservation reserve(int bytes) {
         return ((Storage.Reserved) records.storage().reserve(WriteKind.ORDINARY, bytes)).reservation();
     }
 

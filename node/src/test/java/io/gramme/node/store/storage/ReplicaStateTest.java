@@ -25,13 +25,13 @@ class ReplicaStateTest {
             expected.add(row(label(state), use -> state.allows(use) ? "yes" : "no"));
         }
 
-        List<List<String>> shown = Files.readAllLines(Path.of("..", "ARCHITECTURE.md")).stream()
+        List<List<String>> documented = Files.readAllLines(Path.of("..", "ARCHITECTURE.md")).stream()
                 .dropWhile(line -> !line.startsWith("| state |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .map(ReplicaStateTest::cells)
                 .toList();
 
-        assertThat(shown).containsExactlyElementsOf(expected);
+        assertThat(documented).containsExactlyElementsOf(expected);
     }
 
     private static List<String> row(String first, Function<ReplicaUse, String> cell) {

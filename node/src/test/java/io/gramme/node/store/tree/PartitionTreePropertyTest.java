@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tree against plain maps from which every sum is computed anew. */
+/** Compares the tree with plain maps from which every sum is recomputed. */
 class PartitionTreePropertyTest {
     private static final TreeKey KEY = new TreeKey(0x1234_5678_9abc_def0L, 0x0fed_cba9_8765_4321L);
 
     @ParameterizedTest
     @ValueSource(ints = {256, 4096})
-    void agreesWithSumsComputedAnew(int partitionCount) {
+    void agreesWithRecomputedSums(int partitionCount) {
         Partitions partitions = new Partitions(partitionCount);
         Random random = new Random(partitionCount);
         PartitionTree tree = PartitionTree.standalone(partitions.fanout(), KEY);
@@ -93,7 +93,7 @@ class PartitionTreePropertyTest {
         assertThat(twice.leaf(5).counts()[0]).isEqualTo(2);
         assertThat(differingLeaves(twice, once)).containsExactly(5);
 
-        // Removals count too: a tree whose sums happen to agree is still told apart by its counts.
+        // Removals count too: trees whose sums happen to agree still differ in their counts.
         Sums sums = new Sums(new long[] {9}, new int[] {1});
         assertThat(sums.differences(new Sums(new long[] {9}, new int[] {2}))).containsExactly(0);
     }

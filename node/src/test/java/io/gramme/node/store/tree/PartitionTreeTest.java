@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 class PartitionTreeTest {
     private final PartitionTree tree = PartitionTree.standalone(32, new TreeKey(3, 4));
 
-    /** A tree that never counted what is taken from it: whoever takes stock must not fall over it. */
+    /** Removing a key that the tree never counted must not break callers that read its key count. */
     @Test
-    void aTreeFromWhichMoreWasTakenThanPutInCountsNoKeys() {
+    void aTreeWithMoreRemovalsThanInsertionsCountsNoKeys() {
         tree.remove(7, 11, 13);
         assertThat(tree.count()).isZero();
         assertThat(tree.isEmpty()).isFalse();

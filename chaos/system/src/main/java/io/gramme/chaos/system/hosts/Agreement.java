@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits for every key's replicas to converge. It uses the explain route, which triggers no read repair. */
 record Agreement(Cluster cluster, List<KnownWrites> all) {
-    private static final int AT_ONCE = 24;
+    private static final int CONCURRENCY = 24;
     private static final long PAUSE_MILLIS = 200;
 
     private record Written(KnownWrites of, int key) {
@@ -21,8 +21,8 @@ record Agreement(Cluster cluster, List<KnownWrites> all) {
     }
 
     /** Polls the nodes in turn and returns the seconds until convergence, or -1 on timeout. */
-    double await(Duration patience) throws InterruptedException {
-        long begun = System.nanoTime();
+    double await(Duration timeout) throws InterruptedException {
+        long startNanos = System.nanoTime();
         List<Written> left = new ArrayList<>();
         for (KnownWrites writes : all) {
             for (int key = 0; key < writes.keys(); key++) {
@@ -33,31 +33,31 @@ record Agreement(Cluster cluster, List<KnownWrites> all) {
         }
         while (!left.isEmpty()) {
             left = differing(left);
-            if (System.nanoTime() - begun > patience.toNanos()) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
                 System.out.println("  " + left.size() + " keys differ, such as "
                         + left.get(0).path() + ": "
-                        + cluster.answer(cluster.hosts().get(0), left.get(0).path()));
+                        + cluster.response(cluster.hosts().get(0), left.get(0).path()));
                 return -1;
             }
             TimeUnit.MILLISECONDS.sleep(left.isEmpty() ? 0 : PAUSE_MILLIS);
         }
-        return (System.nanoTime() - begun) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     private List<Written> differing(List<Written> keys) {
         List<Written> differing = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += AT_ONCE) {
-            List<Written> some = keys.subList(from, Math.min(keys.size(), from + AT_ONCE));
-            Map<Written, CompletableFuture<Boolean>> answers = new java.util.LinkedHashMap<>();
+        for (int from = 0; from < keys.size(); from += CONCURRENCY) {
+            List<Written> some = keys.subList(from, Math.min(keys.size(), from + CONCURRENCY));
+            Map<Written, CompletableFuture<Boolean>> responses = new java.util.LinkedHashMap<>();
             for (int i = 0; i < some.size(); i++) {
                 Host at = cluster.hosts().get(i % cluster.hosts().size());
-                answers.put(
+                responses.put(
                         some.get(i),
-                        cluster.ask(at, some.get(i).path())
+                        cluster.queryAsync(at, some.get(i).path())
                                 .thenApply(
                                         json -> json.path("agreement").asText().equals("same")));
             }
-            answers.forEach((key, same) -> {
+            responses.forEach((key, same) -> {
                 if (!isTrue(same)) {
                     differing.add(key);
                 }
@@ -66,9 +66,9 @@ record Agreement(Cluster cluster, List<KnownWrites> all) {
         return differing;
     }
 
-    private static boolean isTrue(CompletableFuture<Boolean> answer) {
+    private static boolean isTrue(CompletableFuture<Boolean> response) {
         try {
-            return answer.join();
+            return response.join();
         } catch (CompletionException silent) {
             return false;
         }

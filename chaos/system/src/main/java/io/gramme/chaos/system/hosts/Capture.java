@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Capture {
     private static final int PAIRS = 1 << 16;
 
-    private volatile Wanted wanted = new Wanted(List.of());
+    private volatile Wanted search = new Wanted(List.of());
 
     /** The search strings, with a table of their first two bytes that quickly rules out most offsets. */
     private static final class Wanted {
@@ -32,19 +32,19 @@ final class Capture {
     }
 
     /** Replaces the search strings and resets the counts. Each string must have at least two bytes. */
-    void lookFor(List<String> texts) {
-        wanted = new Wanted(texts);
+    void searchFor(List<String> texts) {
+        search = new Wanted(texts);
     }
 
     /** Returns the number of occurrences of each string. */
     Map<String, Long> seen() {
         Map<String, Long> seen = new TreeMap<>();
-        wanted.seen.forEach((text, times) -> seen.put(text, times.sum()));
+        search.seen.forEach((text, times) -> seen.put(text, times.sum()));
         return seen;
     }
 
-    void look(byte[] frame, int bytes) {
-        Wanted now = wanted;
+    void scan(byte[] frame, int bytes) {
+        Wanted now = search;
         if (now.texts.isEmpty()) {
             return;
         }

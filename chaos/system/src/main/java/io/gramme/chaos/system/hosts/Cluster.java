@@ -30,7 +30,7 @@ import javax.net.ssl.SSLContext;
  * on the others.
  */
 final class Cluster {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String JVM = "GRAMME_NODE_OPTS=-Xms48m -Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
@@ -61,28 +61,28 @@ final class Cluster {
     /**
      * Bootstraps the cluster and returns the time until every node was ready.
      *
-     * @param secretsMade called after the secrets are generated and before they leave the first host
+     * @param onSecretsCreated called after the secrets are generated and before they leave the first host
      */
-    Duration found(Runnable secretsMade) throws IOException {
-        return found(List.of(), secretsMade);
+    Duration bootstrap(Runnable onSecretsCreated) throws IOException {
+        return bootstrap(List.of(), onSecretsCreated);
     }
 
     /** @param options further options of {@code gramme init} */
-    Duration found(List<String> options, Runnable secretsMade) throws IOException {
-        long begun = System.nanoTime();
+    Duration bootstrap(List<String> options, Runnable onSecretsCreated) throws IOException {
+        long startNanos = System.nanoTime();
         List<String> init = new ArrayList<>(List.of("init"));
         hosts.forEach(host -> init.add(host.name));
         init.addAll(options);
         init.addAll(List.of("-o", "json"));
         JsonNode invited = JSON.readTree(type(hosts.get(0), init)).path("machines");
-        secretsMade.run();
+        onSecretsCreated.run();
         for (int i = 1; i < hosts.size(); i++) {
             type(hosts.get(i), List.of("join", invited.path(i - 1).path("code").asText()));
         }
         SSLContext tls = tls();
         hosts.forEach(host -> clients.put(host, host.client(tls)));
         hosts.forEach(this::awaitReady);
-        return Duration.ofNanos(System.nanoTime() - begun);
+        return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
     /** Sets up and starts a node on another host. It owns no partitions until it {@linkplain #join joins}. */
@@ -179,9 +179,9 @@ final class Cluster {
     void awaitReady(Host host) {
         Await.until(
                 host + " is not ready",
-                PATIENCE,
+                TIMEOUT,
                 100,
-                () -> answer(host, "/health/ready")
+                () -> response(host, "/health/ready")
                                 .path("status")
                                 .asText("silent")
                                 .equals("ready")
@@ -201,9 +201,9 @@ final class Cluster {
     }
 
     private void awaitHealth(Predicate<JsonNode> good) {
-        Await.until("the cluster is not healthy", PATIENCE, 250, () -> {
+        Await.until("the cluster is not healthy", TIMEOUT, 250, () -> {
             for (Host host : hosts) {
-                JsonNode health = answer(host, "/health/cluster");
+                JsonNode health = response(host, "/health/cluster");
                 if (!good.test(health)) {
                     return host + " reports " + health;
                 }
@@ -250,23 +250,23 @@ final class Cluster {
     }
 
     /** Queries the admin port from the node's own host. Returns a missing JSON node if the request fails. */
-    JsonNode answer(Host host, String path) {
+    JsonNode response(Host host, String path) {
         try {
-            return ask(host, path).join();
+            return queryAsync(host, path).join();
         } catch (CompletionException silent) {
             return JSON.missingNode();
         }
     }
 
-    CompletableFuture<JsonNode> ask(Host host, String path) {
+    CompletableFuture<JsonNode> queryAsync(Host host, String path) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + host.name + ":7071" + path))
                 .timeout(Duration.ofSeconds(10))
                 .header("Authorization", "Bearer " + token())
                 .build();
         HttpClient client = clients.get(host);
-        return client.sendAsync(request, BodyHandlers.ofByteArray()).thenApply(answer -> {
+        return client.sendAsync(request, BodyHandlers.ofByteArray()).thenApply(response -> {
             try {
-                return JSON.readTree(answer.body());
+                return JSON.readTree(response.body());
             } catch (IOException broken) {
                 throw new IllegalStateException("invalid JSON from " + host, broken);
             }

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 public final class DocumentsMain {
     private static final int INCREMENTS = 3_200;
     private static final int TAGS = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     /** Longer than the 90 s after which a receipt is dropped if all owners respond. */
     private static final Duration PARTITION = Duration.ofSeconds(100);
@@ -53,12 +53,12 @@ public final class DocumentsMain {
     private final Cluster cluster = new Cluster(owners, HostsMain.property("program"), "documents");
     private final Failovers failovers = new Failovers();
     private final List<String> keptTags = new ArrayList<>(tags("kept", 0, TAGS));
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final GrammeClient client;
     private final DocumentLoad load;
 
     private DocumentsMain() throws IOException {
-        cluster.found(() -> {});
+        cluster.bootstrap(() -> {});
         cluster.awaitHealthy();
         cluster.type(owners.get(0), List.of("bucket", "set", BUCKET, "siblings=merge"));
         client = cluster.clientBuilder()
@@ -109,7 +109,7 @@ public final class DocumentsMain {
         CompletableFuture<Void> step = load.start(40, 30, Duration.ZERO);
         Await.until(
                 "the coordinator has replicated no increment",
-                PATIENCE,
+                TIMEOUT,
                 () -> views(read(peer)) > before ? "" : "the count is unchanged");
         int unacknowledged = views(read(peer)) - before;
         assertThat(load.acknowledged())
@@ -151,9 +151,7 @@ public final class DocumentsMain {
         int beforeStep = load.acknowledged();
         CompletableFuture<Void> step = load.start(30, 10, Duration.ofSeconds(20));
         Await.until(
-                "the load has stalled",
-                PATIENCE,
-                () -> load.acknowledged() > beforeStep + THREADS ? "" : "no progress");
+                "the load has stalled", TIMEOUT, () -> load.acknowledged() > beforeStep + THREADS ? "" : "no progress");
         network.wires.heal();
         int healedAt = load.acknowledged();
         log("the partition has healed after " + healedAt + " increments");
@@ -171,7 +169,7 @@ public final class DocumentsMain {
     private Host awaitCoordinator() {
         cluster.awaitAllOwners();
         String first = client.ring().owners(Key.of(BUCKET, KEY)).get(0).name();
-        Await.until("the SDK does not use the first owner, " + first, PATIENCE, 250, () -> {
+        Await.until("the SDK does not use the first owner, " + first, TIMEOUT, 250, () -> {
             load.patch(Patch.inc("/probes", 1));
             return failovers.coordinator().equals(first) ? "" : "it uses " + failovers.coordinator();
         });
@@ -181,8 +179,8 @@ public final class DocumentsMain {
 
     /** The explain route triggers no read repair. */
     private void awaitAgreement() {
-        Await.until("the owners have not converged", PATIENCE, 250, () -> {
-            JsonNode explained = cluster.answer(owners.get(0), "/v1/admin/explain/" + BUCKET + "/" + KEY);
+        Await.until("the owners have not converged", TIMEOUT, 250, () -> {
+            JsonNode explained = cluster.response(owners.get(0), "/v1/admin/explain/" + BUCKET + "/" + KEY);
             return explained.path("agreement").asText().equals("same") ? "" : "the response is " + explained;
         });
     }
@@ -244,6 +242,6 @@ public final class DocumentsMain {
     }
 
     private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), text);
+        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

@@ -21,13 +21,13 @@ import javax.net.ssl.SSLContext;
 /** A simulated machine: a named network namespace with one interface, connected to the {@link Wires}. */
 final class Host {
     private static final int THREADS = 4;
-    private static final int PATIENCE_SECONDS = 90;
+    private static final int TIMEOUT_SECONDS = 90;
 
     final String name;
     final int number;
     private final String namespace;
     private final Path directory;
-    private final Executor within;
+    private final Executor executor;
     private String address;
 
     /**
@@ -43,7 +43,7 @@ final class Host {
         this.namespace = tag + '-' + name;
         this.address = address;
         this.directory = directory.resolve(name);
-        this.within = Executors.newFixedThreadPool(THREADS, task -> {
+        this.executor = Executors.newFixedThreadPool(THREADS, task -> {
             Thread thread = new Thread(
                     () -> {
                         Linux.enter(namespace);
@@ -57,8 +57,8 @@ final class Host {
 
     /** Creates the host's interface and connects it to the switch. */
     void connect(Wires wires) {
-        int file =
-                CompletableFuture.supplyAsync(() -> Linux.plug("eth0"), within).join();
+        int file = CompletableFuture.supplyAsync(() -> Linux.plug("eth0"), executor)
+                .join();
         ip("link", "set", "lo", "up");
         ip("link", "set", "eth0", "address", Wires.cardAddress(number));
         ip("link", "set", "eth0", "up");
@@ -93,9 +93,9 @@ final class Host {
     private void ip(String... arguments) {
         List<String> command = new ArrayList<>(List.of("ip", "-n", namespace));
         command.addAll(List.of(arguments));
-        Path said = run(command, directory.resolveSibling(name + ".ip"));
+        Path outputFile = run(command, directory.resolveSibling(name + ".ip"));
         try {
-            Files.deleteIfExists(said);
+            Files.deleteIfExists(outputFile);
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
@@ -106,7 +106,7 @@ final class Host {
         try {
             Files.createDirectories(directory);
             File file = directory.resolve(log).toFile();
-            return new ProcessBuilder(line(environment, command))
+            return new ProcessBuilder(commandLine(environment, command))
                     .directory(directory.toFile())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(file))
@@ -122,25 +122,25 @@ final class Host {
      * @param good the accepted exit codes
      */
     String type(List<String> environment, List<String> command, Set<Integer> good) {
-        Path said = directory.resolve("typed-" + System.nanoTime());
+        Path outputFile = directory.resolve("typed-" + System.nanoTime());
         Path errors = directory.resolve("typed.log");
         try {
             Files.createDirectories(directory);
-            Process process = new ProcessBuilder(line(environment, command))
+            Process process = new ProcessBuilder(commandLine(environment, command))
                     .directory(directory.toFile())
-                    .redirectOutput(said.toFile())
+                    .redirectOutput(outputFile.toFile())
                     .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                     .start();
             await(process, command, errors, good);
-            String text = Files.readString(said);
-            Files.delete(said);
+            String text = Files.readString(outputFile);
+            Files.delete(outputFile);
             return text;
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
     }
 
-    private List<String> line(List<String> environment, List<String> command) {
+    private List<String> commandLine(List<String> environment, List<String> command) {
         List<String> line = new ArrayList<>(List.of("ip", "netns", "exec", namespace, "env"));
         line.addAll(environment);
         line.addAll(command);
@@ -162,7 +162,7 @@ final class Host {
 
     private static void await(Process process, List<String> command, Path log, Set<Integer> good) throws IOException {
         try {
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 throw new IllegalStateException(command + " timed out: " + Files.readString(log));
             }
@@ -183,9 +183,9 @@ final class Host {
                                 .version(HttpClient.Version.HTTP_1_1)
                                 .connectTimeout(Duration.ofSeconds(2))
                                 .sslContext(tls)
-                                .executor(within)
+                                .executor(executor)
                                 .build(),
-                        within)
+                        executor)
                 .join();
     }
 

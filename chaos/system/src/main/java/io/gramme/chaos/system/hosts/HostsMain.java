@@ -10,10 +10,10 @@ public final class HostsMain {
 
     /** {@code chaos/hosts} passes the namespace prefix and the directory as system properties. */
     public static void main(String[] arguments) throws Exception {
-        List<String> given = List.of(arguments);
+        List<String> args = List.of(arguments);
         HostsOptions options;
         try {
-            options = HostsOptions.parse(given);
+            options = HostsOptions.parse(args);
         } catch (IllegalArgumentException wrong) {
             System.err.println(wrong.getMessage());
             System.err.println(HostsOptions.USAGE);

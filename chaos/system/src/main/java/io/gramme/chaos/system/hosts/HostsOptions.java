@@ -15,29 +15,29 @@ record HostsOptions(List<String> scenes, int seconds) {
             "usage: ./chaos/run hosts [--scenes NAME,NAME] [--seconds N]; scenes: " + String.join(", ", Scenes.NAMES);
 
     static HostsOptions parse(List<String> arguments) {
-        Map<String, String> given = new LinkedHashMap<>();
+        Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < arguments.size(); i += 2) {
             if (!List.of("--scenes", "--seconds").contains(arguments.get(i)) || i + 1 == arguments.size()) {
                 throw new IllegalArgumentException(
                         "'" + arguments.get(i) + "' is not an option, or its value is missing");
             }
-            given.put(arguments.get(i), arguments.get(i + 1));
+            values.put(arguments.get(i), arguments.get(i + 1));
         }
         List<String> scenes =
-                given.containsKey("--scenes") ? List.of(given.get("--scenes").split(",")) : List.of();
+                values.containsKey("--scenes") ? List.of(values.get("--scenes").split(",")) : List.of();
         for (String scene : scenes) {
             if (!Scenes.NAMES.contains(scene)) {
                 throw new IllegalArgumentException("unknown scene '" + scene + "'");
             }
         }
-        String seconds = given.getOrDefault("--seconds", "25");
+        String seconds = values.getOrDefault("--seconds", "25");
         if (!seconds.matches("[1-9][0-9]{0,2}")) {
             throw new IllegalArgumentException("--seconds must be between 1 and 999, not '" + seconds + "'");
         }
         return new HostsOptions(scenes, Integer.parseInt(seconds));
     }
 
-    boolean wants(String scene) {
+    boolean includes(String scene) {
         return scenes.isEmpty() || scenes.contains(scene);
     }
 }

@@ -15,7 +15,7 @@ final class HostsRun {
     private static final Duration AGREEMENT = Duration.ofSeconds(60);
 
     /** The time limit for reporting a fault. Nodes need many samples to detect sporadic packet loss. */
-    private static final Duration SAYING = Duration.ofSeconds(60);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(60);
 
     /** Limits the warm-up, during which the JIT compiler slows new processes down. */
     private static final int WARM_SPANS = 12;
@@ -23,7 +23,7 @@ final class HostsRun {
     private static final int SPAN_SECONDS = 5;
     private static final double WARM_MILLIS = 300;
 
-    private final Place place;
+    private final Place environment;
     private final HostsOptions options;
     private final Capture capture = new Capture();
     private final Network network;
@@ -31,7 +31,7 @@ final class HostsRun {
     private final Proxies proxies;
     private final List<String> broken = new ArrayList<>();
     private final List<String> table = new ArrayList<>(List.of(Seen.HEAD));
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     /**
      * The environment of a run.
@@ -41,10 +41,10 @@ final class HostsRun {
      */
     record Place(String tag, Path directory, String gramme) {}
 
-    HostsRun(Place place, HostsOptions options) {
-        this.place = place;
+    HostsRun(Place environment, HostsOptions options) {
+        this.environment = environment;
         this.options = options;
-        this.network = new Network(place.tag, place.directory, new Wires(capture));
+        this.network = new Network(environment.tag, environment.directory, new Wires(capture));
         for (String name : List.of("n1", "n2", "n3")) {
             nodes.add(network.add(name));
         }
@@ -54,11 +54,11 @@ final class HostsRun {
 
     /** Returns whether all checks passed. */
     boolean play() throws IOException, InterruptedException {
-        Cluster cluster = new Cluster(nodes, place.gramme, "four");
+        Cluster cluster = new Cluster(nodes, environment.gramme, "four");
         play(cluster, "gramme init and join");
-        if (options.wants("six")) {
-            network.speakSix(true);
-            play(new Cluster(nodes, place.gramme, "six"), "gramme init and join, IPv6 only");
+        if (options.includes("six")) {
+            network.useIpv6(true);
+            play(new Cluster(nodes, environment.gramme, "six"), "gramme init and join, IPv6 only");
         }
         System.out.println();
         table.forEach(System.out::println);
@@ -68,9 +68,9 @@ final class HostsRun {
 
     private void play(Cluster cluster, String title) throws IOException, InterruptedException {
         Secrecy secrecy = new Secrecy(capture, cluster);
-        say(
+        log(
                 "%s within %.1f s",
-                title, cluster.found(() -> secrecy.begin(nodes.get(1))).toMillis() / 1e3);
+                title, cluster.bootstrap(() -> secrecy.begin(nodes.get(1))).toMillis() / 1e3);
         proxies.start(cluster);
         if (proxies.addresses().isEmpty()) {
             System.err.println("SKIPPED: neither nginx nor HAProxy is installed; nothing goes through a proxy");
@@ -79,7 +79,7 @@ final class HostsRun {
             warm(applications);
             boolean six = title.contains("IPv6");
             for (Scene scene : new Scenes(network, cluster, proxies).all()) {
-                if (six ? scene.name().equals("quiet") : options.wants(scene.name())) {
+                if (six ? scene.name().equals("quiet") : options.includes(scene.name())) {
                     play(six ? "IPv6 only, no fault" : scene.title(), scene, cluster, applications);
                 }
             }
@@ -98,50 +98,51 @@ final class HostsRun {
                 return;
             }
         }
-        say("the machine is busy, so the following latencies are higher than on an idle one");
+        log("the machine is busy, so the following latencies are higher than on an idle one");
     }
 
     private void play(String title, Scene scene, Cluster cluster, Applications applications)
             throws InterruptedException {
-        say("%s", title);
+        log("%s", title);
         long end = System.nanoTime() + options.seconds() * 1_000_000_000L;
-        Applications.Felt felt = applications.enter(title);
+        Applications.Felt impact = applications.enter(title);
         scene.begin().run();
-        double told = new Sayings(cluster, scene.told()).await(System.nanoTime() + SAYING.toNanos());
+        double reportSeconds =
+                new Sayings(cluster, scene.expectedReports()).await(System.nanoTime() + REPORT_TIMEOUT.toNanos());
         TimeUnit.NANOSECONDS.sleep(Math.max(0, end - System.nanoTime()));
         applications.enter("after");
         scene.heal().run();
         double agreed = new Agreement(cluster, applications.writes()).await(AGREEMENT);
         List<String> lost = applications.lost(cluster.hosts());
-        Seen seen = new Seen(title, felt, agreed, told);
+        Seen seen = new Seen(title, impact, agreed, reportSeconds);
         table.add(seen.row());
-        say("  SDK: %s", felt.sdk().errors());
-        if (felt.http() != null) {
-            say("  through proxies: %s", felt.http().errors());
+        log("  SDK: %s", impact.sdk().errors());
+        if (impact.http() != null) {
+            log("  through proxies: %s", impact.http().errors());
         }
-        say("  %s", seen.row());
-        judge(scene, seen, lost);
+        log("  %s", seen.row());
+        check(scene, seen, lost);
     }
 
-    private void judge(Scene scene, Seen seen, List<String> lost) {
+    private void check(Scene scene, Seen seen, List<String> lost) {
         if (!lost.isEmpty()) {
             broken.add(seen.title() + ": " + lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
-        if (scene.name().equals("quiet") && seen.felt().sdk().failures() > 0) {
-            broken.add(
-                    seen.title() + ": SDK requests failed: " + seen.felt().sdk().errors());
+        if (scene.name().equals("quiet") && seen.impact().sdk().failures() > 0) {
+            broken.add(seen.title() + ": SDK requests failed: "
+                    + seen.impact().sdk().errors());
         }
         if (seen.agreedSeconds() < 0) {
             broken.add(seen.title() + ": replicas did not converge within " + AGREEMENT.toSeconds() + " s");
         }
-        if (seen.toldSeconds() < 0) {
-            broken.add(seen.title() + ": nodes did not report " + scene.told());
+        if (seen.reportSeconds() < 0) {
+            broken.add(seen.title() + ": nodes did not report " + scene.expectedReports());
         }
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
-    private void say(String format, Object... values) {
-        long seconds = (System.nanoTime() - begun) / 1_000_000_000L;
+    private void log(String format, Object... values) {
+        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000L;
         System.out.printf("%4d s: %s%n", seconds, String.format(Locale.ROOT, format, values));
     }
 }

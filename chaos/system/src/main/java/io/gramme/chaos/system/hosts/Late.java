@@ -6,10 +6,10 @@ import java.util.PriorityQueue;
 /** Holds delayed frames and delivers each when it is due, in FIFO order for equal times. Thread-safe. */
 final class Late {
     /** More than any configured delay needs. Further frames are dropped, as on a saturated link. */
-    private static final int MOST = 100_000;
+    private static final int MAX_FRAMES = 100_000;
 
     private final Delivery delivery;
-    private final PriorityQueue<Frame> underWay = new PriorityQueue<>();
+    private final PriorityQueue<Frame> inFlight = new PriorityQueue<>();
     private long order;
 
     /** Receives frames when they are due. Called from a single thread. */
@@ -37,9 +37,9 @@ final class Late {
     }
 
     synchronized void add(int to, byte[] content, int millis) {
-        if (underWay.size() < MOST) {
-            underWay.add(new Frame(System.nanoTime() + millis * 1_000_000L, order++, to, content));
-            if (underWay.element().order == order - 1) {
+        if (inFlight.size() < MAX_FRAMES) {
+            inFlight.add(new Frame(System.nanoTime() + millis * 1_000_000L, order++, to, content));
+            if (inFlight.element().order == order - 1) {
                 notifyAll();
             }
         }
@@ -60,10 +60,10 @@ final class Late {
 
     private synchronized Frame next() throws InterruptedException {
         while (true) {
-            Frame first = underWay.peek();
+            Frame first = inFlight.peek();
             long ahead = first == null ? Long.MAX_VALUE : first.dueNanos - System.nanoTime();
             if (ahead <= 0) {
-                return underWay.remove();
+                return inFlight.remove();
             } else if (first == null) {
                 wait();
             } else {

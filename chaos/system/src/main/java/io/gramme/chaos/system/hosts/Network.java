@@ -16,7 +16,7 @@ final class Network {
     private final String tag;
     private final Path directory;
     private final List<Host> hosts = new ArrayList<>();
-    private boolean six;
+    private boolean ipv6;
 
     /** @param tag the prefix of this run's namespaces, which must already exist */
     Network(String tag, Path directory, Wires wires) {
@@ -39,12 +39,12 @@ final class Network {
     }
 
     private String address(int number) {
-        return (six ? "fd77::" : "10.77.0.") + (FIRST_ADDRESS + number);
+        return (ipv6 ? "fd77::" : "10.77.0.") + (FIRST_ADDRESS + number);
     }
 
     /** Switches all hosts to IPv6 only, or back to IPv4. */
-    void speakSix(boolean wanted) {
-        six = wanted;
+    void useIpv6(boolean enabled) {
+        ipv6 = enabled;
         hosts.forEach(host -> host.moveTo(address(host.number)));
         writeNames();
     }

@@ -90,8 +90,8 @@ final class RegionLoad {
     }
 
     /** Returns those of the keys that a local read in this region does not find. Fails on a wrong value or on siblings. */
-    List<String> missing(Collection<String> wanted) {
-        List<String> all = List.copyOf(wanted);
+    List<String> missing(Collection<String> expected) {
+        List<String> all = List.copyOf(expected);
         List<String> missing = new ArrayList<>();
         for (int from = 0; from < all.size(); from += 32) {
             Map<String, CompletableFuture<Optional<String>>> reads = new LinkedHashMap<>();

@@ -23,14 +23,14 @@ public final class RegionsMain {
     /** In each direction, for a round trip of 100 ms. */
     private static final Link WIDE_AREA = new Link(0, 50);
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Network network =
             new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
     private final List<Host> euHosts = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
     private final List<Host> usHosts = List.of(network.add("n4"), network.add("n5"), network.add("n6"));
     private final Cluster cluster = new Cluster(euHosts, HostsMain.property("program"), "regions");
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     private RegionsMain() {
         network.add("client");
@@ -57,7 +57,7 @@ public final class RegionsMain {
     private void run(int cutSeconds) throws IOException, InterruptedException {
         try {
             link(WIDE_AREA);
-            cluster.found(List.of("--region", "eu"), () -> {});
+            cluster.bootstrap(List.of("--region", "eu"), () -> {});
             cluster.awaitHealthy();
             cluster.type(euHosts.get(0), List.of("bucket", "set", RegionLoad.COUNTERS, "siblings=merge"));
             cluster.type(euHosts.get(0), List.of("cluster", "enable", "strong", "--yes"));
@@ -90,9 +90,9 @@ public final class RegionsMain {
         for (Host host : usHosts) {
             cluster.add(host, List.of("--region", "us"));
         }
-        Await.until("the new nodes are not known", PATIENCE, 250, () -> {
+        Await.until("the new nodes are not known", TIMEOUT, 250, () -> {
             JsonNode waiting =
-                    cluster.answer(euHosts.get(0), "/v1/admin/members").path("withoutSeat");
+                    cluster.response(euHosts.get(0), "/v1/admin/members").path("withoutSeat");
             return waiting.size() == usHosts.size() ? "" : waiting.toString();
         });
         List<String> before = List.copyOf(eu.written.keySet());
@@ -122,7 +122,7 @@ public final class RegionsMain {
                 .as("a write during the cut")
                 .isNotEmpty();
         for (Host host : cluster.hosts()) {
-            assertThat(cluster.answer(host, "/v1/admin/hints").path("pending").asInt(-1))
+            assertThat(cluster.response(host, "/v1/admin/hints").path("pending").asInt(-1))
                     .as("the hints on %s", host)
                     .isZero();
         }
@@ -164,7 +164,7 @@ public final class RegionsMain {
         euHosts.forEach(cluster::kill);
         TimeUnit.SECONDS.sleep(15);
         log("eu is destroyed; " + eu);
-        JsonNode report = cluster.answer(usHosts.get(0), "/v1/admin/regions").at("/regions/0");
+        JsonNode report = cluster.response(usHosts.get(0), "/v1/admin/regions").at("/regions/0");
         Instant since = Instant.parse(report.path("replicatedUntil").asText());
         cluster.type(usHosts.get(0), List.of("cluster", "recover", "--lost-region", "eu", "--yes"));
         cluster.forget(euHosts);
@@ -186,6 +186,6 @@ public final class RegionsMain {
     }
 
     private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), text);
+        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

@@ -13,9 +13,9 @@ final class Sayings {
     private static final long PAUSE_MILLIS = 250;
 
     private final Cluster cluster;
-    private final List<Wanted> left;
-    private final boolean nothing;
-    private final Map<Host, Set<String>> heard = new HashMap<>();
+    private final List<Wanted> pending;
+    private final boolean expectsNothing;
+    private final Map<Host, Set<String>> reported = new HashMap<>();
     private long slowestNanos;
 
     /**
@@ -26,10 +26,10 @@ final class Sayings {
      */
     record Wanted(List<Host> by, String part) {}
 
-    Sayings(Cluster cluster, List<Wanted> wanted) {
+    Sayings(Cluster cluster, List<Wanted> expected) {
         this.cluster = cluster;
-        this.left = new ArrayList<>(wanted);
-        this.nothing = wanted.isEmpty();
+        this.pending = new ArrayList<>(expected);
+        this.expectsNothing = expected.isEmpty();
     }
 
     /**
@@ -39,36 +39,36 @@ final class Sayings {
      * @return the elapsed seconds, 0 if no report is expected, or -1 on timeout
      */
     double await(long endNanos) throws InterruptedException {
-        long begun = System.nanoTime();
-        while (!left.isEmpty() && System.nanoTime() - endNanos < 0) {
-            left.stream().flatMap(one -> one.by.stream()).distinct().forEach(this::ask);
-            left.removeIf(one -> one.by.stream()
-                    .flatMap(host -> heard.getOrDefault(host, Set.of()).stream())
+        long startNanos = System.nanoTime();
+        while (!pending.isEmpty() && System.nanoTime() - endNanos < 0) {
+            pending.stream().flatMap(one -> one.by.stream()).distinct().forEach(this::poll);
+            pending.removeIf(one -> one.by.stream()
+                    .flatMap(host -> reported.getOrDefault(host, Set.of()).stream())
                     .anyMatch(reason -> reason.contains(one.part)));
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
-        double seconds = (System.nanoTime() - begun) / 1e9;
-        heard.forEach(
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        reported.forEach(
                 (host, reasons) -> System.out.println("  " + host.name + " reports: " + String.join("; ", reasons)));
-        heard.keySet().stream().findFirst().ifPresent(this::status);
-        return nothing ? 0 : left.isEmpty() ? seconds : -1;
+        reported.keySet().stream().findFirst().ifPresent(this::status);
+        return expectsNothing ? 0 : pending.isEmpty() ? seconds : -1;
     }
 
     /** Times the CLI, which must stay fast during the fault although it also queries other nodes. */
     private void status(Host host) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         cluster.status(host);
         System.out.printf(
                 "  local health requests took at most %d ms; gramme cluster status took %d ms%n",
-                slowestNanos / 1_000_000, (System.nanoTime() - begun) / 1_000_000);
+                slowestNanos / 1_000_000, (System.nanoTime() - startNanos) / 1_000_000);
     }
 
-    private void ask(Host host) {
-        long asked = System.nanoTime();
-        cluster.answer(host, "/health/cluster")
+    private void poll(Host host) {
+        long startNanos = System.nanoTime();
+        cluster.response(host, "/health/cluster")
                 .path("reasons")
                 .forEach(reason ->
-                        heard.computeIfAbsent(host, first -> new HashSet<>()).add(reason.asText()));
-        slowestNanos = Math.max(slowestNanos, System.nanoTime() - asked);
+                        reported.computeIfAbsent(host, first -> new HashSet<>()).add(reason.asText()));
+        slowestNanos = Math.max(slowestNanos, System.nanoTime() - startNanos);
     }
 }

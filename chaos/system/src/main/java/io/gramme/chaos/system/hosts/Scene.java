@@ -7,6 +7,6 @@ import java.util.List;
  *
  * @param title the description in the output
  * @param begin injects the fault, which {@code heal} reverts after the load period
- * @param told the reasons that nodes must report during the fault
+ * @param expectedReports the reasons that nodes must report during the fault
  */
-record Scene(String name, String title, Runnable begin, Runnable heal, List<Sayings.Wanted> told) {}
+record Scene(String name, String title, Runnable begin, Runnable heal, List<Sayings.Wanted> expectedReports) {}

@@ -68,8 +68,8 @@ final class Scenes {
         return List.of(new Wanted(List.of(host), host.name + " cannot reach a majority"));
     }
 
-    private Scene fault(String name, String title, Runnable begin, List<Wanted> told) {
-        return new Scene(name, title, begin, network.wires::heal, told);
+    private Scene fault(String name, String title, Runnable begin, List<Wanted> expectedReports) {
+        return new Scene(name, title, begin, network.wires::heal, expectedReports);
     }
 
     private void comeBackElsewhere() {

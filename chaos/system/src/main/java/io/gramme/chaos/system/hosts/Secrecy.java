@@ -41,11 +41,11 @@ final class Secrecy {
         } catch (InterruptedException stop) {
             throw new IllegalStateException("interrupted", stop);
         }
-        capture.lookFor(List.copyOf(texts.keySet()));
+        capture.searchFor(List.copyOf(texts.keySet()));
     }
 
     private void check(Host to) throws IOException, InterruptedException {
-        capture.lookFor(List.copyOf(texts.keySet()));
+        capture.searchFor(List.copyOf(texts.keySet()));
         try (DatagramSocket socket = new DatagramSocket()) {
             for (String text : texts.keySet()) {
                 byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

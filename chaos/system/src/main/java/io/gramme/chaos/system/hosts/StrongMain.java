@@ -33,7 +33,7 @@ public final class StrongMain {
     private final Host fourth = network.add("n4");
     private final Host client = network.add("client");
     private final String gramme = HostsMain.property("program");
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
 
     private StrongMain() {}
 
@@ -53,16 +53,16 @@ public final class StrongMain {
         System.exit(0);
     }
 
-    private Cluster found(String program, String name) throws IOException {
+    private Cluster bootstrap(String program, String name) throws IOException {
         Cluster cluster = new Cluster(founders, program, name);
-        cluster.found(() -> {});
+        cluster.bootstrap(() -> {});
         cluster.awaitHealthy();
         cluster.type(founders.get(0), List.of("cluster", "enable", "strong", "--yes"));
         return cluster;
     }
 
     private void checkProduct() throws IOException, InterruptedException {
-        Cluster cluster = found(gramme, "product");
+        Cluster cluster = bootstrap(gramme, "product");
         Process healthy = verify(cluster, "healthy", "--duration", "15s");
         assertThat(result(healthy, "healthy").path("result").asText()).isEqualTo("passed");
         assertThat(healthy.exitValue()).isZero();
@@ -105,7 +105,7 @@ public final class StrongMain {
     }
 
     private void checkMutant() throws IOException, InterruptedException {
-        Cluster cluster = found(HostsMain.property("mutant"), "mutant");
+        Cluster cluster = bootstrap(HostsMain.property("mutant"), "mutant");
         try {
             Process verify =
                     verify(cluster, "mutant", "--duration", "30s", "--wait", "30s", "--clients", "32", "--keys", "8");
@@ -163,6 +163,6 @@ public final class StrongMain {
     }
 
     private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun), text);
+        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

@@ -18,13 +18,13 @@ final class Wires {
     /** The size of an untagged frame with a payload of 1,500 bytes. */
     static final int FRAME_BYTES = 1_514;
 
-    private static final int MOST_HOSTS = 16;
+    private static final int MAX_HOSTS = 16;
     private static final int LAST_OF_ADDRESS = 5;
     private static final int GROUP = 1;
     private static final int INPUT_OUTPUT_ERROR = 5;
 
-    private final int[] files = new int[MOST_HOSTS];
-    private final AtomicReferenceArray<Link> links = new AtomicReferenceArray<>(MOST_HOSTS * MOST_HOSTS);
+    private final int[] files = new int[MAX_HOSTS];
+    private final AtomicReferenceArray<Link> links = new AtomicReferenceArray<>(MAX_HOSTS * MAX_HOSTS);
     private final Late late = new Late(this::deliver);
     private final Capture capture;
     private final LongAdder carried = new LongAdder();
@@ -59,7 +59,7 @@ final class Wires {
 
     /** Sets the loss and delay in one direction. */
     void set(int from, int to, Link link) {
-        links.set(from * MOST_HOSTS + to, link);
+        links.set(from * MAX_HOSTS + to, link);
     }
 
     /** Removes all loss and delay. */
@@ -95,11 +95,11 @@ final class Wires {
                 continue;
             }
             room.get(0, frame, 0, bytes);
-            capture.look(frame, bytes);
+            capture.scan(frame, bytes);
             if ((frame[0] & GROUP) == 0) {
                 pass(host, frame[LAST_OF_ADDRESS], new Frame(frame, address, bytes), chance);
             } else {
-                for (int to = 1; to < MOST_HOSTS; to++) {
+                for (int to = 1; to < MAX_HOSTS; to++) {
                     if (to != host) {
                         pass(host, to, new Frame(frame, address, bytes), chance);
                     }
@@ -112,10 +112,10 @@ final class Wires {
     private record Frame(byte[] content, long address, int bytes) {}
 
     private void pass(int from, int to, Frame frame, SplittableRandom chance) {
-        if (to <= 0 || to >= MOST_HOSTS || files[to] == 0) {
+        if (to <= 0 || to >= MAX_HOSTS || files[to] == 0) {
             return;
         }
-        Link link = links.get(from * MOST_HOSTS + to);
+        Link link = links.get(from * MAX_HOSTS + to);
         if (link.lost() > 0 && chance.nextDouble() < link.lost()) {
             lost.increment();
         } else if (link.delayMillis() > 0) {

@@ -37,12 +37,12 @@ import java.util.stream.Stream;
  */
 public final class KafkaMain {
     private static final Path GUIDE = Path.of("docs/how-to/connect-to-kafka.md");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int OPERATIONS_PER_SECOND = 40;
     private static final int OPERATIONS_PER_STEP = 200;
     private static final int INITIAL_OPERATIONS = 3000;
 
-    private final long begunNanos = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final RealCluster cluster;
     private final Worker worker;
     private final Topic topic;
@@ -151,7 +151,7 @@ public final class KafkaMain {
 
     private double openFeeds(RealNode node) {
         RawAnswer metrics = cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), PATIENCE)
+                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), TIMEOUT)
                 .join();
         return new String(metrics.body(), UTF_8)
                 .lines()
@@ -166,7 +166,7 @@ public final class KafkaMain {
         long goal = load.phase().requests() + OPERATIONS_PER_STEP;
         Await.until(
                 "the workload has stalled",
-                PATIENCE,
+                TIMEOUT,
                 () -> load.phase().requests() >= goal ? "" : load.phase().errors());
         worker.start();
         awaitRecords();
@@ -186,15 +186,15 @@ public final class KafkaMain {
         log("n4 joins");
         Operator operator = new Operator(cluster);
         RealNode first = cluster.node(1);
-        operator.awaitNewcomer(first, cluster.more("n4").start());
+        operator.awaitJoinable(first, cluster.more("n4").start());
         operator.commit(first, operator.stage(first, "join", Map.of("node", "n4")));
-        operator.awaitStill(first, PATIENCE);
+        operator.awaitNoMoves(first, TIMEOUT);
         awaitRecords();
     }
 
     private void awaitRecords() {
         long goal = topic.written() + OPERATIONS_PER_STEP;
-        Await.until("the connector has stalled", PATIENCE, 500, () -> {
+        Await.until("the connector has stalled", TIMEOUT, 500, () -> {
             long written = topic.written();
             return written >= goal ? "" : written + " of " + goal + " records";
         });
@@ -203,7 +203,7 @@ public final class KafkaMain {
     /** Waits until the last record of each key has the key's state, and returns the content of the bucket. */
     private Map<Name, List<String>> awaitEquality() {
         Map<Name, List<String>> bucket = new HashMap<>();
-        Await.until("the topic differs from the bucket", PATIENCE, 5000, () -> {
+        Await.until("the topic differs from the bucket", TIMEOUT, 5000, () -> {
             try {
                 bucket.clear();
                 bucket.putAll(orders.read());
@@ -232,7 +232,7 @@ public final class KafkaMain {
         log(before.size() + " records, " + deletes + " of them deletes, add up to the bucket's " + bucket.size()
                 + " keys");
         topic.compactEagerly();
-        Await.until("the compacted topic differs from the bucket", PATIENCE, 2000, () -> {
+        Await.until("the compacted topic differs from the bucket", TIMEOUT, 2000, () -> {
             topic.closeSegments();
             List<Entry> kept = topic.read();
             Map<Name, List<String>> byName = new HashMap<>();
@@ -245,6 +245,6 @@ public final class KafkaMain {
     }
 
     private void log(String message) {
-        System.out.println(Duration.ofNanos(System.nanoTime() - begunNanos).toSeconds() + " s: " + message);
+        System.out.println(Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + message);
     }
 }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** A distributed-mode Connect worker on loopback, with the unpacked plugin archive and one connector. */
 final class Worker implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final String CONNECTOR = "/connectors/orders";
 
@@ -85,7 +85,7 @@ final class Worker implements AutoCloseable {
 
     void start() throws IOException {
         process.start("org.apache.kafka.connect.cli.ConnectDistributed");
-        Await.until("the worker is not ready", PATIENCE, 500, () -> {
+        Await.until("the worker is not ready", TIMEOUT, 500, () -> {
             Response health = send("GET", "/health", "");
             return health.status() == 200 ? "" : health.toString();
         });
@@ -94,7 +94,7 @@ final class Worker implements AutoCloseable {
     /** Creates or changes the connector. Repeats the request while the worker is rebalancing. */
     Response configure(JsonNode settings) {
         Response[] last = new Response[1];
-        Await.until("the worker does not accept settings", PATIENCE, 500, () -> {
+        Await.until("the worker does not accept settings", TIMEOUT, 500, () -> {
             last[0] = send("PUT", CONNECTOR + "/config", settings.toString());
             return last[0].status() == 409 ? last[0].body() : "";
         });
@@ -104,7 +104,7 @@ final class Worker implements AutoCloseable {
     /** Waits until the connector has this number of tasks, all in the given state, and returns their status. */
     JsonNode awaitTasks(int count, String state) {
         JsonNode[] tasks = new JsonNode[1];
-        Await.until("the connector does not have " + count + " " + state + " tasks", PATIENCE, 500, () -> {
+        Await.until("the connector does not have " + count + " " + state + " tasks", TIMEOUT, 500, () -> {
             Response status = send("GET", CONNECTOR + "/status", "");
             if (status.status() != 200) {
                 return status.toString();
@@ -121,7 +121,7 @@ final class Worker implements AutoCloseable {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
                 .method(method, BodyPublishers.ofString(body))
                 .header("Content-Type", "application/json")
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .build();
         try {
             HttpResponse<String> response = http.send(request, BodyHandlers.ofString());

@@ -12,14 +12,14 @@ public final class MovesMain {
     private MovesMain() {}
 
     public static void main(String[] arguments) throws Exception {
-        List<String> given = List.of(arguments);
-        if (given.size() == 2 && given.get(0).equals("--summary")) {
-            summarize(given.get(1));
+        List<String> args = List.of(arguments);
+        if (args.size() == 2 && args.get(0).equals("--summary")) {
+            summarize(args.get(1));
             return;
         }
         MovesOptions options;
         try {
-            options = MovesOptions.parse(given);
+            options = MovesOptions.parse(args);
         } catch (IllegalArgumentException wrong) {
             System.err.println(wrong.getMessage());
             System.err.println(MovesOptions.USAGE);

@@ -57,12 +57,12 @@ record MovesOptions(
     }
 
     static MovesOptions parse(List<String> arguments) {
-        Map<String, String> given = new TreeMap<>(Map.of(
+        Map<String, String> values = new TreeMap<>(Map.of(
                 "--keys", "20000", "--value", "1024", "--rate", "1000", "--idle", "60", "--quiet", "30", "--heap",
                 "384"));
-        given.put("--jvm", "");
-        given.put("--settle", "180");
-        given.put("--scenes", "grow,shrink,replace,source,target");
+        values.put("--jvm", "");
+        values.put("--settle", "180");
+        values.put("--scenes", "grow,shrink,replace,source,target");
         List<String> known = List.of(
                 "--keys",
                 "--value",
@@ -83,29 +83,29 @@ record MovesOptions(
             if (!seen.add(arguments.get(i))) {
                 throw new IllegalArgumentException(arguments.get(i) + " is given twice");
             }
-            given.put(arguments.get(i), arguments.get(i + 1));
+            values.put(arguments.get(i), arguments.get(i + 1));
         }
         List<Scene> scenes = new ArrayList<>();
-        for (String name : given.getOrDefault("--scenes", "").split(",", -1)) {
+        for (String name : values.getOrDefault("--scenes", "").split(",", -1)) {
             scenes.add(Scene.valueOf(name.toUpperCase(java.util.Locale.ROOT)));
         }
         return new MovesOptions(
-                number(given, "--keys"),
-                number(given, "--value"),
-                number(given, "--rate"),
-                number(given, "--settle"),
-                number(given, "--idle"),
-                number(given, "--quiet"),
-                number(given, "--heap"),
-                given.getOrDefault("--jvm", "").isEmpty()
+                number(values, "--keys"),
+                number(values, "--value"),
+                number(values, "--rate"),
+                number(values, "--settle"),
+                number(values, "--idle"),
+                number(values, "--quiet"),
+                number(values, "--heap"),
+                values.getOrDefault("--jvm", "").isEmpty()
                         ? List.of()
-                        : List.of(given.getOrDefault("--jvm", "").split(",", -1)),
+                        : List.of(values.getOrDefault("--jvm", "").split(",", -1)),
                 scenes,
-                given.get("--results"),
-                given.get("--timeline"));
+                values.get("--results"),
+                values.get("--timeline"));
     }
 
-    private static int number(Map<String, String> given, String name) {
-        return Integer.parseInt(given.getOrDefault(name, ""));
+    private static int number(Map<String, String> values, String name) {
+        return Integer.parseInt(values.getOrDefault(name, ""));
     }
 }

@@ -40,7 +40,7 @@ final class MovesRun implements AutoCloseable {
     private static final String ARCHIVE = "gramme.moves.archive";
 
     /** The JVM options that {@code gramme local add} sets for joining nodes but not for initial members. */
-    private static final List<String> NEWCOMER_JVM = List.of("-XX:Tier4LoadFeedback=100");
+    private static final List<String> JOINING_JVM = List.of("-XX:Tier4LoadFeedback=100");
 
     private final MovesOptions options;
     private final RealCluster cluster;
@@ -55,7 +55,7 @@ final class MovesRun implements AutoCloseable {
     private final Stalls stalls = new Stalls();
     private final Watch watch;
     private final List<Result> results = new ArrayList<>();
-    private int hired;
+    private int addedNodes;
     private boolean uneven;
 
     MovesRun(MovesOptions options) {
@@ -105,10 +105,10 @@ final class MovesRun implements AutoCloseable {
 
     /** Runs the pass. Returns true if no write was lost, no request failed and every move left the ring balanced. */
     boolean run() throws InterruptedException {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         targets.follow(ring());
         new Bulk(client, writes).fill(targets);
-        say("%d keys of %d bytes written in %.0f s", options.keys(), options.valueBytes(), secondsSince(begun));
+        log("%d keys of %d bytes written in %.0f s", options.keys(), options.valueBytes(), secondsSince(startNanos));
         stalls.start();
         load.start();
         watch.start();
@@ -120,29 +120,30 @@ final class MovesRun implements AutoCloseable {
         watch.close();
         load.close();
         stalls.close();
-        routing.errors().forEach(error -> say("failed permanently: %s", error));
-        say("stale reads (sloppy quorums allow them): %d", routing.staleReads());
+        routing.errors().forEach(error -> log("failed permanently: %s", error));
+        log("stale reads (sloppy quorums allow them): %d", routing.staleReads());
         boolean failed = results.stream().anyMatch(result -> result.failed() > 0);
         return !isLost() && !failed && !uneven;
     }
 
     /** Starts the scene's joining nodes under load and lets them idle. */
-    private void hire(Scene scene) throws InterruptedException {
-        int count = newcomersOf(scene);
+    private void startJoiningNodes(Scene scene) throws InterruptedException {
+        int count = joiningNodeCount(scene);
         if (count == 0) {
             return;
         }
         load.enter("new nodes for " + scene);
         for (int i = 0; i < count; i++) {
-            incomingNodes.add(cluster.more("n" + (4 + hired++), NEWCOMER_JVM).start());
+            incomingNodes.add(
+                    cluster.more("n" + (4 + addedNodes++), JOINING_JVM).start());
         }
         for (RealNode joiningNode : incomingNodes) {
-            operator.awaitNewcomer(activeInRing.get(0), joiningNode);
+            operator.awaitJoinable(activeInRing.get(0), joiningNode);
         }
         TimeUnit.SECONDS.sleep(options.idleSeconds());
     }
 
-    private static int newcomersOf(Scene scene) {
+    private static int joiningNodeCount(Scene scene) {
         return switch (scene) {
             case GROW -> 2;
             case SHRINK -> 0;
@@ -151,21 +152,21 @@ final class MovesRun implements AutoCloseable {
     }
 
     private void play(Scene scene) throws InterruptedException {
-        hire(scene);
+        startJoiningNodes(scene);
         RealNode dead = null;
         if (scene == Scene.REPLACE) {
             dead = activeInRing.get(activeInRing.size() - 1);
             Phase death = load.enter("kill");
             dead.kill();
             awaitDead(dead);
-            say(
+            log(
                     "%s killed: p99 %.1f ms until the failure was detected, errors: %s",
                     dead.name(), death.millis(99), death.errors());
         }
         Phase quiet = load.enter("quiet before " + scene);
         TimeUnit.SECONDS.sleep(options.quietSeconds());
         Phase moving = load.enter(scene.name());
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         switch (scene) {
             case GROW -> grow();
             case SHRINK -> shrink();
@@ -173,11 +174,11 @@ final class MovesRun implements AutoCloseable {
             case SOURCE -> join(activeInRing.get(1));
             case TARGET -> join(incomingNodes.get(0));
         }
-        operator.awaitStill(activeInRing.get(0), MOVING);
-        double switched = secondsSince(begun);
+        operator.awaitNoMoves(activeInRing.get(0), MOVING);
+        double switched = secondsSince(startNanos);
         operator.awaitSettled(activeInRing.get(0), activeInRing, MOVING);
-        double seconds = secondsSince(begun);
-        say("%s: all switched after %.0f s, all settled after %.0f s", scene.text, switched, seconds);
+        double seconds = secondsSince(startNanos);
+        log("%s: all switched after %.0f s, all settled after %.0f s", scene.text, switched, seconds);
         Phase after = load.enter("after " + scene);
         report(scene, List.of(quiet, moving, after), seconds);
     }
@@ -202,7 +203,7 @@ final class MovesRun implements AutoCloseable {
         RealNode last = activeInRing.remove(activeInRing.size() - 1);
         RealNode lastButOne = activeInRing.remove(activeInRing.size() - 1);
         commit("leave", last, lastButOne);
-        operator.awaitStill(activeInRing.get(0), MOVING);
+        operator.awaitNoMoves(activeInRing.get(0), MOVING);
         Await.until("the leaving nodes are still ring members", MOVING, () -> {
             int members = ring().path("members").size();
             return members == activeInRing.size() ? "" : members + " members";
@@ -234,7 +235,7 @@ final class MovesRun implements AutoCloseable {
         });
         int left = Operator.moving(ring());
         victim.kill();
-        say("%s killed with %d of %d partitions moving", victim.name(), left, moving);
+        log("%s killed with %d of %d partitions moving", victim.name(), left, moving);
         TimeUnit.SECONDS.sleep(DOWN_SECONDS);
         victim.start();
         activeInRing.add(joiningNode);
@@ -251,11 +252,11 @@ final class MovesRun implements AutoCloseable {
         });
     }
 
-    private Result.Felt felt(Phase phase, Phase next) {
-        List<Stalls.Stall> of = stalls.between(phase.begunNanos(), next.begunNanos());
-        double stood = of.stream().mapToLong(Stalls.Stall::nanos).sum() / 1e6;
-        double seconds = (next.begunNanos() - phase.begunNanos()) / 1e9;
-        return new Result.Felt(phase.millis(99), Stalls.p99Without(of, phase), stood / seconds);
+    private Result.Felt impact(Phase phase, Phase next) {
+        List<Stalls.Stall> of = stalls.between(phase.startNanos(), next.startNanos());
+        double stalledMillis = of.stream().mapToLong(Stalls.Stall::nanos).sum() / 1e6;
+        double seconds = (next.startNanos() - phase.startNanos()) / 1e9;
+        return new Result.Felt(phase.millis(99), Stalls.p99Without(of, phase), stalledMillis / seconds);
     }
 
     /** @param phases the phases before, during and after the move */
@@ -264,27 +265,27 @@ final class MovesRun implements AutoCloseable {
         Phase moving = phases.get(1);
         Collection<Integer> owned = new ArrayList<>(Operator.owned(ring()).values());
         owned.removeIf(count -> count == 0);
-        int least = Collections.min(owned);
-        int most = Collections.max(owned);
-        boolean even = most - least <= 1 && owned.size() == activeInRing.size();
+        int min = Collections.min(owned);
+        int max = Collections.max(owned);
+        boolean even = max - min <= 1 && owned.size() == activeInRing.size();
         uneven |= !even;
         Result result = new Result(
                 scene.text,
-                felt(quiet, moving),
-                felt(moving, phases.get(2)),
+                impact(quiet, moving),
+                impact(moving, phases.get(2)),
                 moving.maxMillis(),
                 seconds,
-                least + "-" + most,
+                min + "-" + max,
                 moving.retries(),
                 moving.failures() + quiet.failures());
         results.add(result);
         keep(result);
-        say(
+        log(
                 "%s: %.0f s, p50 %.1f (quiet %.1f), p99.9 %.1f, slowest %.0f ms",
                 scene.text, seconds, moving.millis(50), quiet.millis(50), moving.millis(99.9), moving.maxMillis());
-        say("  %s", result.words());
-        say("  %d requests, errors: %s", moving.requests(), moving.errors());
-        say("  partitions per node: %d-%d on %d nodes%s", least, most, owned.size(), even ? "" : " UNBALANCED");
+        log("  %s", result.describe());
+        log("  %d requests, errors: %s", moving.requests(), moving.errors());
+        log("  partitions per node: %d-%d on %d nodes%s", min, max, owned.size(), even ? "" : " UNBALANCED");
     }
 
     /** Appends the result immediately, so that an aborted pass keeps its measurements. */
@@ -304,7 +305,7 @@ final class MovesRun implements AutoCloseable {
         for (RealNode node : activeInRing) {
             Await.until(node.name() + " is not serving requests", MOVING, () -> serves(node));
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Map<String, List<String>> wrong = new TreeMap<>();
         for (RealNode node : activeInRing) {
             List<String> of = new Bulk(client, writes).check(node.data());
@@ -312,13 +313,13 @@ final class MovesRun implements AutoCloseable {
                 wrong.put(node.name(), of);
             }
         }
-        say(
+        log(
                 "%d acknowledged keys read with r=3 at each of %d nodes in %.0f s: %d lost or wrong",
                 writes.acknowledgedKeys(),
                 activeInRing.size(),
-                secondsSince(begun),
+                secondsSince(startNanos),
                 wrong.values().stream().mapToInt(List::size).sum());
-        wrong.forEach((node, of) -> of.stream().limit(10).forEach(one -> say("  at %s: %s", node, one)));
+        wrong.forEach((node, of) -> of.stream().limit(10).forEach(one -> log("  at %s: %s", node, one)));
         return !wrong.isEmpty();
     }
 
@@ -340,7 +341,7 @@ final class MovesRun implements AutoCloseable {
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
-    private static void say(String format, Object... values) {
+    private static void log(String format, Object... values) {
         System.out.printf(java.util.Locale.ROOT, format + "%n", values);
     }
 

@@ -60,8 +60,8 @@ record Result(
         }
         return new Result(
                 cells[0],
-                felt(cells, 1),
-                felt(cells, 4),
+                parseImpact(cells, 1),
+                parseImpact(cells, 4),
                 Double.parseDouble(cells[7]),
                 Double.parseDouble(cells[8]),
                 cells[9],
@@ -69,7 +69,7 @@ record Result(
                 Long.parseLong(cells[11]));
     }
 
-    private static Felt felt(String[] cells, int first) {
+    private static Felt parseImpact(String[] cells, int first) {
         return new Felt(
                 Double.parseDouble(cells[first]),
                 Double.parseDouble(cells[first + 1]),
@@ -110,7 +110,7 @@ record Result(
     }
 
     /** Describes the p99 during the move and its baseline. */
-    String words() {
+    String describe() {
         return String.format(
                 Locale.ROOT,
                 "p99 %.1f ms, quiet %.1f; without the machine's stalls (%.0f and %.0f ms/s) %.1f, quiet %.1f",

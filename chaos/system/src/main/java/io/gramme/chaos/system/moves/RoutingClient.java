@@ -117,7 +117,7 @@ final class RoutingClient implements Client, RetryingClient.Policy {
             targets.done(node, elapsedNanos);
             return;
         }
-        targets.over(node);
+        targets.release(node);
         if (response == null) {
             targets.failed(node);
         }

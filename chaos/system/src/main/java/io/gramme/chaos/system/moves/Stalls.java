@@ -19,11 +19,11 @@ final class Stalls implements AutoCloseable {
     private static final long PAUSE_NANOS = 16_000_000;
 
     private static final int STEPS = 60_000;
-    private static final int LEARNT_FROM = 200;
+    private static final int BASELINE_SAMPLES = 200;
     /** Hyperthreading and cold caches alone can make the task two or three times slower. */
-    private static final int TIMES_USUAL = 4;
+    private static final int STALL_FACTOR = 4;
     /** Slow samples closer together than this count as one stall. */
-    private static final long NEAR_NANOS = 30_000_000;
+    private static final long MERGE_GAP_NANOS = 30_000_000;
 
     /** A stall also delays the sampling thread, so it is detected late. */
     private static final long BEFORE_NANOS = 40_000_000;
@@ -46,24 +46,24 @@ final class Stalls implements AutoCloseable {
     }
 
     private void run() {
-        long usual = usualNanos();
+        long baseline = baselineNanos();
         while (!ended) {
             LockSupport.parkNanos(PAUSE_NANOS);
-            long begun = System.nanoTime();
-            if (pieceNanos() > TIMES_USUAL * usual) {
-                add(begun, System.nanoTime());
+            long startNanos = System.nanoTime();
+            if (pieceNanos() > STALL_FACTOR * baseline) {
+                add(startNanos, System.nanoTime());
             }
         }
     }
 
-    private long usualNanos() {
-        long[] pieces = new long[LEARNT_FROM];
-        for (int i = 0; i < LEARNT_FROM && !ended; i++) {
+    private long baselineNanos() {
+        long[] pieces = new long[BASELINE_SAMPLES];
+        for (int i = 0; i < BASELINE_SAMPLES && !ended; i++) {
             LockSupport.parkNanos(PAUSE_NANOS);
             pieces[i] = pieceNanos();
         }
         Arrays.sort(pieces);
-        return pieces[LEARNT_FROM / 2];
+        return pieces[BASELINE_SAMPLES / 2];
     }
 
     private long pieceNanos() {
@@ -78,7 +78,7 @@ final class Stalls implements AutoCloseable {
 
     private synchronized void add(long from, long to) {
         long[] last = stalls.isEmpty() ? null : stalls.get(stalls.size() - 1);
-        if (last != null && from - last[1] < NEAR_NANOS) {
+        if (last != null && from - last[1] < MERGE_GAP_NANOS) {
             last[1] = to;
         } else {
             stalls.add(new long[] {from, to});
@@ -89,19 +89,19 @@ final class Stalls implements AutoCloseable {
     synchronized List<Stall> between(long fromNanos, long toNanos) {
         return stalls.stream()
                 .map(stall -> new Stall(stall[0], stall[1]))
-                .filter(stall -> stall.isFeltBetween(fromNanos, toNanos))
+                .filter(stall -> stall.affects(fromNanos, toNanos))
                 .toList();
     }
 
     /** Returns a phase's p99 in milliseconds, without the requests that these stalls affected. */
     static double p99Without(List<Stall> stalls, Phase phase) {
-        return phase.p99Excluding((due, end) -> stalls.stream().anyMatch(stall -> stall.isFeltBetween(due, end)));
+        return phase.p99Excluding((due, end) -> stalls.stream().anyMatch(stall -> stall.affects(due, end)));
     }
 
     /** A stall, on the clock of {@link System#nanoTime()}. */
     record Stall(long fromNanos, long toNanos) {
         /** Includes a margin after the stall, during which the backlog is cleared. */
-        boolean isFeltBetween(long from, long to) {
+        boolean affects(long from, long to) {
             return fromNanos - BEFORE_NANOS - to <= 0 && toNanos + AFTER_NANOS - from >= 0;
         }
 

@@ -43,7 +43,7 @@ final class Watch implements AutoCloseable {
     }
 
     private void run() {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (!ended) {
             try {
                 TimeUnit.SECONDS.sleep(1);
@@ -54,7 +54,7 @@ final class Watch implements AutoCloseable {
                     timeline.printf(
                             Locale.ROOT,
                             "%4d s  %-22s moving %3d  done %4d  p50 %7.1f  p99 %7.1f  max %7.1f  retried %d  in flight %d%n",
-                            (System.nanoTime() - begun) / 1_000_000_000L,
+                            (System.nanoTime() - startNanos) / 1_000_000_000L,
                             load.phase().name,
                             Operator.moving(now),
                             last.requests(),

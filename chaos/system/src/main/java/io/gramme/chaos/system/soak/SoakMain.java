@@ -120,10 +120,11 @@ public final class SoakMain {
         int killAt = count / 6;
         int restartAt = killAt + Math.max(1, count / 30);
         RealNode victim = cluster.node(3);
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         for (int i = 1; i <= count; i++) {
-            TimeUnit.NANOSECONDS.sleep(begun + i * intervalNanos - System.nanoTime());
-            StringBuilder line = new StringBuilder(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun) + " s:");
+            TimeUnit.NANOSECONDS.sleep(startNanos + i * intervalNanos - System.nanoTime());
+            StringBuilder line =
+                    new StringBuilder(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos) + " s:");
             for (RealNode node : cluster.nodes()) {
                 boolean down = node == victim && i > killAt && i <= restartAt;
                 line.append(String.format(

@@ -32,7 +32,7 @@ final class DocumentChecks {
     private static final String INCREMENT = "{'inc':{'/views':1}}";
     private static final String POST = "{'views': 5, 'tags': ['old', 'kept'], 'price': 1.50}";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final RealCluster cluster;
     private final Consumer<String> log;
@@ -87,7 +87,7 @@ final class DocumentChecks {
     void expectPatches(Client olderSdk) {
         expect(cluster.node(1), setting(), 201, "merge");
         for (RealNode node : cluster.nodes()) {
-            Await.until(node.name() + " does not have the setting", PATIENCE, () -> {
+            Await.until(node.name() + " does not have the setting", WAIT_TIMEOUT, () -> {
                 String settings = text(cluster.exchange(node, RawRequest.of("GET", SETTINGS, Map.of())));
                 return settings.contains("\"merge\"") ? "" : "it has " + settings;
             });

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class FeedChecks implements AutoCloseable {
     private static final String OPEN_GAUGE = "gramme_feeds_open";
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final int POLL_MILLIS = 1_000;
     private static final int CHANGED_KEYS = 200;
@@ -88,7 +88,7 @@ final class FeedChecks implements AutoCloseable {
 
     void awaitInitialCopies() {
         for (BucketCopy copy : copies) {
-            Await.until("the initial copy did not end", PATIENCE, () -> copy.isSynced() ? "" : copy.toString());
+            Await.until("the initial copy did not end", TIMEOUT, () -> copy.isSynced() ? "" : copy.toString());
             log.accept(copy.toString());
         }
     }
@@ -117,7 +117,7 @@ final class FeedChecks implements AutoCloseable {
     /** Keeps only the first consumer, pauses its node, and expects new changes to arrive while that node is paused. */
     void expectChangesDuringPause() {
         copies.stream().skip(1).forEach(BucketCopy::close);
-        Await.until("the nodes do not serve exactly one feed", PATIENCE, POLL_MILLIS, () -> {
+        Await.until("the nodes do not serve exactly one feed", TIMEOUT, POLL_MILLIS, () -> {
             List<Integer> open = cluster.nodes().stream().map(this::openFeeds).toList();
             return open.stream().mapToInt(count -> count).sum() == 1 ? "" : "they serve " + open;
         });
@@ -142,7 +142,7 @@ final class FeedChecks implements AutoCloseable {
     private void awaitEqual(BucketCopy copy, RealNode listing) {
         Await.until(
                 "the copy of " + copy.bucket + " differs",
-                PATIENCE,
+                TIMEOUT,
                 POLL_MILLIS,
                 () -> copy.difference(cluster, listing));
         log.accept(copy + ", and equals the bucket");

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** Checks that strong keys are refused until they are enabled, and that they then count exactly during a change. */
 final class StrongChecks {
     private static final String BUCKET = "stock";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final RealCluster cluster;
     private final Consumer<String> log;
@@ -64,7 +64,7 @@ final class StrongChecks {
     /** Waits until every node serves strong keys. The refused requests must not have written anything. */
     void awaitEnabled() {
         for (RealNode node : cluster.nodes()) {
-            Await.until(node.name() + " does not serve strong keys", PATIENCE, () -> {
+            Await.until(node.name() + " does not serve strong keys", TIMEOUT, () -> {
                 RawAnswer response = cluster.exchange(node, request("GET", "/v1/strong/stock/early"));
                 return text(response).contains("key-not-found") ? "" : response.status() + " " + text(response);
             });

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Runs the CLI of the newer release as a process. */
 final class Tool {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final Path home;
     private final RealCluster cluster;
@@ -26,18 +26,18 @@ final class Tool {
     }
 
     /** Runs a command, which must succeed, and returns its output. */
-    String run(String... words) {
-        return ended(start(words));
+    String run(String... args) {
+        return awaitOutput(start(args));
     }
 
-    private Process start(String... words) {
+    private Process start(String... args) {
         List<String> command =
                 new ArrayList<>(List.of(home.resolve("bin/gramme").toString()));
-        command.addAll(List.of(words));
+        command.addAll(List.of(args));
         command.addAll(
                 List.of("-e", cluster.node(1).data() + "," + cluster.node(2).data()));
         ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(said().toFile());
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output().toFile());
         builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
         builder.environment()
                 .put("GRAMME_DIR", cluster.directory().resolve("tool").toString());
@@ -48,18 +48,18 @@ final class Tool {
         }
     }
 
-    private Path said() {
+    private Path output() {
         return cluster.directory().resolve("tool.log");
     }
 
-    private String ended(Process process) {
-        Await.until("the CLI did not exit", PATIENCE, () -> process.isAlive() ? "still running" : "");
+    private String awaitOutput(Process process) {
+        Await.until("the CLI did not exit", TIMEOUT, () -> process.isAlive() ? "still running" : "");
         try {
-            String said = Files.readString(said(), StandardCharsets.UTF_8);
+            String output = Files.readString(output(), StandardCharsets.UTF_8);
             if (process.exitValue() != 0) {
-                throw new AssertionError("the CLI exited with code " + process.exitValue() + ": " + said);
+                throw new AssertionError("the CLI exited with code " + process.exitValue() + ": " + output);
             }
-            return said;
+            return output;
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
@@ -72,21 +72,22 @@ final class Tool {
      * @param change applied to each node while it is stopped
      */
     void restartAll(Consumer<RealNode> change) {
-        Path wish = cluster.directory().resolve("restart-");
-        String command = "touch '" + wish + "{node}'; while [ -e '" + wish + "{node}' ]; do sleep 0.1; done";
+        Path markerPrefix = cluster.directory().resolve("restart-");
+        String command =
+                "touch '" + markerPrefix + "{node}'; while [ -e '" + markerPrefix + "{node}' ]; do sleep 0.1; done";
         Process process = start("cluster", "restart", "--rolling", "--yes", "--command", command);
         while (process.isAlive()) {
             for (RealNode node : cluster.nodes()) {
-                Path wished = Path.of(wish + node.name());
-                if (Files.exists(wished)) {
+                Path marker = Path.of(markerPrefix + node.name());
+                if (Files.exists(marker)) {
                     node.stop();
                     change.accept(node);
                     node.start();
-                    wished.toFile().delete();
+                    marker.toFile().delete();
                 }
             }
             UpgradeRun.pause(100);
         }
-        System.out.println(ended(process).strip().indent(8).stripTrailing());
+        System.out.println(awaitOutput(process).strip().indent(8).stripTrailing());
     }
 }

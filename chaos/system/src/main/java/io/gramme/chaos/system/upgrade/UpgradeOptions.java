@@ -24,20 +24,20 @@ record UpgradeOptions(boolean isShort, int perSecond, int keys) {
         boolean isShort = false;
         int perSecond = 0;
         int keys = DEFAULT_KEYS;
-        for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
-            String word = words.next();
-            if (word.equals("--short")) {
+        for (Iterator<String> args = arguments.iterator(); args.hasNext(); ) {
+            String arg = args.next();
+            if (arg.equals("--short")) {
                 isShort = true;
-            } else if (word.equals("--rate") && words.hasNext()) {
-                perSecond = number(word, words.next(), 10, 99_999);
-            } else if (word.equals("--keys") && words.hasNext()) {
-                keys = number(word, words.next(), MIN_KEYS, MAX_KEYS);
+            } else if (arg.equals("--rate") && args.hasNext()) {
+                perSecond = number(arg, args.next(), 10, 99_999);
+            } else if (arg.equals("--keys") && args.hasNext()) {
+                keys = number(arg, args.next(), MIN_KEYS, MAX_KEYS);
             } else {
-                throw new IllegalArgumentException("'" + word + "' is not an option, or its value is missing");
+                throw new IllegalArgumentException("'" + arg + "' is not an option, or its value is missing");
             }
         }
-        int usual = isShort ? 100 : 500;
-        return new UpgradeOptions(isShort, perSecond == 0 ? usual : perSecond, keys);
+        int defaultRate = isShort ? 100 : 500;
+        return new UpgradeOptions(isShort, perSecond == 0 ? defaultRate : perSecond, keys);
     }
 
     private static int number(String option, String text, int min, int max) {

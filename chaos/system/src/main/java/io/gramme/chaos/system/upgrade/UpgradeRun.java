@@ -41,7 +41,7 @@ final class UpgradeRun implements AutoCloseable {
     private final FeedChecks feeds;
     private final List<String> table = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private @Nullable Applications applications;
 
     /** The directories of the two unpacked distributions. */
@@ -56,21 +56,21 @@ final class UpgradeRun implements AutoCloseable {
                 .set("cluster.secret", "a secret that all nodes know")
                 .create();
         this.tool = new Tool(releases.newer, cluster);
-        this.lists = new ListChecks(cluster, options.keys(), line -> say("  %s", line), broken::add);
+        this.lists = new ListChecks(cluster, options.keys(), line -> log("  %s", line), broken::add);
         this.items = new ItemChecks(cluster, broken::add);
-        this.strong = new StrongChecks(cluster, line -> say("  %s", line), broken::add);
-        this.documents = new DocumentChecks(cluster, line -> say("  %s", line), broken::add);
-        this.feeds = new FeedChecks(cluster, line -> say("  %s", line), broken::add);
+        this.strong = new StrongChecks(cluster, line -> log("  %s", line), broken::add);
+        this.documents = new DocumentChecks(cluster, line -> log("  %s", line), broken::add);
+        this.feeds = new FeedChecks(cluster, line -> log("  %s", line), broken::add);
     }
 
     /** Returns whether all checks passed. */
     boolean play() {
         cluster.nodes().forEach(node -> node.release(releases.older).start());
         cluster.awaitReady();
-        say("three nodes of the older release are ready");
+        log("three nodes of the older release are ready");
         lists.write();
         documents.write();
-        say("wrote %d keys", options.keys());
+        log("wrote %d keys", options.keys());
         Haproxy proxy = Haproxy.isInstalled() ? Haproxy.before(cluster) : null;
         try (Applications working = new Applications(cluster, options, releases.older)) {
             applications = working;
@@ -95,34 +95,36 @@ final class UpgradeRun implements AutoCloseable {
 
     private void play(Applications working) {
         pause(SETTLING_MILLIS);
-        felt("baseline", () -> pause(SETTLING_MILLIS));
+        impact("baseline", () -> pause(SETTLING_MILLIS));
         int older = level(cluster.node(1));
-        felt("list on the older release", lists::listOnOlderRelease);
-        felt("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::forth));
+        impact("list on the older release", lists::listOnOlderRelease);
+        impact("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::upgrade));
         expectLevel(older);
         List<RealNode> returning = options.isShort() ? List.of(cluster.node(3)) : cluster.nodes();
-        felt("rollback of one node", () -> restart(returning.get(0), this::back));
-        felt("list on both releases", () -> lists.list("on both releases"));
+        impact("rollback of one node", () -> restart(returning.get(0), this::rollBack));
+        impact("list on both releases", () -> lists.list("on both releases"));
         if (older < COLLECTIONS_LEVEL) {
             documents.expectRefusalsOnBothReleases(returning.get(0));
             feeds.expectRefusalsOnBothReleases(returning.get(0));
         }
         if (returning.size() > 1) {
-            felt("rollback of the others", () -> returning.stream().skip(1).forEach(node -> restart(node, this::back)));
+            impact(
+                    "rollback of the others",
+                    () -> returning.stream().skip(1).forEach(node -> restart(node, this::rollBack)));
         }
-        felt("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::forth)));
+        impact("second upgrade, node by node", () -> returning.forEach(node -> restart(node, this::upgrade)));
         expectLevel(older);
         raiseLevel(older < COLLECTIONS_LEVEL);
-        felt("patches of older values", () -> documents.expectPatches(working.olderClient()));
-        felt("initial copy of the listed keys", () -> {
+        impact("patches of older values", () -> documents.expectPatches(working.olderClient()));
+        impact("initial copy of the listed keys", () -> {
             feeds.follow(ListWalk.BUCKET);
             feeds.replaceSomeKeys(ListWalk.BUCKET);
             feeds.awaitInitialCopies();
         });
         if (older < FeatureLevel.NEWEST) {
-            felt("an older node tries to rejoin", this::refuseOlder);
+            impact("an older node tries to rejoin", this::refuseOlder);
         } else {
-            say("both releases have feature level %d, so the cluster does not reject older nodes", older);
+            log("both releases have feature level %d, so the cluster does not reject older nodes", older);
         }
         restartWithCounters(working);
         if (!working.olderUsesStreams()) {
@@ -132,7 +134,7 @@ final class UpgradeRun implements AutoCloseable {
         if (!lost.isEmpty()) {
             broken.add(lost.size() + " acknowledged writes are missing, such as " + lost.get(0));
         }
-        say("read every acknowledged write from all replicas through each node: %d lost", lost.size());
+        log("read every acknowledged write from all replicas through each node: %d lost", lost.size());
         working.stop();
         feeds.expectEqualCopies();
         feeds.expectChangesDuringPause();
@@ -140,13 +142,13 @@ final class UpgradeRun implements AutoCloseable {
 
     private void restartWithCounters(Applications working) {
         strong.expectRefusals("strong-disabled");
-        felt("strong keys enabled", () -> {
-            say("  %s", tool.run("cluster", "enable", "strong", "--yes").strip());
+        impact("strong keys enabled", () -> {
+            log("  %s", tool.run("cluster", "enable", "strong", "--yes").strip());
             strong.awaitEnabled();
         });
         int rate = options.perSecond() / 2;
         Runnable restart = () -> documents.countDuring(working.client(), rate, () -> tool.restartAll(node -> {}));
-        felt(
+        impact(
                 "full restart with gramme cluster restart --rolling",
                 () -> strong.countDuring(working.client(), rate, restart));
     }
@@ -160,26 +162,26 @@ final class UpgradeRun implements AutoCloseable {
             feeds.expectRefusals();
             lists.slowDownFill();
         }
-        felt("feature level raised", () -> {
-            say("  %s", tool.run("cluster", "upgrade", "--yes").strip());
+        impact("feature level raised", () -> {
+            log("  %s", tool.run("cluster", "upgrade", "--yes").strip());
             pause(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
         feeds.follow(Applications.OLDER_BUCKET);
         items.expectCollection("first");
         if (addsCollections) {
-            felt("lists while the name index is filled", lists::listDuringFill);
+            impact("lists while the name index is filled", lists::listDuringFill);
         }
-        felt("lists from the name index", lists::listAfterFill);
+        impact("lists from the name index", lists::listAfterFill);
         items.expectCollection("second");
     }
 
-    private void forth(RealNode node) {
+    private void upgrade(RealNode node) {
         // Keep the feature level, so that every node can still be rolled back.
         node.release(releases.newer).set("upgrade.auto", "false");
     }
 
-    private void back(RealNode node) {
+    private void rollBack(RealNode node) {
         node.release(releases.older).unset("upgrade.auto");
     }
 
@@ -194,25 +196,25 @@ final class UpgradeRun implements AutoCloseable {
     private void refuseOlder() {
         RealNode third = cluster.node(3);
         third.stop();
-        back(third);
+        rollBack(third);
         int code = third.start().awaitExit(ENDING);
         String words = String.join(" ", third.lastLines(3));
-        say("  with its existing data it exits with code %d: %s", code, words);
+        log("  with its existing data it exits with code %d: %s", code, words);
         if (code == 0 || !words.contains("the ring in this data directory cannot be read")) {
             broken.add("an older node did not report that it cannot read a newer data directory: " + words);
         }
-        RealNode stranger = cluster.more("n4").release(releases.older);
-        back(stranger);
-        Map<RealNode, Integer> earlierLines = Stream.concat(Stream.of(stranger), cluster.running().stream())
+        RealNode olderNode = cluster.more("n4").release(releases.older);
+        rollBack(olderNode);
+        Map<RealNode, Integer> earlierLines = Stream.concat(Stream.of(olderNode), cluster.running().stream())
                 .collect(Collectors.toMap(node -> node, node -> wholeLog(node).size()));
-        stranger.start();
+        olderNode.start();
         Await.until(
                 "no node logged that the older node is too old",
                 ENDING,
                 () -> refusal(earlierLines).isEmpty() ? "not yet" : "");
-        say("  with an empty disk: %s", refusal(earlierLines));
-        stranger.kill();
-        forth(third);
+        log("  with an empty disk: %s", refusal(earlierLines));
+        olderNode.kill();
+        upgrade(third);
         third.start();
         cluster.awaitReady();
     }
@@ -237,39 +239,39 @@ final class UpgradeRun implements AutoCloseable {
         return cluster.adminJson(node, "/v1/admin/cluster").path("level").asInt(1);
     }
 
-    private void expectLevel(int wanted) {
+    private void expectLevel(int expected) {
         for (RealNode node : cluster.running()) {
             int seen = level(node);
-            if (seen != wanted) {
-                broken.add(node.name() + " is at feature level " + seen + ", not " + wanted);
+            if (seen != expected) {
+                broken.add(node.name() + " is at feature level " + seen + ", not " + expected);
             }
         }
     }
 
-    private void felt(String name, Runnable change) {
-        say("%s", name);
+    private void impact(String name, Runnable change) {
+        log("%s", name);
         Applications working = applications;
         if (working == null) {
             throw new IllegalStateException("the applications have not started");
         }
-        for (Felt felt : working.during(name, change)) {
-            long failures = felt.phase().failures();
+        for (Felt impact : working.during(name, change)) {
+            long failures = impact.phase().failures();
             String row = String.format(
                     Locale.ROOT,
                     "| %s | %s | %d | %d | %.0f, %.0f | %d | %s |",
                     name,
-                    felt.application(),
-                    felt.phase().requests(),
+                    impact.application(),
+                    impact.phase().requests(),
                     failures,
-                    felt.phase().millis(50),
-                    felt.phase().millis(99),
-                    felt.gapMillis(),
-                    felt.phase().errors());
+                    impact.phase().millis(50),
+                    impact.phase().millis(99),
+                    impact.gapMillis(),
+                    impact.phase().errors());
             table.add(row);
-            say("  %s", row);
-            if (failures > 0 && felt.application().startsWith("SDK")) {
-                broken.add(name + ": requests of the " + felt.application() + " failed permanently: "
-                        + felt.phase().errors());
+            log("  %s", row);
+            if (failures > 0 && impact.application().startsWith("SDK")) {
+                broken.add(name + ": requests of the " + impact.application() + " failed permanently: "
+                        + impact.phase().errors());
             }
         }
     }
@@ -284,8 +286,8 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     @SuppressWarnings("AnnotateFormatMethod")
-    private void say(String format, Object... values) {
-        long seconds = (System.nanoTime() - begun) / 1_000_000_000L;
+    private void log(String format, Object... values) {
+        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000L;
         System.out.printf("%4d s: %s%n", seconds, String.format(Locale.ROOT, format, values));
     }
 

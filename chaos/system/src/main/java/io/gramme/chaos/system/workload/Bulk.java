@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes all keys, or reads all keys through one node, with bounded concurrency. */
 public final class Bulk {
-    private static final int AT_ONCE = 48;
-    private static final int MOST_TRIES = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int CONCURRENCY = 48;
+    private static final int MAX_ATTEMPTS = 40;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** The check skips the remaining keys if no read succeeds for this long. */
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
@@ -32,7 +32,7 @@ public final class Bulk {
     private final KnownWrites writes;
     private final Map<String, String> headers;
     private final Duration silence;
-    private final Semaphore room = new Semaphore(AT_ONCE);
+    private final Semaphore permits = new Semaphore(CONCURRENCY);
     private volatile long lastReadNanos;
 
     public Bulk(GrammeClient client, KnownWrites writes) {
@@ -55,7 +55,7 @@ public final class Bulk {
     public void fill(Targets targets) throws InterruptedException {
         Queue<String> failed = new ConcurrentLinkedQueue<>();
         for (int key = 0; key < writes.keys(); key++) {
-            room.acquire();
+            permits.acquire();
             writes.begin(key);
             fill(targets, new Put(key, writes.next(key), failed), 1);
         }
@@ -75,24 +75,25 @@ public final class Bulk {
                 Map.of("Content-Type", "application/octet-stream", "Idempotency-Key", put.key + "-" + put.number),
                 writes.value(put.key, put.number));
         URI node = targets.next(put.key);
-        client.exchange(node, request, PATIENCE).whenComplete((answer, fault) -> {
-            targets.over(node);
-            String context = answer == null ? null : answer.header("Gramme-Context");
-            if (answer != null && answer.status() == 204 && context != null) {
+        client.exchange(node, request, TIMEOUT).whenComplete((response, fault) -> {
+            targets.release(node);
+            String context = response == null ? null : response.header("Gramme-Context");
+            if (response != null && response.status() == 204 && context != null) {
                 writes.acknowledged(put.key, put.number, context);
-                room.release();
-            } else if (attempt < MOST_TRIES) {
+                permits.release();
+            } else if (attempt < MAX_ATTEMPTS) {
                 fill(targets, put, attempt + 1);
             } else {
-                put.failed.add(answer == null ? fault.toString() : new String(answer.body(), StandardCharsets.UTF_8));
-                room.release();
+                put.failed.add(
+                        response == null ? fault.toString() : new String(response.body(), StandardCharsets.UTF_8));
+                permits.release();
             }
         });
     }
 
     private void drain() throws InterruptedException {
-        room.acquire(AT_ONCE);
-        room.release(AT_ONCE);
+        permits.acquire(CONCURRENCY);
+        permits.release(CONCURRENCY);
     }
 
     /**
@@ -104,9 +105,9 @@ public final class Bulk {
         Queue<String> wrong = new ConcurrentLinkedQueue<>();
         lastReadNanos = System.nanoTime();
         for (int key = 0; key < writes.keys(); key++) {
-            room.acquire();
+            permits.acquire();
             if (isSilent()) {
-                room.release();
+                permits.release();
                 wrong.add(KnownWrites.name(key) + " and later keys were skipped: no key could be read for "
                         + silence.toSeconds() + " s");
                 break;
@@ -124,38 +125,38 @@ public final class Bulk {
     private void check(URI node, int key, Queue<String> wrong, int attempt) {
         KnownWrites.Acknowledged before = writes.last(key);
         RawRequest get = RawRequest.of("GET", writes.path(key) + "?r=3", headers);
-        client.exchange(node, get, PATIENCE.compareTo(silence) < 0 ? PATIENCE : silence)
-                .whenComplete((answer, fault) -> {
-                    List<byte[]> values = answer == null ? null : values(answer);
+        client.exchange(node, get, TIMEOUT.compareTo(silence) < 0 ? TIMEOUT : silence)
+                .whenComplete((response, fault) -> {
+                    List<byte[]> values = response == null ? null : values(response);
                     if (values != null) {
                         lastReadNanos = System.nanoTime();
-                    } else if (attempt < MOST_TRIES && !isSilent()) {
+                    } else if (attempt < MAX_ATTEMPTS && !isSilent()) {
                         check(node, key, wrong, attempt + 1);
                         return;
                     }
-                    String what = values == null
+                    String description = values == null
                             ? KnownWrites.name(key) + " cannot be read with r=3: "
-                                    + (answer == null ? fault : answer.status())
+                                    + (response == null ? fault : response.status())
                             : writes.wrong(key, before, values);
-                    if (what != null) {
-                        wrong.add(what);
+                    if (description != null) {
+                        wrong.add(description);
                     }
-                    room.release();
+                    permits.release();
                 });
     }
 
     /** Returns the values in a response, or {@code null} if it is an error or malformed. */
-    private static @Nullable List<byte[]> values(RawAnswer answer) {
-        if (answer.status() == 200) {
-            return List.of(answer.body());
-        } else if (answer.status() == 404) {
+    private static @Nullable List<byte[]> values(RawAnswer response) {
+        if (response.status() == 200) {
+            return List.of(response.body());
+        } else if (response.status() == 404) {
             return List.of();
-        } else if (answer.status() != 300) {
+        } else if (response.status() != 300) {
             return null;
         }
         List<byte[]> values = new ArrayList<>();
         try {
-            for (JsonNode sibling : JSON.readTree(answer.body()).path("siblings")) {
+            for (JsonNode sibling : JSON.readTree(response.body()).path("siblings")) {
                 values.add(
                         sibling.has("base64")
                                 ? Base64.getDecoder()

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A plain HTTP application that sends requests to its addresses in round-robin order and never retries. */
 public final class HttpApplication implements Client {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final HttpClient client;
     private final List<URI> addresses;
     private final Map<String, String> headers;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicInteger nextAddress = new AtomicInteger();
 
     /** @param headers the headers to send with every request */
     public HttpApplication(HttpClient client, List<URI> addresses, Map<String, String> headers) {
@@ -29,9 +29,9 @@ public final class HttpApplication implements Client {
     }
 
     private HttpRequest.Builder request(String bucket, String key) {
-        URI address = addresses.get(Math.floorMod(turn.getAndIncrement(), addresses.size()));
+        URI address = addresses.get(Math.floorMod(nextAddress.getAndIncrement(), addresses.size()));
         HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve("/v1/kv/" + bucket + '/' + key))
-                .timeout(PATIENCE);
+                .timeout(TIMEOUT);
         headers.forEach(request::header);
         return request;
     }
@@ -46,9 +46,9 @@ public final class HttpApplication implements Client {
         if (!write.context().isEmpty()) {
             put.header("Gramme-Context", write.context());
         }
-        return client.sendAsync(put.build(), BodyHandlers.ofByteArray()).thenApply(answer -> {
-            check(answer, List.of(204));
-            return answer.headers().firstValue("Gramme-Context").orElseThrow();
+        return client.sendAsync(put.build(), BodyHandlers.ofByteArray()).thenApply(response -> {
+            check(response, List.of(204));
+            return response.headers().firstValue("Gramme-Context").orElseThrow();
         });
     }
 
@@ -56,12 +56,12 @@ public final class HttpApplication implements Client {
     public CompletableFuture<Void> get(String bucket, String key) {
         HttpRequest get = request(bucket, key).header("Accept", "*/*").build();
         return client.sendAsync(get, BodyHandlers.ofByteArray())
-                .thenAccept(answer -> check(answer, List.of(200, 300, 404)));
+                .thenAccept(response -> check(response, List.of(200, 300, 404)));
     }
 
-    private static void check(HttpResponse<byte[]> answer, List<Integer> good) {
-        if (!good.contains(answer.statusCode())) {
-            throw new IllegalStateException("status " + answer.statusCode());
+    private static void check(HttpResponse<byte[]> response, List<Integer> good) {
+        if (!good.contains(response.statusCode())) {
+            throw new IllegalStateException("status " + response.statusCode());
         }
     }
 }

@@ -53,9 +53,9 @@ public final class KnownWrites {
     }
 
     /** Reserves the given key or a following one for a write. Returns -1 if too many keys are busy. */
-    public int begin(int wanted) {
+    public int begin(int preferred) {
         for (int i = 0; i < 1_000; i++) {
-            int key = (wanted + i) % keys;
+            int key = (preferred + i) % keys;
             if (busy.compareAndSet(key, 0, 1)) {
                 return key;
             }
@@ -123,8 +123,8 @@ public final class KnownWrites {
             }
             found.add(number);
         }
-        boolean there = found.stream().anyMatch(number -> number >= before.number);
-        return there
+        boolean present = found.stream().anyMatch(number -> number >= before.number);
+        return present
                 ? null
                 : name(key) + ": write " + before.number + " was acknowledged, but the read returned " + found;
     }
@@ -132,9 +132,9 @@ public final class KnownWrites {
     /** Returns the write number in a value, or -1 if the value is not a write of this key. */
     public static int number(int key, byte[] value) {
         String head = new String(value, 0, Math.min(40, value.length), StandardCharsets.US_ASCII);
-        String[] words = head.split(" ", 3);
-        return words.length == 3 && words[0].equals(name(key)) && words[1].matches("[0-9]{1,9}")
-                ? Integer.parseInt(words[1])
+        String[] fields = head.split(" ", 3);
+        return fields.length == 3 && fields[0].equals(name(key)) && fields[1].matches("[0-9]{1,9}")
+                ? Integer.parseInt(fields[1])
                 : -1;
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * A node that did not respond is skipped for one second. Thread-safe.
  */
 public final class Targets {
-    private static final long REST_NANOS = 1_000_000_000L;
+    private static final long BACKOFF_NANOS = 1_000_000_000L;
 
     private final Map<URI, NodeLoad> loads = new ConcurrentHashMap<>();
     private final Map<URI, Long> failedAt = new ConcurrentHashMap<>();
@@ -47,7 +47,7 @@ public final class Targets {
         owners = new Owners(new Partitions(rows.size()), rows);
     }
 
-    /** Chooses the node for an attempt, which the caller must end with {@link #done} or {@link #over}. */
+    /** Chooses the node for an attempt, which the caller must end with {@link #done} or {@link #release}. */
     public URI next(int key) {
         Owners now = owners;
         Key named = Key.of(bucket, KnownWrites.name(key));
@@ -64,7 +64,7 @@ public final class Targets {
 
     private boolean isUp(URI node, long nanos) {
         Long failed = failedAt.get(node);
-        return failed == null || nanos - failed > REST_NANOS;
+        return failed == null || nanos - failed > BACKOFF_NANOS;
     }
 
     private NodeLoad load(URI node) {
@@ -77,7 +77,7 @@ public final class Targets {
     }
 
     /** Records an attempt that was rejected or got no response. */
-    public void over(URI node) {
+    public void release(URI node) {
         load(node).onEnd();
     }
 

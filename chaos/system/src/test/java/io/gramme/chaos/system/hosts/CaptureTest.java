@@ -13,12 +13,12 @@ class CaptureTest {
     private void cross(String frame) {
         byte[] bytes = (frame + "a secret").getBytes(StandardCharsets.UTF_8);
         // Bytes after the end of the frame must be ignored.
-        capture.look(bytes, frame.length());
+        capture.scan(bytes, frame.length());
     }
 
     @Test
     void findsStringsAtAnyOffsetWithinTheFrame() {
-        capture.lookFor(List.of("a secret", "a sea", "ab"));
+        capture.searchFor(List.of("a secret", "a sea", "ab"));
         cross("a secret");
         cross("..a sea secret, a secret");
         cross("a secre");
@@ -28,9 +28,9 @@ class CaptureTest {
 
     @Test
     void replacesEarlierSearchStrings() {
-        capture.lookFor(List.of("one"));
+        capture.searchFor(List.of("one"));
         cross("one");
-        capture.lookFor(List.of("two"));
+        capture.searchFor(List.of("two"));
         cross("one two");
         assertThat(capture.seen()).isEqualTo(Map.of("two", 1L));
     }

@@ -11,9 +11,9 @@ class HostsOptionsTest {
     void parsesScenesAndSeconds() {
         HostsOptions options = HostsOptions.parse(List.of("--scenes", "cut,loss", "--seconds", "7"));
         assertThat(options).isEqualTo(new HostsOptions(List.of("cut", "loss"), 7));
-        assertThat(options.wants("loss")).isTrue();
-        assertThat(options.wants("delay")).isFalse();
-        assertThat(HostsOptions.parse(List.of()).wants("delay")).isTrue();
+        assertThat(options.includes("loss")).isTrue();
+        assertThat(options.includes("delay")).isFalse();
+        assertThat(HostsOptions.parse(List.of()).includes("delay")).isTrue();
     }
 
     @Test

@@ -37,10 +37,10 @@ class StallsTest {
     @Test
     void aStallAffectsRequestsShortlyBeforeAndAfterIt() {
         Stall stall = new Stall(1_000 * MILLI, 1_100 * MILLI);
-        assertThat(stall.isFeltBetween(900 * MILLI, 959 * MILLI)).isFalse();
-        assertThat(stall.isFeltBetween(900 * MILLI, 961 * MILLI)).isTrue();
-        assertThat(stall.isFeltBetween(1_149 * MILLI, 1_200 * MILLI)).isTrue();
-        assertThat(stall.isFeltBetween(1_151 * MILLI, 1_200 * MILLI)).isFalse();
+        assertThat(stall.affects(900 * MILLI, 959 * MILLI)).isFalse();
+        assertThat(stall.affects(900 * MILLI, 961 * MILLI)).isTrue();
+        assertThat(stall.affects(1_149 * MILLI, 1_200 * MILLI)).isTrue();
+        assertThat(stall.affects(1_151 * MILLI, 1_200 * MILLI)).isFalse();
     }
 
     @Test

@@ -67,7 +67,7 @@ public final class AdminApi {
         routes.on("GET", MEMBERS + "/", this::member);
         routes.on("GET", "/v1/admin/ring", this::ring);
         routes.on("GET", "/v1/admin/hints", this::hints);
-        others.serve(this::handlePassedOn);
+        others.serve(this::handleForwarded);
     }
 
     /** Returns the route table, to which components add their routes before the first request. */
@@ -83,36 +83,37 @@ public final class AdminApi {
     /** Serves a request, or forwards it to the node that it names. */
     public void handle(HttpServerRequest request) {
         HttpExchange exchange = new HttpExchange(request, requestIds.next(), metrics, services.clock());
-        exchange.put(Headers.ANSWERED_BY, others.ownName());
+        exchange.put(Headers.NODE, others.localName());
         exchange.epoch(services.views().current().epoch());
-        RouteTable.Entry asked = routes.find(exchange.path());
-        if (asked != null) {
-            trail.follow(exchange, asked.pattern());
+        RouteTable.Entry entry = routes.find(exchange.path());
+        if (entry != null) {
+            trail.observe(exchange, entry.pattern());
         }
-        if (!mayPass(exchange)) {
+        if (!authorize(exchange)) {
             return;
         }
         // The node that serves the request writes the audit event for its outcome.
-        exchange.follow(HttpExchange.NO_OBSERVER);
+        exchange.setObserver(HttpExchange.NO_OBSERVER);
         TargetNodeParameter addressee = TargetNodeParameter.of(exchange.query());
-        exchange.query(addressee.rest());
+        exchange.query(addressee.remainingQuery());
         if (addressee.problem() != null) {
             exchange.problem(addressee.problem());
         } else if (addressee.node() == null
                 || exchange.path().equals(WhoamiRoutes.PATH)
-                || !others.passedOn(exchange, addressee.node())) {
+                || !others.tryForward(exchange, addressee.node())) {
             // Whoami is never forwarded, because only this node has seen the access token.
             route(exchange);
         }
     }
 
     /** Serves a request that another node authorized and forwarded. */
-    private void handlePassedOn(ForwardedCall call) {
+    private void handleForwarded(ForwardedCall call) {
         String id = call.header(Headers.REQUEST_ID);
         HttpExchange exchange = new HttpExchange(call, id == null ? requestIds.next() : id, metrics, services.clock());
         AdminForwarder.sign(exchange, call);
         exchange.epoch(services.views().current().epoch());
-        if (!OperatorRoutes.INSIDE.contains(exchange.path()) || Access.permits(exchange, Permission.ADMIN, null)) {
+        if (!OperatorRoutes.ADMIN_ONLY_PATHS.contains(exchange.path())
+                || Access.permits(exchange, Permission.ADMIN, null)) {
             exchange.safely(this::route).accept(exchange);
         }
     }
@@ -131,7 +132,7 @@ public final class AdminApi {
         if (handler == null) {
             exchange.methodNotAllowed(entry.allowed());
         } else {
-            trail.follow(exchange, entry.pattern());
+            trail.observe(exchange, entry.pattern());
             handler.accept(exchange);
         }
     }
@@ -141,7 +142,7 @@ public final class AdminApi {
      * and browsers. Metrics accept any access token. Routes under {@code /v1/admin} need read or admin permission for
      * all buckets. Logs and thread dumps need admin permission.
      */
-    private boolean mayPass(HttpExchange exchange) {
+    private boolean authorize(HttpExchange exchange) {
         String path = exchange.path();
         boolean admin = path.startsWith("/v1/admin/");
         if (!admin && !path.equals("/metrics") && !path.equals(WhoamiRoutes.PATH)) {
@@ -151,7 +152,7 @@ public final class AdminApi {
             return false;
         }
         boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
-        boolean reader = reads && !OperatorRoutes.INSIDE.contains(path);
+        boolean reader = reads && !OperatorRoutes.ADMIN_ONLY_PATHS.contains(path);
         return !admin || Access.permits(exchange, reader ? Permission.READ : Permission.ADMIN, null);
     }
 
@@ -174,7 +175,7 @@ public final class AdminApi {
 
     private void clusterHealth(HttpExchange exchange) {
         withRing(exchange, (view, ring) -> {
-            ClusterHealth now = watch.look(view, ring);
+            ClusterHealth now = watch.evaluate(view, ring);
             ObjectNode json = Json.object().put("status", now.isHealthy() ? "healthy" : "degraded");
             putHealth(json, now);
             exchange.json(now.withoutQuorum() == 0 ? 200 : 503, json);
@@ -187,10 +188,10 @@ public final class AdminApi {
                 .put("degraded", health.degraded())
                 .put("withoutQuorum", health.withoutQuorum());
         ArrayNode reasons = json.putArray("reasons");
-        ArrayNode troubles = json.putArray("troubles");
+        ArrayNode problems = json.putArray("troubles");
         for (HealthReason reason : health.reasons()) {
             reasons.add(reason.whole());
-            troubles.addObject()
+            problems.addObject()
                     .put("member", reason.member())
                     .put("reason", reason.reason())
                     .put("since", Instant.ofEpochMilli(watch.since(reason)).toString())
@@ -221,8 +222,8 @@ public final class AdminApi {
         Supplier<String> text = services.metrics().get();
         boolean seesBuckets = exchange.grant().allows(Permission.READ, null);
         respond(services.worker(), exchange, "text/plain; version=0.0.4; charset=utf-8", () -> {
-            String shown = seesBuckets ? text.get() : BucketLabelRedactor.of(text.get());
-            return shown.getBytes(StandardCharsets.UTF_8);
+            String visibleText = seesBuckets ? text.get() : BucketLabelRedactor.of(text.get());
+            return visibleText.getBytes(StandardCharsets.UTF_8);
         });
     }
 
@@ -236,7 +237,7 @@ public final class AdminApi {
     }
 
     private interface RingRoute {
-        void answer(ClusterView view, Ring ring);
+        void serve(ClusterView view, Ring ring);
     }
 
     private void withRing(HttpExchange exchange, RingRoute route) {
@@ -252,7 +253,7 @@ public final class AdminApi {
             return;
         }
         exchange.epoch(ring.epoch());
-        route.answer(view, ring);
+        route.serve(view, ring);
     }
 
     private void cluster(HttpExchange exchange) {
@@ -268,7 +269,7 @@ public final class AdminApi {
             json.put("n", replicas);
             json.put("r", services.quorum().reads(replicas));
             json.put("w", services.quorum().writes(replicas));
-            ClusterHealth now = watch.look(view, ring);
+            ClusterHealth now = watch.evaluate(view, ring);
             json.put("healthy", now.isHealthy());
             putHealth(json, now);
             MemberDocuments.putAll(json, view, ring, services.unjoinedNodes().get());
@@ -285,10 +286,10 @@ public final class AdminApi {
     }
 
     private void member(HttpExchange exchange) {
-        String wanted = exchange.path().substring(MEMBERS.length() + 1);
+        String nameOrId = exchange.path().substring(MEMBERS.length() + 1);
         withRing(exchange, (view, ring) -> {
             for (Member member : ring.members().all()) {
-                if (member.name().equals(wanted) || member.id().toString().equals(wanted)) {
+                if (member.name().equals(nameOrId) || member.id().toString().equals(nameOrId)) {
                     exchange.json(200, MemberDocuments.of(view, ring, member));
                     return;
                 }
@@ -307,7 +308,7 @@ public final class AdminApi {
                         () -> Json.bytes(RingRoutes.document(
                                 view,
                                 ring,
-                                services.lag().get().status()::ownLag,
+                                services.lag().get().status()::localLag,
                                 services.settings().scheme()))));
     }
 

@@ -40,7 +40,7 @@ public final class AdminForwarder {
     private static final int DEAD_MILLIS = 2_000;
 
     /** Internal headers that carry the caller's identity and address. Clients cannot set them. */
-    private static final String WHO = "Gramme-Asked-By";
+    private static final String CALLER = "Gramme-Asked-By";
 
     private static final String FROM = "Gramme-Asked-From";
 
@@ -50,7 +50,7 @@ public final class AdminForwarder {
     /** Present if the caller may read all buckets. Older releases omit it, but require that for /v1/admin. */
     private static final String READS = "Gramme-Asked-By-Reader";
 
-    private static final List<CharSequence> PASSED_HEADERS =
+    private static final List<CharSequence> FORWARDED_HEADERS =
             List.of(HttpHeaders.ACCEPT, HttpHeaders.CONTENT_TYPE, HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH);
 
     private final AdminServices services;
@@ -66,30 +66,30 @@ public final class AdminForwarder {
 
     /** Starts serving requests that other nodes forward. */
     void serve(Consumer<ForwardedCall> routes) {
-        peers.handle(ForwardedAdminRequest.class, (ask, responder) -> {
-            Head head = Head.of(ask.head());
+        peers.handle(ForwardedAdminRequest.class, (request, responder) -> {
+            Head head = Head.of(request.head());
             if (head == null) {
                 responder.refuse(new NotServed(Refusal.Reason.MALFORMED));
             } else {
-                routes.accept(new ForwardedCall(head, ask, responder::reply));
+                routes.accept(new ForwardedCall(head, request, responder::reply));
             }
         });
     }
 
     /** Returns this node's name as its peers know it. */
-    String ownName() {
+    String localName() {
         ClusterView view = services.views().current();
         return view.selfIndex() == ClusterView.NOT_JOINED ? services.nodeName() : view.name(view.selfIndex());
     }
 
     /** Handles a request that targets another node. Returns {@code false} if it targets this node. */
-    public boolean passedOn(HttpExchange exchange, String wanted) {
-        Target target = find(wanted);
-        if (target == null ? wanted.equals(services.nodeName()) : target.id().equals(self())) {
+    public boolean tryForward(HttpExchange exchange, String nameOrId) {
+        Target target = find(nameOrId);
+        if (target == null ? nameOrId.equals(services.nodeName()) : target.id().equals(self())) {
             return false;
         }
         if (target == null) {
-            exchange.problem(services.views().current().ring() == null ? Problem.noRing() : unknown(wanted));
+            exchange.problem(services.views().current().ring() == null ? Problem.noRing() : unknown(nameOrId));
         } else if (String.valueOf(exchange.header(HttpHeaders.ACCEPT)).contains(EventRoutes.STREAM)) {
             exchange.problem(Problem.of(
                     406,
@@ -97,7 +97,7 @@ public final class AdminForwarder {
                     "another node's events are only available as JSON; to stream them, connect to " + target.name()
                             + " directly"));
         } else {
-            exchange.body(ForwardedAdminRequest.MAX_BODY_BYTES, body -> ask(exchange, target, body));
+            exchange.body(ForwardedAdminRequest.MAX_BODY_BYTES, body -> forward(exchange, target, body));
         }
         return true;
     }
@@ -106,43 +106,44 @@ public final class AdminForwarder {
         return services.views().current().self();
     }
 
-    private @Nullable Target find(String wanted) {
+    private @Nullable Target find(String nameOrId) {
         ClusterView view = services.views().current();
         Ring ring = view.ring();
         for (Member member : ring == null ? List.<Member>of() : ring.members().all()) {
-            if (member.name().equals(wanted) || member.id().toString().equals(wanted)) {
+            if (member.name().equals(nameOrId) || member.id().toString().equals(nameOrId)) {
                 boolean reachable = view.peer(member.index()).reachable();
                 return new Target(member.id(), member.name(), reachable);
             }
         }
         for (JoiningNode joiningNode : services.unjoinedNodes().get()) {
-            if (joiningNode.name().equals(wanted) || joiningNode.id().toString().equals(wanted)) {
+            if (joiningNode.name().equals(nameOrId)
+                    || joiningNode.id().toString().equals(nameOrId)) {
                 return new Target(joiningNode.id(), joiningNode.name(), true);
             }
         }
         return null;
     }
 
-    private Problem unknown(String wanted) {
+    private Problem unknown(String nameOrId) {
         TreeSet<String> names = new TreeSet<>();
         Ring ring = services.views().current().ring();
         (ring == null ? List.<Member>of() : ring.members().all()).forEach(member -> names.add(member.name()));
         services.unjoinedNodes().get().forEach(joiningNode -> names.add(joiningNode.name()));
         return Problem.of(
-                404, "no-such-member", "there is no node " + wanted + "; the nodes are " + String.join(", ", names));
+                404, "no-such-member", "there is no node " + nameOrId + "; the nodes are " + String.join(", ", names));
     }
 
-    private void ask(HttpExchange exchange, Target target, byte[] body) {
+    private void forward(HttpExchange exchange, Target target, byte[] body) {
         boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
         int budget = !target.reachable() ? DEAD_MILLIS : reads ? READ_MILLIS : CHANGE_MILLIS;
-        ForwardedAdminRequest ask = new ForwardedAdminRequest(head(exchange).encoded(), body);
+        ForwardedAdminRequest request = new ForwardedAdminRequest(head(exchange).encoded(), body);
         peers.request(
                 target.id(),
-                ask,
+                request,
                 budget,
                 outcome -> exchange.safely(ignored -> {
-                            if (outcome instanceof ForwardedAdminReply answer) {
-                                onAnswer(exchange, target, answer);
+                            if (outcome instanceof ForwardedAdminReply reply) {
+                                onReply(exchange, target, reply);
                             } else {
                                 exchange.problem(
                                         failed(target, outcome instanceof Failure failure ? failure : null, reads));
@@ -153,34 +154,34 @@ public final class AdminForwarder {
 
     /** Copies the original caller's identity to a forwarded request. The first release does not send it. */
     static void sign(HttpExchange exchange, ForwardedCall call) {
-        String who = call.header(WHO);
+        String caller = call.header(CALLER);
         String from = call.header(FROM);
         boolean administers = call.header(ADMINISTERS) != null;
         boolean reads = call.header(READS) != null || exchange.path().startsWith("/v1/admin/");
         exchange.from(from == null ? "another node" : from);
-        exchange.pass(new AuthenticatedCaller() {
+        exchange.caller(new AuthenticatedCaller() {
             @Override
             public Grant grant() {
                 return administers ? Grant.EVERYTHING : reads ? READING : NOTHING;
             }
 
             @Override
-            public String who() {
-                return who == null ? "unknown" : who;
+            public String callerName() {
+                return caller == null ? "unknown" : caller;
             }
         });
     }
 
     private static Head head(HttpExchange exchange) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-        for (CharSequence name : PASSED_HEADERS) {
+        for (CharSequence name : FORWARDED_HEADERS) {
             String value = exchange.header(name);
             if (value != null) {
                 headers.set(name, value);
             }
         }
         headers.set(Headers.REQUEST_ID, exchange.requestId());
-        headers.set(WHO, exchange.who()).set(FROM, exchange.from());
+        headers.set(CALLER, exchange.callerName()).set(FROM, exchange.from());
         if (exchange.grant().allows(Permission.ADMIN, null)) {
             headers.set(ADMINISTERS, "true");
         } else if (exchange.grant().allows(Permission.READ, null)) {
@@ -191,20 +192,20 @@ public final class AdminForwarder {
         return new Head(method, exchange.path() + (query == null ? "" : '?' + query), headers);
     }
 
-    private void onAnswer(HttpExchange exchange, Target target, ForwardedAdminReply answer) {
-        ForwardedResponseHead head = ForwardedResponseHead.of(answer.head());
+    private void onReply(HttpExchange exchange, Target target, ForwardedAdminReply reply) {
+        ForwardedResponseHead head = ForwardedResponseHead.of(reply.head());
         if (head == null) {
             exchange.problem(olderRelease(target));
             return;
         }
         head.headers().remove(HttpHeaders.CONTENT_LENGTH);
         head.headers().forEach((name, value) -> exchange.put(name, value));
-        exchange.put(Headers.ANSWERED_BY, target.name());
+        exchange.put(Headers.NODE, target.name());
         String task = head.headers().get(HttpHeaders.LOCATION);
         if (task != null) {
             exchange.put(HttpHeaders.LOCATION, task + (task.contains("?") ? "&" : "?") + "node=" + target.name());
         }
-        exchange.send(head.status(), answer.body().length == 0 ? null : answer.body());
+        exchange.send(head.status(), reply.body().length == 0 ? null : reply.body());
     }
 
     private Problem olderRelease(Target target) {
@@ -212,7 +213,7 @@ public final class AdminForwarder {
                 501,
                 "older-release",
                 target.name() + " runs an older release than "
-                        + services.settings().version() + " on " + ownName()
+                        + services.settings().version() + " on " + localName()
                         + " and does not accept forwarded requests; use its own admin address");
     }
 
@@ -223,12 +224,12 @@ public final class AdminForwarder {
         } else if (failure instanceof Failure.Overloaded) {
             return Problem.of(503, "overloaded", "too many requests are queued for " + name);
         } else if (failure instanceof Failure.Unreachable) {
-            return Problem.of(503, "node-unreachable", ownName() + " has no connection to " + name);
+            return Problem.of(503, "node-unreachable", localName() + " has no connection to " + name);
         }
         String detail =
                 name + (failure instanceof Failure.Lost ? " closed the connection" : " did not respond in time");
         Problem late = Problem.of(504, "node-timeout", detail);
-        return reads ? late : late.unsure();
+        return reads ? late : late.withUnknownOutcome();
     }
 
     private Problem refused(Target target, Refusal refusal) {

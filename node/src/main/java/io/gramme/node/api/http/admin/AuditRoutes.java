@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /** {@code /v1/admin/audit}: lists this node's audit events, oldest first. */
 public final class AuditRoutes implements AdminRoutes {
-    private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
-    private static final int MOST = 1_000;
+    private static final long MAX_SINCE_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
+    private static final int MAX_ENTRIES = 1_000;
 
     private final AuditLog log;
     private final SerialExecutor control;
@@ -39,7 +39,7 @@ public final class AuditRoutes implements AdminRoutes {
 
     private void get(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("since"));
-        Long since = query.lifetime("since", MOST_MILLIS);
+        Long since = query.lifetime("since", MAX_SINCE_MILLIS);
         if (query.problem() != null) {
             exchange.problem(query.problem());
             return;
@@ -47,11 +47,12 @@ public final class AuditRoutes implements AdminRoutes {
         Instant from = Instant.ofEpochMilli(since == null ? 0 : clock.wallMillis() - since);
         log.read(
                 line -> !at(line).isBefore(from),
-                MOST,
-                lines -> control.execute(() -> exchange.safely(answer(exchange)).accept(lines)));
+                MAX_ENTRIES,
+                lines -> control.execute(
+                        () -> exchange.safely(responder(exchange)).accept(lines)));
     }
 
-    private static Consumer<List<String>> answer(HttpExchange exchange) {
+    private static Consumer<List<String>> responder(HttpExchange exchange) {
         return lines -> {
             ArrayNode events = Json.array();
             for (String line : lines) {

@@ -20,7 +20,7 @@ public final class BootstrapRoutes implements AdminRoutes {
     }
 
     private void allow(HttpExchange exchange) {
-        if (rings.keeper().known() != null) {
+        if (rings.ringStore().known() != null) {
             exchange.problem(refused("this node already belongs to a cluster; gramme cluster status shows it"));
         } else if (rings.allowBootstrap()) {
             exchange.json(200, Json.object().put("allowed", true));

@@ -16,8 +16,8 @@ import java.util.List;
  * @param reasons the problems, by member
  */
 record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReason> reasons) {
-    /** @param seatless the names of live nodes that hold keys but are not ring members */
-    static ClusterHealth of(ClusterView view, Ring ring, List<String> seatless, ReplicationLag lag) {
+    /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
+    static ClusterHealth of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
         int whole = 0;
         int degraded = 0;
         int without = 0;
@@ -32,7 +32,7 @@ record ClusterHealth(int whole, int degraded, int withoutQuorum, List<HealthReas
                 whole++;
             }
         }
-        return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, seatless, lag));
+        return new ClusterHealth(whole, degraded, without, HealthReasons.of(view, ring, unjoinedWithKeys, lag));
     }
 
     /** Whether a majority of a partition's owners is up in some region that serves clients. */

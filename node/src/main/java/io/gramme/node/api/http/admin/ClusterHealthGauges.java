@@ -14,20 +14,20 @@ public final class ClusterHealthGauges {
     /**
      * Computes the current values.
      *
-     * @param seatless the names of live nodes that hold keys but are not ring members
+     * @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members
      * @param hints the pending hints by target node
      */
     public static ClusterHealthSample of(
-            ClusterView view, List<String> seatless, List<HintTarget> hints, ReplicationLag lag) {
+            ClusterView view, List<String> unjoinedWithKeys, List<HintTarget> hints, ReplicationLag lag) {
         long oldest = hints.stream().mapToLong(HintTarget::oldestSeconds).max().orElse(0);
         Ring ring = view.ring();
         if (ring == null) {
             return new ClusterHealthSample(0, 0, 0, List.of(), oldest);
         }
-        ClusterHealth health = ClusterHealth.of(view, ring, seatless, lag);
-        List<Trouble> troubles = health.reasons().stream()
+        ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys, lag);
+        List<Trouble> problems = health.reasons().stream()
                 .map(reason -> new Trouble(reason.member(), reason.reason()))
                 .toList();
-        return new ClusterHealthSample(health.whole(), health.degraded(), health.withoutQuorum(), troubles, oldest);
+        return new ClusterHealthSample(health.whole(), health.degraded(), health.withoutQuorum(), problems, oldest);
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsoleRoutes implements AdminRoutes {
     /** The resource directory of the files. */
-    public static final String FOLDER = "/ui/";
+    public static final String DIRECTORY = "/ui/";
 
     /** Allows only same-origin scripts, styles and connections, and no inline code. */
     static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
@@ -97,7 +97,7 @@ public final class ConsoleRoutes implements AdminRoutes {
         if (known != null) {
             return known;
         }
-        try (InputStream in = ConsoleRoutes.class.getResourceAsStream(FOLDER + name)) {
+        try (InputStream in = ConsoleRoutes.class.getResourceAsStream(DIRECTORY + name)) {
             if (in == null) {
                 return null;
             }

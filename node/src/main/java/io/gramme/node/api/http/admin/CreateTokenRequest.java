@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
  *
  * @param lifetimeMillis the token's validity period, or 0 if it never expires
  */
-record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
+record CreateTokenRequest(AccessTokenSpec spec, long lifetimeMillis) {
     private static final Set<String> FIELDS =
             new TreeSet<>(List.of("name", "allow", "buckets", "expires", "requests", "bytes"));
-    private static final long MOST_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
+    private static final long MAX_LIFETIME_MILLIS = TimeUnit.DAYS.toMillis(20 * 366);
 
     /** Parses a request body. Throws {@link IllegalArgumentException} with a message for the client. */
     static CreateTokenRequest of(JsonNode json) {
@@ -39,18 +39,18 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
             throw new IllegalArgumentException("name must be 1 to 64 letters, digits, '.', '_' or '-', beginning with a"
                     + " letter or digit, not \"" + name + "\"");
         }
-        AccessTokenSpec terms = new AccessTokenSpec(
+        AccessTokenSpec spec = new AccessTokenSpec(
                 name,
                 permissions(json.path("allow")),
                 buckets(json.path("buckets")),
                 limit(json, "requests", AccessTokenLimits.REQUESTS),
                 limit(json, "bytes", AccessTokenLimits.BYTES));
-        return new CreateTokenRequest(terms, lifetime(json.path("expires")));
+        return new CreateTokenRequest(spec, lifetime(json.path("expires")));
     }
 
-    private static Set<Permission> permissions(JsonNode wanted) {
+    private static Set<Permission> permissions(JsonNode field) {
         Set<Permission> allow = EnumSet.noneOf(Permission.class);
-        for (String word : texts(wanted)) {
+        for (String word : texts(field)) {
             allow.add(Arrays.stream(Permission.values())
                     .filter(one -> one.text().equals(word.toLowerCase(Locale.ROOT)))
                     .findFirst()
@@ -63,10 +63,10 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
         return allow;
     }
 
-    private static List<String> buckets(JsonNode wanted) {
-        List<String> buckets = texts(wanted);
-        if (buckets.size() > AccessTokenSpec.MOST_BUCKETS) {
-            throw new IllegalArgumentException("a token can list at most " + AccessTokenSpec.MOST_BUCKETS + " buckets");
+    private static List<String> buckets(JsonNode field) {
+        List<String> buckets = texts(field);
+        if (buckets.size() > AccessTokenSpec.MAX_BUCKETS) {
+            throw new IllegalArgumentException("a token can list at most " + AccessTokenSpec.MAX_BUCKETS + " buckets");
         }
         for (String bucket : buckets) {
             if (bucket.getBytes(StandardCharsets.UTF_8).length > Key.MAX_BUCKET_BYTES) {
@@ -77,12 +77,12 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
     }
 
     /** Parses a JSON array or a comma-separated string. */
-    private static List<String> texts(JsonNode wanted) {
+    private static List<String> texts(JsonNode field) {
         List<String> texts = new ArrayList<>();
-        if (wanted.isArray()) {
-            wanted.forEach(one -> texts.add(one.asText()));
-        } else if (!wanted.isNull()) {
-            texts.addAll(Arrays.asList(wanted.asText("").split(",", -1)));
+        if (field.isArray()) {
+            field.forEach(one -> texts.add(one.asText()));
+        } else if (!field.isNull()) {
+            texts.addAll(Arrays.asList(field.asText("").split(",", -1)));
         }
         return texts.stream().map(String::strip).filter(text -> !text.isEmpty()).toList();
     }
@@ -99,13 +99,13 @@ record CreateTokenRequest(AccessTokenSpec terms, long lifetimeMillis) {
         }
     }
 
-    private static long lifetime(JsonNode wanted) {
-        String text = wanted.isNull() ? "" : wanted.asText("");
+    private static long lifetime(JsonNode field) {
+        String text = field.isNull() ? "" : field.asText("");
         if (text.isEmpty()) {
             return 0;
         }
         Long millis = Durations.lifetime(text);
-        if (millis == null || millis < 1 || millis > MOST_MILLIS) {
+        if (millis == null || millis < 1 || millis > MAX_LIFETIME_MILLIS) {
             throw new IllegalArgumentException(
                     "expires must be a duration with a unit, such as 12h or 90d, up to 20 years, not " + text);
         }

@@ -25,25 +25,25 @@ import java.util.function.Consumer;
  */
 public final class EventRoutes implements AdminRoutes {
     static final String STREAM = "text/event-stream";
-    private static final int MOST_BEHIND_BYTES = 256 * 1024;
+    private static final int MAX_BACKLOG_BYTES = 256 * 1024;
 
     /** The heartbeat interval; shorter than the idle timeout of typical proxies. */
-    private static final long USUAL_SILENCE_MILLIS = 15_000;
+    private static final long HEARTBEAT_MILLIS = 15_000;
 
     /** How often a stream checks that its access token is still valid. */
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long TOKEN_CHECK_MILLIS = 1_000;
 
     private final ClusterEvents events;
-    private final long silenceMillis;
+    private final long heartbeatMillis;
 
     public EventRoutes(ClusterEvents events) {
-        this(events, USUAL_SILENCE_MILLIS);
+        this(events, HEARTBEAT_MILLIS);
     }
 
-    /** @param silenceMillis the interval between heartbeats on a stream */
-    public EventRoutes(ClusterEvents events, long silenceMillis) {
+    /** @param heartbeatMillis the interval between heartbeats on a stream */
+    public EventRoutes(ClusterEvents events, long heartbeatMillis) {
         this.events = events;
-        this.silenceMillis = silenceMillis;
+        this.heartbeatMillis = heartbeatMillis;
     }
 
     @Override
@@ -102,32 +102,32 @@ public final class EventRoutes implements AdminRoutes {
             exchange.problem(Problem.of(
                     503,
                     "overloaded",
-                    ClusterEvents.MOST_FOLLOWERS + " clients are already streaming events, which is the limit"));
+                    ClusterEvents.MAX_FOLLOWERS + " clients are already streaming events, which is the limit"));
             return;
         }
         Vertx vertx = Vertx.currentContext().owner();
-        long heartbeat = vertx.setPeriodic(silenceMillis, silent -> {
+        long heartbeat = vertx.setPeriodic(heartbeatMillis, silent -> {
             if (!response.closed() && !response.ended()) {
                 response.write(": still here\n\n");
             }
         });
-        long look = vertx.setPeriodic(LOOK_MILLIS, time -> {
-            if (!exchange.pass().isGood() && !response.ended()) {
+        long tokenTimer = vertx.setPeriodic(TOKEN_CHECK_MILLIS, time -> {
+            if (!exchange.caller().isValid() && !response.ended()) {
                 events.unfollow(follower);
                 response.end();
             }
         });
         response.endHandler(over -> {
             vertx.cancelTimer(heartbeat);
-            vertx.cancelTimer(look);
+            vertx.cancelTimer(tokenTimer);
         });
         response.closeHandler(gone -> {
             vertx.cancelTimer(heartbeat);
-            vertx.cancelTimer(look);
+            vertx.cancelTimer(tokenTimer);
             events.unfollow(follower);
         });
         response.exceptionHandler(gone -> events.unfollow(follower));
-        response.setWriteQueueMaxSize(MOST_BEHIND_BYTES);
+        response.setWriteQueueMaxSize(MAX_BACKLOG_BYTES);
         response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, STREAM);
         response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
         StringBuilder past = new StringBuilder(": events\n\n");

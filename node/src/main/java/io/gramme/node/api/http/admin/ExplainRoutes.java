@@ -76,11 +76,11 @@ public final class ExplainRoutes implements AdminRoutes {
         } else {
             Key key = strong ? named.key().strong() : named.key();
             int budget = timeout == null ? services.settings().requestTimeoutMillis() : timeout.intValue();
-            ready.explain(key, budget, exchange.safely(explanation -> answer(exchange, key, explanation)));
+            ready.explain(key, budget, exchange.safely(explanation -> respond(exchange, key, explanation)));
         }
     }
 
-    private void answer(HttpExchange exchange, Key key, @Nullable Explanation explanation) {
+    private void respond(HttpExchange exchange, Key key, @Nullable Explanation explanation) {
         if (explanation == null) {
             exchange.problem(Problem.noRing());
             return;
@@ -107,13 +107,13 @@ public final class ExplainRoutes implements AdminRoutes {
         Set<Long> hashes = new HashSet<>();
         boolean unknown = false;
         for (Replica replica : explanation.replicas()) {
-            KeyReplicaState account = replica.account();
+            KeyReplicaState account = replica.state();
             if (replica.role() != Role.OWNER) {
                 continue;
             }
-            boolean absentForSure =
+            boolean provenAbsent =
                     account != null && (account.vote() == KeyReplicaState.Vote.FULL || account.in(Space.LIVE) != null);
-            if (account == null || !account.unreadable().isEmpty() || !absentForSure) {
+            if (account == null || !account.unreadable().isEmpty() || !provenAbsent) {
                 unknown = true;
             } else {
                 Copy live = account.in(Space.LIVE);
@@ -130,7 +130,7 @@ public final class ExplainRoutes implements AdminRoutes {
             json.put("region", replica.region());
         }
         json.put("role", replica.role().text());
-        KeyReplicaState account = replica.account();
+        KeyReplicaState account = replica.state();
         if (account == null) {
             json.put("status", "silent");
             json.put("reason", replica.failure());

@@ -28,8 +28,8 @@ public final class ForwardedCall implements Call {
 
     private final Head head;
     private final byte[] body;
-    private final Consumer<ForwardedAdminReply> onAnswer;
-    private final MultiMap answered = MultiMap.caseInsensitiveMultiMap();
+    private final Consumer<ForwardedAdminReply> onReply;
+    private final MultiMap responseHeaders = MultiMap.caseInsensitiveMultiMap();
     private boolean over;
 
     /**
@@ -86,10 +86,10 @@ public final class ForwardedCall implements Call {
         return headers;
     }
 
-    public ForwardedCall(Head head, ForwardedAdminRequest ask, Consumer<ForwardedAdminReply> onAnswer) {
+    public ForwardedCall(Head head, ForwardedAdminRequest request, Consumer<ForwardedAdminReply> onReply) {
         this.head = head;
-        this.body = ask.body();
-        this.onAnswer = onAnswer;
+        this.body = request.body();
+        this.onReply = onReply;
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class ForwardedCall implements Call {
 
     @Override
     public void read(BodyReader reader) {
-        reader.onWhole(body);
+        reader.onFullBody(body);
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public void onGone(Runnable gone) {
+    public void onDisconnect(Runnable callback) {
         // A response to a disconnected node is simply dropped.
     }
 
@@ -146,23 +146,23 @@ public final class ForwardedCall implements Call {
 
     @Override
     public void put(CharSequence name, CharSequence value) {
-        answered.set(name, value);
+        responseHeaders.set(name, value);
     }
 
     @Override
-    public void answer(int status, byte @Nullable [] content) {
+    public void respond(int status, byte @Nullable [] content) {
         if (content != null && content.length > WireLimits.MAX_BODY_BYTES) {
             broken(new IllegalStateException("response too large: " + content.length + " bytes"));
             return;
         }
         over = true;
         byte[] bytes = content == null ? new byte[0] : content;
-        onAnswer.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, answered).encoded(), bytes));
+        onReply.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, responseHeaders).encoded(), bytes));
     }
 
     @Override
     public void broken(RuntimeException fault) {
-        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        String id = String.valueOf(responseHeaders.get(Headers.REQUEST_ID));
         LOG.error("request {} {}, forwarded by another node, failed unexpectedly", id, head.method(), fault);
         if (!over) {
             Problem problem = Problem.of(
@@ -170,7 +170,7 @@ public final class ForwardedCall implements Call {
                     "internal-error",
                     "this is a bug in Gramme; search the node's log for request " + id);
             put(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-            answer(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
+            respond(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
         }
     }
 }

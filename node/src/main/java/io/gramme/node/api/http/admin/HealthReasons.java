@@ -20,8 +20,8 @@ final class HealthReasons {
 
     private HealthReasons() {}
 
-    /** @param seatless the names of live nodes that hold keys but are not ring members */
-    static List<HealthReason> of(ClusterView view, Ring ring, List<String> seatless, ReplicationLag lag) {
+    /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
+    static List<HealthReason> of(ClusterView view, Ring ring, List<String> unjoinedWithKeys, ReplicationLag lag) {
         List<HealthReason> reasons = new ArrayList<>();
         String self = view.selfName();
         if (!view.lostMajority().isEmpty()) {
@@ -53,12 +53,12 @@ final class HealthReasons {
                     add(reasons, member.name(), condition.text(), text, next(condition, member.name()));
                 }
             }
-            for (PeerProblem trouble : peer.troubles()) {
-                add(reasons, member.name(), trouble.text(), trouble.meaning(self), next(trouble, member, self));
+            for (PeerProblem problem : peer.problems()) {
+                add(reasons, member.name(), problem.text(), problem.meaning(self), next(problem, member, self));
             }
         }
         reasons.addAll(new StrongHealth(view, ring).reasons());
-        for (String name : seatless) {
+        for (String name : unjoinedWithKeys) {
             add(
                     reasons,
                     name,
@@ -137,9 +137,9 @@ final class HealthReasons {
         };
     }
 
-    private static String next(PeerProblem trouble, Member member, String self) {
+    private static String next(PeerProblem problem, Member member, String self) {
         String peer = member.addresses().peer();
-        return switch (trouble) {
+        return switch (problem) {
             case FLAPPING -> "gramme cluster events --node " + member.name() + ", and gramme doctor on its machine";
             case UNCONNECTED -> "nc -vz " + peer.replaceFirst(":([0-9]+)$", " $1") + " on the machine of " + self;
             case NO_DATAGRAMS -> "open UDP as well as TCP to " + peer;

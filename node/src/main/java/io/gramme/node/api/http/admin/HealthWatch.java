@@ -11,28 +11,29 @@ import java.util.function.Supplier;
 
 /** Tracks when this node first observed each health problem. Confined to the control loop. */
 final class HealthWatch {
-    private final Supplier<List<String>> seatless;
+    private final Supplier<List<String>> unjoinedWithKeys;
     private final Supplier<ReplicationLag> lag;
     private final Clock clock;
     private Map<Cause, Long> since = new HashMap<>();
 
     private record Cause(String member, String reason) {}
 
-    /** @param seatless the names of live nodes that hold keys but are not ring members */
-    HealthWatch(ClusterViews views, Supplier<List<String>> seatless, Supplier<ReplicationLag> lag, Clock clock) {
+    /** @param unjoinedWithKeys the names of live nodes that hold keys but are not ring members */
+    HealthWatch(
+            ClusterViews views, Supplier<List<String>> unjoinedWithKeys, Supplier<ReplicationLag> lag, Clock clock) {
         this.lag = lag;
-        this.seatless = seatless;
+        this.unjoinedWithKeys = unjoinedWithKeys;
         this.clock = clock;
         views.onChange((before, after) -> {
             if (after.ring() != null) {
-                look(after, after.ring());
+                evaluate(after, after.ring());
             }
         });
     }
 
     /** Computes the current health and updates the start times. */
-    ClusterHealth look(ClusterView view, Ring ring) {
-        ClusterHealth health = ClusterHealth.of(view, ring, seatless.get(), lag.get());
+    ClusterHealth evaluate(ClusterView view, Ring ring) {
+        ClusterHealth health = ClusterHealth.of(view, ring, unjoinedWithKeys.get(), lag.get());
         Map<Cause, Long> now = new HashMap<>();
         for (HealthReason reason : health.reasons()) {
             Cause cause = new Cause(reason.member(), reason.reason());
@@ -42,7 +43,7 @@ final class HealthWatch {
         return health;
     }
 
-    /** Returns when a problem of the latest {@link #look} began, in milliseconds since the Unix epoch. */
+    /** Returns when a problem of the latest {@link #evaluate} began, in milliseconds since the Unix epoch. */
     long since(HealthReason reason) {
         return since.getOrDefault(new Cause(reason.member(), reason.reason()), clock.wallMillis());
     }

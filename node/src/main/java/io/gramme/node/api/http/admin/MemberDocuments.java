@@ -54,7 +54,7 @@ final class MemberDocuments {
         }
         json.put("partitions", loads[member.index()]);
         boolean reachable =
-                view.peer(member.index()).reachable() && !view.unheard().contains(member.name());
+                view.peer(member.index()).reachable() && !view.silentMembers().contains(member.name());
         json.put("reachable", member.index() == view.selfIndex() || reachable);
         return json;
     }

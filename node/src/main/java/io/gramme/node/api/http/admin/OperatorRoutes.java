@@ -28,7 +28,7 @@ public final class OperatorRoutes implements AdminRoutes {
     private static final String THREADS = "/v1/admin/threads";
 
     /** The paths that need admin permission even for reading. */
-    static final Set<String> INSIDE = Set.of(LOG, THREADS);
+    static final Set<String> ADMIN_ONLY_PATHS = Set.of(LOG, THREADS);
 
     private static final int MAX_DOCUMENT_BYTES = 16 << 10;
 
@@ -45,12 +45,12 @@ public final class OperatorRoutes implements AdminRoutes {
     /**
      * Access to the process's configuration and logging.
      *
-     * @param inForce the effective settings in order, with secrets hidden
+     * @param effective the effective settings in order, with secrets hidden
      * @param levels sets a logger's level; an empty name selects all of the node's own loggers
      * @param newest the latest log lines, oldest first
      */
     public record Settings(
-            List<EffectiveSetting> inForce, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
+            List<EffectiveSetting> effective, BiConsumer<String, LogLevel> levels, Supplier<List<String>> newest) {}
 
     public OperatorRoutes(Ports ports, Settings settings) {
         this.ports = ports;
@@ -102,7 +102,7 @@ public final class OperatorRoutes implements AdminRoutes {
     }
 
     private @Nullable Task begin(String kind, String subject) {
-        return ports.tasks().begin(new Task.Start(kind, subject, Task.Start.GOES_ON));
+        return ports.tasks().begin(new Task.Start(kind, subject, Task.Start.NOT_INTERRUPTIBLE));
     }
 
     private void level(HttpExchange exchange, JsonNode json) {
@@ -111,13 +111,13 @@ public final class OperatorRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter("logger is not a valid logger name"));
             return;
         }
-        String wanted = json.path("level").asText();
+        String requested = json.path("level").asText();
         for (LogLevel level : LogLevel.values()) {
-            if (level.text().equals(wanted)) {
+            if (level.text().equals(requested)) {
                 Task task = begin("loglevel", logger);
                 if (task != null) {
                     settings.levels().accept(logger, level);
-                    task.done("the level is " + wanted + " until the next start");
+                    task.done("the level is " + requested + " until the next start");
                 }
                 TaskRoutes.accepted(exchange, task);
                 return;
@@ -136,7 +136,7 @@ public final class OperatorRoutes implements AdminRoutes {
     private void config(HttpExchange exchange) {
         ObjectNode json = Json.object();
         ArrayNode all = json.putArray("settings");
-        for (EffectiveSetting setting : settings.inForce()) {
+        for (EffectiveSetting setting : settings.effective()) {
             all.addObject()
                     .put("key", setting.key())
                     .put("value", setting.text())

@@ -36,12 +36,12 @@ public final class PlanRoutes implements AdminRoutes {
     private static final Set<String> NOT_FOUND = Set.of("unknown-node", "unknown-region");
     private static final int MAX_DOCUMENT_BYTES = 64 * 1024;
 
-    private final PlanService desk;
+    private final PlanService plans;
     private final ClusterViews views;
 
     /** @param views the control loop's cluster views */
-    public PlanRoutes(PlanService desk, ClusterViews views) {
-        this.desk = desk;
+    public PlanRoutes(PlanService plans, ClusterViews views) {
+        this.plans = plans;
         this.views = views;
     }
 
@@ -73,7 +73,7 @@ public final class PlanRoutes implements AdminRoutes {
         stageRegion(routes, "add", RegionEdits::add);
         stageRegion(routes, "set", RegionEdits::set);
         stageRegion(routes, "remove", (json, regions) -> RegionEdits.remove(json));
-        routes.on("GET", PLAN, exchange -> desk.show(answer -> answer(exchange, answer)));
+        routes.on("GET", PLAN, exchange -> plans.show(result -> respond(exchange, result)));
         routes.on("DELETE", PLAN, this::delete);
         routes.on("POST", PLAN + "/commit", this::commit);
         routes.on("POST", "/v1/admin/recover", this::recover);
@@ -90,14 +90,14 @@ public final class PlanRoutes implements AdminRoutes {
                 "POST",
                 PLAN + "/" + kind,
                 exchange -> withBody(exchange, json -> {
-                    PlanEdit wish = reader.apply(json);
-                    if (wish == null) {
+                    PlanEdit edit = reader.apply(json);
+                    if (edit == null) {
                         exchange.problem(
                                 Problem.invalidParameter(
                                         "the body of plan/" + kind + " has a missing or invalid field; expected:"
                                                 + " join, leave {node}; replace {node, by}; weight {node, weight}; zone {node, zone}"));
                     } else {
-                        desk.stage(wish, answer -> answer(exchange, answer));
+                        plans.stage(edit, result -> respond(exchange, result));
                     }
                     return null;
                 }));
@@ -126,7 +126,7 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
             return;
         }
-        desk.stage(edits, answer -> answer(exchange, answer));
+        plans.stage(edits, result -> respond(exchange, result));
     }
 
     private static void withBody(HttpExchange exchange, Function<JsonNode, @Nullable Void> then) {
@@ -146,9 +146,9 @@ public final class PlanRoutes implements AdminRoutes {
         if (query.problem() != null) {
             exchange.problem(query.problem());
         } else if (cancel) {
-            desk.cancelMoves(answer -> answer(exchange, answer));
+            plans.cancelMoves(result -> respond(exchange, result));
         } else {
-            desk.clear();
+            plans.clear();
             exchange.empty(204);
         }
     }
@@ -164,8 +164,8 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(Problem.of(
                     428, "context-required", "a commit must identify its plan: send If-Match with the plan's ETag"));
         } else {
-            exchange.follower().onFacts(String.join(", ", desk.edits()));
-            desk.commit(tags.get(0), allowFewer, answer -> answer(exchange, answer));
+            exchange.observer().onFacts(String.join(", ", plans.edits()));
+            plans.commit(tags.get(0), allowFewer, result -> respond(exchange, result));
         }
     }
 
@@ -183,7 +183,7 @@ public final class PlanRoutes implements AdminRoutes {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
-                desk.recover(lost, answer -> recovered(exchange, answer));
+                plans.recover(lost, result -> recovered(exchange, result));
             }
             return null;
         });
@@ -202,7 +202,7 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(invalid.getMessage())));
             return;
         }
-        desk.recoverWithoutRegion(region, answer -> recovered(exchange, answer));
+        plans.recoverWithoutRegion(region, result -> recovered(exchange, result));
     }
 
     private boolean hasStrongKeys() {
@@ -210,13 +210,13 @@ public final class PlanRoutes implements AdminRoutes {
         return ring != null && ring.hasStrongKeys();
     }
 
-    private void recovered(HttpExchange exchange, PlanResult answer) {
-        if (answer instanceof PlanResult.Decided decided && hasStrongKeys()) {
+    private void recovered(HttpExchange exchange, PlanResult result) {
+        if (result instanceof PlanResult.Decided decided && hasStrongKeys()) {
             ObjectNode json = decided(exchange, decided);
             decided.strongHistoryAtRisk().forEach(json.putArray("strongHistoryAtRisk")::add);
             exchange.json(200, json);
         } else {
-            answer(exchange, answer);
+            respond(exchange, result);
         }
     }
 
@@ -227,46 +227,46 @@ public final class PlanRoutes implements AdminRoutes {
     }
 
     private void enableStrongKeys(HttpExchange exchange) {
-        desk.enableStrongKeys(answer -> {
-            if (answer instanceof PlanResult.Decided decided) {
+        plans.enableStrongKeys(result -> {
+            if (result instanceof PlanResult.Decided decided) {
                 exchange.json(200, decided(exchange, decided).put("strongKeys", true));
             } else {
-                answer(exchange, answer);
+                respond(exchange, result);
             }
         });
     }
 
-    private void answer(HttpExchange exchange, PlanResult answer) {
-        if (answer instanceof PlanResult.Staged staged) {
+    private void respond(HttpExchange exchange, PlanResult result) {
+        if (result instanceof PlanResult.Staged staged) {
             exchange.put(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
             exchange.json(200, document(staged.plan()));
-        } else if (answer instanceof PlanResult.Decided decided) {
+        } else if (result instanceof PlanResult.Decided decided) {
             exchange.json(200, decided(exchange, decided));
-        } else if (answer instanceof PlanResult.Failed failed) {
+        } else if (result instanceof PlanResult.Failed failed) {
             exchange.broken(failed.fault());
         } else {
-            exchange.problem(problem(answer));
+            exchange.problem(problem(result));
         }
     }
 
-    static Problem problem(PlanResult answer) {
-        if (answer instanceof PlanResult.NothingStaged) {
+    static Problem problem(PlanResult result) {
+        if (result instanceof PlanResult.NothingStaged) {
             return Problem.of(404, "no-plan", "no plan is staged on this node");
-        } else if (answer instanceof PlanResult.OtherPlan other) {
+        } else if (result instanceof PlanResult.OtherPlan other) {
             return Problem.of(
                     412,
                     "precondition-failed",
                     "a different plan is staged on this node, \"" + other.etag() + "\": review it first");
-        } else if (answer instanceof PlanResult.Lost lost) {
+        } else if (result instanceof PlanResult.Lost lost) {
             return Problem.of(409, "conflict", lost.text());
-        } else if (answer instanceof PlanResult.Unknown unknown) {
+        } else if (result instanceof PlanResult.Unknown unknown) {
             // CLIs of release 0.3.0 and older recognise this problem by "deciders" in the detail.
             String detail = unknown.mayTakeEffect()
                     ? "no majority of the voters (deciders) responded in time; the change may still take effect"
                     : "no majority of the voters (deciders) responded; nothing was changed";
             return Problem.of(504, "quorum-timeout", detail).withCode("no-voter-majority");
         }
-        PlanResult.Refused refused = (PlanResult.Refused) answer;
+        PlanResult.Refused refused = (PlanResult.Refused) result;
         int status = NOT_FOUND.contains(refused.reason()) ? 404 : 409;
         return Problem.of(status, refused.reason(), refused.text());
     }

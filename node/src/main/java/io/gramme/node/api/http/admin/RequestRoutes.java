@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports this node's slowest requests, its busiest keys and buckets, and its service level objectives. */
 public final class RequestRoutes implements AdminRoutes {
-    private static final int USUAL = 50;
-    private static final int MOST = 1_000;
+    private static final int DEFAULT_LIMIT = 50;
+    private static final int MAX_LIMIT = 1_000;
 
     private final NodeRequests requests;
 
@@ -49,28 +49,28 @@ public final class RequestRoutes implements AdminRoutes {
 
     private void slow(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("limit"));
-        Integer limit = query.number("limit", 1, MOST);
+        Integer limit = query.number("limit", 1, MAX_LIMIT);
         if (query.problem() != null) {
             exchange.problem(query.problem());
             return;
         }
-        int most = limit == null ? USUAL : limit;
+        int max = limit == null ? DEFAULT_LIMIT : limit;
         requests.slow(exchange.safely(slow -> {
             ObjectNode json = document(slow);
             ArrayNode all = json.putArray("requests");
-            slow.what().stream().limit(most).forEach(one -> all.add(document(one)));
+            slow.value().stream().limit(max).forEach(one -> all.add(document(one)));
             ArrayNode syncs = json.putArray("fsyncs");
-            requests.syncs().stream().limit(most).forEach(one -> syncs.add(document(one)));
+            requests.syncs().stream().limit(max).forEach(one -> syncs.add(document(one)));
             exchange.json(200, json);
         }));
     }
 
     /** Starts a response document, listing any shards that did not respond. */
-    private static ObjectNode document(ShardResults<?> heard) {
+    private static ObjectNode document(ShardResults<?> results) {
         ObjectNode json = Json.object();
-        if (!heard.silent().isEmpty()) {
+        if (!results.silent().isEmpty()) {
             ArrayNode silent = json.putArray("silentShards");
-            heard.silent().forEach(silent::add);
+            results.silent().forEach(silent::add);
         }
         return json;
     }
@@ -88,7 +88,7 @@ public final class RequestRoutes implements AdminRoutes {
             json.put("status", request.status());
         }
         json.put("bytes", request.bytes());
-        json.put("who", request.who());
+        json.put("who", request.caller());
         if (request.passedOn()) {
             json.put("passedOn", true);
         }
@@ -110,20 +110,20 @@ public final class RequestRoutes implements AdminRoutes {
         Phases times = request.phases();
         ObjectNode phases = json.putObject("phases");
         ArrayNode replicas = json.putArray("replicas");
-        phases.put("receive", millis(times.givenNanos() - times.arrivedNanos()));
+        phases.put("receive", millis(times.dispatchedNanos() - times.arrivedNanos()));
         if (times.reachedNanos() == Phases.NOT_YET) {
             return;
         }
-        phases.put("queue", millis(times.begunNanos() - times.givenNanos()));
-        phases.put("replicas", millis(times.reachedNanos() - times.begunNanos()));
-        phases.put("answer", millis(request.answeredNanos() - times.reachedNanos()));
+        phases.put("queue", millis(times.startedNanos() - times.dispatchedNanos()));
+        phases.put("replicas", millis(times.reachedNanos() - times.startedNanos()));
+        phases.put("answer", millis(request.respondedNanos() - times.reachedNanos()));
         for (Replica replica : times.replicas()) {
             ObjectNode one = replicas.addObject()
                     .put("node", replica.node())
-                    .put("phase", replica.deed().text())
-                    .put("after", millis(replica.askedNanos() - times.begunNanos()));
-            if (replica.answeredNanos() != Phases.NOT_YET) {
-                one.put("millis", millis(replica.answeredNanos() - replica.askedNanos()));
+                    .put("phase", replica.action().text())
+                    .put("after", millis(replica.sentNanos() - times.startedNanos()));
+            if (replica.repliedNanos() != Phases.NOT_YET) {
+                one.put("millis", millis(replica.repliedNanos() - replica.sentNanos()));
             }
             if (replica.failure() != null) {
                 one.put("failure", replica.failure());
@@ -157,9 +157,9 @@ public final class RequestRoutes implements AdminRoutes {
         };
     }
 
-    private static @Nullable Wanted wanted(HttpExchange exchange) {
+    private static @Nullable Wanted parseRanking(HttpExchange exchange) {
         Query query = new Query(exchange.query(), Set.of("limit", "by"));
-        Integer limit = query.number("limit", 1, MOST);
+        Integer limit = query.number("limit", 1, MAX_LIMIT);
         String by = String.valueOf(query.text("by", "requests"));
         ToLongFunction<Count> measure = measure(by);
         if (query.problem() != null) {
@@ -170,13 +170,13 @@ public final class RequestRoutes implements AdminRoutes {
             return null;
         }
         Comparator<Count> order = Comparator.comparingLong(measure).reversed();
-        return new Wanted(limit == null ? USUAL : limit, order);
+        return new Wanted(limit == null ? DEFAULT_LIMIT : limit, order);
     }
 
     private void keys(HttpExchange exchange) {
-        Wanted wanted = wanted(exchange);
-        if (wanted != null) {
-            requests.keys(exchange.safely(top -> answer(exchange, wanted, "keys", top, (key, json) -> {
+        Wanted ranking = parseRanking(exchange);
+        if (ranking != null) {
+            requests.keys(exchange.safely(top -> respond(exchange, ranking, "keys", top, (key, json) -> {
                 Json.putBytes(json, "bucket", key.bucket());
                 Json.putKeyAndKind(json, key);
             })));
@@ -184,26 +184,30 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private void buckets(HttpExchange exchange) {
-        Wanted wanted = wanted(exchange);
-        if (wanted != null) {
-            requests.buckets(exchange.safely(top -> answer(
-                    exchange, wanted, "buckets", top, (bucket, json) -> Json.putBytes(json, "bucket", bucket.name()))));
+        Wanted ranking = parseRanking(exchange);
+        if (ranking != null) {
+            requests.buckets(exchange.safely(top -> respond(
+                    exchange,
+                    ranking,
+                    "buckets",
+                    top,
+                    (bucket, json) -> Json.putBytes(json, "bucket", bucket.name()))));
         }
     }
 
-    private static <T> void answer(
+    private static <T> void respond(
             HttpExchange exchange,
-            Wanted wanted,
+            Wanted ranking,
             String list,
-            ShardResults<Top<T>> heard,
+            ShardResults<Top<T>> results,
             BiConsumer<T, ObjectNode> name) {
-        Top<T> top = heard.what();
-        ObjectNode json = document(heard);
+        Top<T> top = results.value();
+        ObjectNode json = document(results);
         json.put("seconds", Math.round(top.nanos() / 1e8) / 1e1);
         json.put("requests", top.counts().total());
         json.put("others", top.counts().others());
         ArrayNode all = json.putArray(list);
-        for (Map.Entry<T, Count> one : top.counts().top(wanted.limit, wanted.order)) {
+        for (Map.Entry<T, Count> one : top.counts().top(ranking.limit, ranking.order)) {
             ObjectNode row = all.addObject();
             name.accept(one.getKey(), row);
             Count count = one.getValue();
@@ -222,11 +226,11 @@ public final class RequestRoutes implements AdminRoutes {
             exchange.problem(query.problem());
             return;
         }
-        requests.served(exchange.safely(heard -> {
-            ObjectNode json = document(heard);
-            json.put("seconds", Math.round(heard.what().nanos() / 1e9));
+        requests.served(exchange.safely(results -> {
+            ObjectNode json = document(results);
+            json.put("seconds", Math.round(results.value().nanos() / 1e9));
             ArrayNode all = json.putArray("objectives");
-            heard.what().buckets().entrySet().stream()
+            results.value().buckets().entrySet().stream()
                     .sorted((a, b) ->
                             Arrays.compareUnsigned(a.getKey().name(), b.getKey().name()))
                     .forEach(one -> one.getValue()
@@ -253,7 +257,7 @@ public final class RequestRoutes implements AdminRoutes {
                 .put("missed", budget.missed())
                 .put("hourRequests", budget.hourRequests())
                 .put("hourMissed", budget.hourMissed())
-                .put("budgetLeft", rounded(budget.left()))
+                .put("budgetLeft", rounded(budget.remaining()))
                 .put("burnRate", rounded(budget.burnRate()));
     }
 

@@ -23,8 +23,8 @@ import java.util.List;
 public final class SnapshotRoutes implements AdminRoutes {
     private static final String SNAPSHOT = "/v1/admin/snapshot";
     private static final String NAME = "[A-Za-z0-9][A-Za-z0-9.-]{0,63}";
-    private static final int MOST_PARTS = 4096;
-    private static final int MOST_TEXT = 1_000;
+    private static final int MAX_PARTS = 4096;
+    private static final int MAX_TEXT_LENGTH = 1_000;
     private static final int MAX_BYTES = 1 << 20;
 
     private final Snapshots snapshots;
@@ -126,7 +126,7 @@ public final class SnapshotRoutes implements AdminRoutes {
             JsonNode json = Json.parse(body);
             String id = json == null ? "" : json.path("id").asText("");
             List<Part> parts = json == null ? List.of() : parts(json);
-            if (id.isEmpty() || id.length() > MOST_TEXT || parts.isEmpty()) {
+            if (id.isEmpty() || id.length() > MAX_TEXT_LENGTH || parts.isEmpty()) {
                 exchange.problem(
                         Problem.invalidParameter(
                                 "the body must have the form {\"id\": TEXT, \"parts\": [{\"node\": NAME, \"problem\": TEXT}]}"));
@@ -150,11 +150,11 @@ public final class SnapshotRoutes implements AdminRoutes {
             JsonNode node = part.path("node");
             JsonNode problem = part.path("problem");
             boolean good = node.isTextual() && (problem.isTextual() || problem.isMissingNode());
-            if (!good || node.asText().length() > MOST_TEXT || parts.size() >= MOST_PARTS) {
+            if (!good || node.asText().length() > MAX_TEXT_LENGTH || parts.size() >= MAX_PARTS) {
                 return List.of();
             }
             String text = problem.asText("");
-            parts.add(new Part(node.asText(), text.substring(0, Math.min(text.length(), MOST_TEXT))));
+            parts.add(new Part(node.asText(), text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH))));
         }
         return parts;
     }

@@ -131,9 +131,9 @@ final class StrongHealth {
                 node -> !votes(node) && Arrays.stream(partitions).anyMatch(p -> ring.isOwnerOrTarget(p, node));
         List<Member> missing = members(lacks);
         boolean exact = missing.stream().noneMatch(member -> owners.isUp(member.index()));
-        String who = missing.stream().map(this::state).collect(Collectors.joining(", "));
+        String missingText = missing.stream().map(this::state).collect(Collectors.joining(", "));
         String text = view.selfName() + " reports that " + format.formatted((exact ? "" : "up to ") + partitions.length)
-                + ": " + who;
+                + ": " + missingText;
         return new HealthReason(view.selfName(), code, text, remedy(missing));
     }
 
@@ -197,9 +197,9 @@ final class StrongHealth {
                 .toList();
     }
 
-    private int[] partitions(IntPredicate wanted) {
+    private int[] partitions(IntPredicate filter) {
         return IntStream.range(0, ring.shape().partitions().count())
-                .filter(wanted)
+                .filter(filter)
                 .toArray();
     }
 }

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * The target node of an admin request, from the {@code node} query parameter that every route accepts.
  *
  * @param node the target's name or id, or {@code null} for the receiving node
- * @param rest the remaining query, or {@code null} if it is empty
+ * @param remainingQuery the remaining query, or {@code null} if it is empty
  * @param problem the validation error, or {@code null}
  */
 record TargetNodeParameter(
         @Nullable String node,
-        @Nullable String rest,
+        @Nullable String remainingQuery,
         @Nullable Problem problem) {
     private static final String PARAMETER = "node=";
 
@@ -35,15 +35,15 @@ record TargetNodeParameter(
                 found = pair.substring(PARAMETER.length());
             }
         }
-        String rest = others.isEmpty() ? null : String.join("&", others);
+        String remainingQuery = others.isEmpty() ? null : String.join("&", others);
         if (found == null) {
-            return new TargetNodeParameter(null, rest, null);
+            return new TargetNodeParameter(null, remainingQuery, null);
         }
         byte[] bytes = KvPath.decode(found, 0, found.length());
         String name = bytes == null ? null : Json.text(bytes);
         return name == null || name.isEmpty()
                 ? new TargetNodeParameter(
-                        null, rest, Problem.invalidParameter("node=" + found + " is not a valid node name"))
-                : new TargetNodeParameter(name, rest, null);
+                        null, remainingQuery, Problem.invalidParameter("node=" + found + " is not a valid node name"))
+                : new TargetNodeParameter(name, remainingQuery, null);
     }
 }

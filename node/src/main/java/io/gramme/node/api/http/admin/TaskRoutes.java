@@ -34,10 +34,10 @@ public final class TaskRoutes implements AdminRoutes {
     static void accepted(HttpExchange exchange, @Nullable Task task) {
         if (task == null) {
             exchange.problem(
-                    Problem.of(503, "overloaded", Tasks.KEPT + " tasks are already running, which is the limit"));
+                    Problem.of(503, "overloaded", Tasks.MAX_TASKS + " tasks are already running, which is the limit"));
             return;
         }
-        exchange.follower().onTask(task);
+        exchange.observer().onTask(task);
         exchange.put(HttpHeaders.LOCATION, ALL + "/" + task.id());
         exchange.json(202, document(task));
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Captures a thread dump of this process as JSON. */
 final class ThreadDump {
-    private static final int MOST_FRAMES = 40;
+    private static final int MAX_FRAMES = 40;
 
     private ThreadDump() {}
 
@@ -18,7 +18,7 @@ final class ThreadDump {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         ObjectNode json = Json.object();
         ArrayNode all = json.putArray("threads");
-        for (ThreadInfo thread : threads.dumpAllThreads(false, false, MOST_FRAMES)) {
+        for (ThreadInfo thread : threads.dumpAllThreads(false, false, MAX_FRAMES)) {
             long nanos = threads.isThreadCpuTimeSupported() ? threads.getThreadCpuTime(thread.getThreadId()) : -1;
             ObjectNode one = all.addObject()
                     .put("name", thread.getThreadName())

@@ -62,12 +62,12 @@ public final class TokenRoutes implements AdminRoutes {
         ArrayNode all = Json.array();
         for (Listed token : tokens.list()) {
             ObjectNode json = all.addObject();
-            describe(json, token.terms(), token.expiresMillis());
+            describe(json, token.spec(), token.expiresMillis());
             if (token.createdMillis() > 0) {
                 json.put("created", time(token.createdMillis())).put("createdBy", token.createdBy());
             }
             json.put("from", token.configured() ? "configuration" : "cluster");
-            json.put("state", state(token.standing()));
+            json.put("state", state(token.status()));
             if (token.lastUsedMillis() > 0) {
                 json.put("lastUsed", time(token.lastUsedMillis()));
             }
@@ -77,8 +77,8 @@ public final class TokenRoutes implements AdminRoutes {
         exchange.json(200, json);
     }
 
-    private static String state(AccessTokenStatus standing) {
-        return switch (standing) {
+    private static String state(AccessTokenStatus status) {
+        return switch (status) {
             case GOOD -> "active";
             case REPLACED -> "replaced";
             case EXPIRED -> "expired";
@@ -91,17 +91,17 @@ public final class TokenRoutes implements AdminRoutes {
         return Instant.ofEpochMilli(millis).toString();
     }
 
-    private static void describe(ObjectNode json, AccessTokenSpec terms, long expiresMillis) {
-        json.put("name", terms.name());
+    private static void describe(ObjectNode json, AccessTokenSpec spec, long expiresMillis) {
+        json.put("name", spec.name());
         ArrayNode allow = json.putArray("allow");
-        terms.allowed().stream().map(Permission::text).forEach(allow::add);
+        spec.allowed().stream().map(Permission::text).forEach(allow::add);
         ArrayNode buckets = json.putArray("buckets");
-        terms.buckets().forEach(buckets::add);
-        if (terms.requests() > 0) {
-            json.put("requests", terms.requests() + "/s");
+        spec.buckets().forEach(buckets::add);
+        if (spec.requests() > 0) {
+            json.put("requests", spec.requests() + "/s");
         }
-        if (terms.bytes() > 0) {
-            json.put("bytes", Units.size(terms.bytes()) + "/s");
+        if (spec.bytes() > 0) {
+            json.put("bytes", Units.size(spec.bytes()) + "/s");
         }
         if (expiresMillis > 0) {
             json.put("expires", time(expiresMillis));
@@ -112,13 +112,14 @@ public final class TokenRoutes implements AdminRoutes {
         String token = secret();
         tokens.create(
                 AccessTokenHash.of(token),
-                draft.terms(),
+                draft.spec(),
                 draft.lifetimeMillis(),
-                new AccessTokenCreator(exchange.who(), () -> exchange.pass().isGood()),
+                new AccessTokenCreator(
+                        exchange.callerName(), () -> exchange.caller().isValid()),
                 exchange.safely(edited -> {
                     if (edited instanceof Done done) {
                         ObjectNode json = Json.object().put("token", token);
-                        describe(json, draft.terms(), done.expiresMillis());
+                        describe(json, draft.spec(), done.expiresMillis());
                         exchange.json(201, reach(json, done));
                     } else {
                         exchange.problem(problem(edited));

@@ -24,35 +24,35 @@ public final class UpgradeRoutes implements AdminRoutes {
 
     @Override
     public void addTo(RouteTable routes) {
-        routes.on("GET", UPGRADE, exchange -> answer(exchange, levels.standing()));
+        routes.on("GET", UPGRADE, exchange -> respond(exchange, levels.status()));
         routes.on(
                 "POST",
                 UPGRADE,
-                exchange -> levels.raise(answer -> {
-                    if (answer instanceof PlanResult.Decided decided) {
+                exchange -> levels.raise(result -> {
+                    if (result instanceof PlanResult.Decided decided) {
                         exchange.epoch(decided.epoch());
-                        answer(exchange, levels.standing());
+                        respond(exchange, levels.status());
                     } else {
-                        exchange.problem(PlanRoutes.problem(answer));
+                        exchange.problem(PlanRoutes.problem(result));
                     }
                 }));
     }
 
-    private static void answer(HttpExchange exchange, @Nullable FeatureLevelStatus standing) {
-        if (standing == null) {
+    private static void respond(HttpExchange exchange, @Nullable FeatureLevelStatus status) {
+        if (status == null) {
             exchange.problem(Problem.noRing());
             return;
         }
         ObjectNode json = Json.object()
-                .put("level", standing.level().number())
-                .put("possible", standing.possible().number())
-                .put("newest", standing.newest().number());
+                .put("level", status.level().number())
+                .put("possible", status.possible().number())
+                .put("newest", status.newest().number());
         ArrayNode holders = json.putArray("heldBackBy");
-        for (NodeLevel one : standing.holders()) {
+        for (NodeLevel one : status.holders()) {
             holders.addObject()
                     .put("node", one.name())
                     .put("state", one.liveness().text())
-                    .put("speaks", one.speaks())
+                    .put("speaks", one.supported())
                     .put("text", one.text());
         }
         exchange.json(200, json);

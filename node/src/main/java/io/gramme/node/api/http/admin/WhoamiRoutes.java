@@ -19,8 +19,8 @@ public final class WhoamiRoutes implements AdminRoutes {
 
     private static void get(HttpExchange exchange) {
         ObjectNode json = Json.object();
-        json.put("name", exchange.who());
-        json.put("open", exchange.pass().who() == null);
+        json.put("name", exchange.callerName());
+        json.put("open", exchange.caller().callerName() == null);
         ArrayNode allow = json.putArray("allow");
         for (Permission permission : Permission.values()) {
             if (exchange.grant().allow().contains(permission)) {

@@ -17,79 +17,85 @@ final class AuditActions {
     /** No route takes a credential in its query, but clients try, and rejected requests are recorded too. */
     private static final Pattern CREDENTIAL = Pattern.compile("(?i)(token|secret|password|api.?key|auth\\w*)=[^&]*");
 
-    private static final Map<String, Function<AuditedRequest, String>> WORDS = new TreeMap<>();
+    private static final Map<String, Function<AuditedRequest, String>> DESCRIPTIONS = new TreeMap<>();
     /** Only these fields are logged, because a client might put a secret in another one. */
     private static final List<String> OF_TOKENS = List.of("allow", "buckets", "expires", "requests", "bytes");
 
     static {
-        put("POST /v1/admin/plan/join", asked -> "plan join " + asked.text("node"));
-        put("POST /v1/admin/plan/leave", asked -> "plan leave " + asked.text("node"));
-        put("POST /v1/admin/plan/replace", asked -> "plan replace " + asked.text("node") + " by " + asked.text("by"));
-        put("POST /v1/admin/plan/weight", asked -> "plan weight " + asked.text("node") + " " + asked.text("weight"));
-        put("POST /v1/admin/plan/zone", asked -> "plan zone " + asked.text("node") + " " + asked.text("zone"));
-        put("POST /v1/admin/plan/region/add", asked -> "plan region add" + region(asked));
-        put("POST /v1/admin/plan/region/set", asked -> "plan region set" + region(asked));
-        put("POST /v1/admin/plan/region/remove", asked -> "plan region remove" + region(asked));
-        put("POST /v1/admin/plan/commit", asked -> "plan commit" + asked.query());
-        put("DELETE /v1/admin/plan", asked -> asked.query().isEmpty() ? "plan clear" : "plan" + asked.query());
+        put("POST /v1/admin/plan/join", request -> "plan join " + request.text("node"));
+        put("POST /v1/admin/plan/leave", request -> "plan leave " + request.text("node"));
+        put(
+                "POST /v1/admin/plan/replace",
+                request -> "plan replace " + request.text("node") + " by " + request.text("by"));
+        put(
+                "POST /v1/admin/plan/weight",
+                request -> "plan weight " + request.text("node") + " " + request.text("weight"));
+        put("POST /v1/admin/plan/zone", request -> "plan zone " + request.text("node") + " " + request.text("zone"));
+        put("POST /v1/admin/plan/region/add", request -> "plan region add" + region(request));
+        put("POST /v1/admin/plan/region/set", request -> "plan region set" + region(request));
+        put("POST /v1/admin/plan/region/remove", request -> "plan region remove" + region(request));
+        put("POST /v1/admin/plan/commit", request -> "plan commit" + request.query());
+        put("DELETE /v1/admin/plan", request -> request.query().isEmpty() ? "plan clear" : "plan" + request.query());
         put("POST /v1/admin/recover", AuditActions::recover);
-        put("POST /v1/admin/bootstrap", asked -> "cluster bootstrap");
-        put("POST /v1/admin/cluster/strong", asked -> "cluster enable strong");
-        put("POST /v1/admin/upgrade", asked -> "cluster upgrade");
-        put("POST /v1/admin/snapshot", asked -> "snapshot create" + asked.after("name"));
-        put("PUT /v1/admin/snapshot/", asked -> "snapshot parts noted " + asked.rest());
-        put("DELETE /v1/admin/snapshot/", asked -> "snapshot delete " + asked.rest());
-        put("POST /v1/admin/compact", asked -> "node compact");
-        put("POST /v1/admin/loglevel", asked -> "node loglevel" + asked.after("logger") + asked.after("level"));
-        put("POST /v1/admin/drain", asked -> "node drain");
-        put("POST /v1/admin/undrain", asked -> "node undrain");
-        put("POST /v1/admin/repair", asked -> "repair" + asked.query());
-        put("PUT /v1/admin/throttle", asked -> "repair throttle " + asked.text("rate"));
-        put("DELETE /v1/admin/throttle", asked -> "repair throttle reset");
-        put("DELETE /v1/admin/tasks/", asked -> "task cancel " + asked.rest());
-        put("POST /v1/admin/tokens", asked -> "token create " + asked.text("name") + asked.fields(OF_TOKENS));
-        put("DELETE /v1/admin/tokens/", asked -> "token revoke " + asked.rest() + asked.query());
-        put("PUT /v1/buckets/", asked -> "bucket replace " + asked.rest() + asked.fields(asked.names()));
-        put("PATCH /v1/buckets/", asked -> "bucket set " + asked.rest() + asked.fields(asked.names()));
-        put("DELETE /v1/buckets/", asked -> "bucket delete " + asked.rest());
+        put("POST /v1/admin/bootstrap", request -> "cluster bootstrap");
+        put("POST /v1/admin/cluster/strong", request -> "cluster enable strong");
+        put("POST /v1/admin/upgrade", request -> "cluster upgrade");
+        put("POST /v1/admin/snapshot", request -> "snapshot create" + request.after("name"));
+        put("PUT /v1/admin/snapshot/", request -> "snapshot parts noted " + request.decodedSuffix());
+        put("DELETE /v1/admin/snapshot/", request -> "snapshot delete " + request.decodedSuffix());
+        put("POST /v1/admin/compact", request -> "node compact");
+        put("POST /v1/admin/loglevel", request -> "node loglevel" + request.after("logger") + request.after("level"));
+        put("POST /v1/admin/drain", request -> "node drain");
+        put("POST /v1/admin/undrain", request -> "node undrain");
+        put("POST /v1/admin/repair", request -> "repair" + request.query());
+        put("PUT /v1/admin/throttle", request -> "repair throttle " + request.text("rate"));
+        put("DELETE /v1/admin/throttle", request -> "repair throttle reset");
+        put("DELETE /v1/admin/tasks/", request -> "task cancel " + request.decodedSuffix());
+        put("POST /v1/admin/tokens", request -> "token create " + request.text("name") + request.fields(OF_TOKENS));
+        put("DELETE /v1/admin/tokens/", request -> "token revoke " + request.decodedSuffix() + request.query());
+        put(
+                "PUT /v1/buckets/",
+                request -> "bucket replace " + request.decodedSuffix() + request.fields(request.names()));
+        put("PATCH /v1/buckets/", request -> "bucket set " + request.decodedSuffix() + request.fields(request.names()));
+        put("DELETE /v1/buckets/", request -> "bucket delete " + request.decodedSuffix());
     }
 
     private AuditActions() {}
 
-    private static void put(String route, Function<AuditedRequest, String> words) {
-        WORDS.put(route, words);
+    private static void put(String route, Function<AuditedRequest, String> description) {
+        DESCRIPTIONS.put(route, description);
     }
 
-    private static String region(AuditedRequest asked) {
-        return asked.after("region") + asked.fields(List.of("n", "name", "home", "lost"));
+    private static String region(AuditedRequest request) {
+        return request.after("region") + request.fields(List.of("n", "name", "home", "lost"));
     }
 
-    private static String recover(AuditedRequest asked) {
-        if (asked.body().has("lostRegion")) {
-            return "cluster recover without region " + asked.text("lostRegion");
+    private static String recover(AuditedRequest request) {
+        if (request.body().has("lostRegion")) {
+            return "cluster recover without region " + request.text("lostRegion");
         }
-        String lost = asked.texts("lost");
+        String lost = request.texts("lost");
         return lost.isEmpty() ? "cluster recover" : "cluster recover without " + lost;
     }
 
     /** Whether the route has a description. */
-    static boolean knows(String method, String pattern) {
-        return WORDS.containsKey(method + " " + pattern);
+    static boolean hasDescription(String method, String pattern) {
+        return DESCRIPTIONS.containsKey(method + " " + pattern);
     }
 
     static String of(String method, String pattern, String path, @Nullable String query, byte[] body) {
         JsonNode json = Json.parse(body);
-        AuditedRequest asked = new AuditedRequest(
+        AuditedRequest request = new AuditedRequest(
                 json instanceof ObjectNode object ? object : Json.object(),
                 query == null ? "" : query,
                 path.length() > pattern.length() && path.startsWith(pattern) ? path.substring(pattern.length()) : "");
-        Function<AuditedRequest, String> words = WORDS.get(method + " " + pattern);
+        Function<AuditedRequest, String> description = DESCRIPTIONS.get(method + " " + pattern);
         // Omit the body of an unlisted route: it may contain secrets.
-        return words == null ? method + " " + path + asked.query() : words.apply(asked);
+        return description == null ? method + " " + path + request.query() : description.apply(request);
     }
 
-    /** @param under the part of the path after the route's prefix */
-    private record AuditedRequest(ObjectNode body, String rawQuery, String under) {
+    /** @param pathSuffix the part of the path after the route's prefix */
+    private record AuditedRequest(ObjectNode body, String rawQuery, String pathSuffix) {
         /** Returns a field's value, or a question mark if it is missing. */
         String text(String field) {
             String text = value(body.path(field));
@@ -127,10 +133,10 @@ final class AuditActions {
                     : " " + CREDENTIAL.matcher(rawQuery).replaceAll("$1=***").replace('&', ' ');
         }
 
-        String rest() {
-            byte[] decoded = KvPath.decode(under, 0, under.length());
+        String decodedSuffix() {
+            byte[] decoded = KvPath.decode(pathSuffix, 0, pathSuffix.length());
             String text = decoded == null ? null : Json.text(decoded);
-            return text == null ? under : text;
+            return text == null ? pathSuffix : text;
         }
 
         private static String value(JsonNode value) {

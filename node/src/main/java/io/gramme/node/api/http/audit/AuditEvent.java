@@ -8,24 +8,24 @@ import java.time.Instant;
 /**
  * A change or a refused change, as recorded in the audit log.
  *
- * @param who the access token's name, the certificate's subject, or "anyone"
+ * @param caller the access token's name, the certificate's subject, or "anyone"
  * @param from the request's source address
  * @param outcome done, begun, failed, cancelled or refused
- * @param why the reason for a failure; empty on success
+ * @param reason the reason for a failure; empty on success
  * @param requestId empty if no request caused the event
  */
-public record AuditEvent(String who, String from, String what, String outcome, String why, String requestId) {
+public record AuditEvent(String caller, String from, String action, String outcome, String reason, String requestId) {
     /** Returns the JSON line that is stored and served. */
     String line(Instant at, String node) {
         ObjectNode json = Json.object()
                 .put("at", at.toString())
                 .put("node", node)
-                .put("who", who)
+                .put("who", caller)
                 .put("from", from)
-                .put("what", what)
+                .put("what", action)
                 .put("outcome", outcome);
-        if (!why.isEmpty()) {
-            json.put("why", why);
+        if (!reason.isEmpty()) {
+            json.put("why", reason);
         }
         if (!requestId.isEmpty()) {
             json.put("requestId", requestId);
@@ -36,7 +36,8 @@ public record AuditEvent(String who, String from, String what, String outcome, S
     /** Formats the event for the log. Control characters are replaced, so clients cannot forge log lines. */
     @Override
     public String toString() {
-        String text = who + " from " + from + ": " + what + ": " + outcome + (why.isEmpty() ? "" : ": " + why);
+        String text =
+                caller + " from " + from + ": " + action + ": " + outcome + (reason.isEmpty() ? "" : ": " + reason);
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 }

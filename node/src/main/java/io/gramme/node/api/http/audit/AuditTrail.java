@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 public final class AuditTrail {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.audit");
     /** Refused attempts are rate-limited, because any client can cause them. */
-    private static final int REFUSED_A_MINUTE = 10;
+    private static final int REFUSALS_PER_MINUTE = 10;
 
-    private static final int MOST_TEXT = 500;
+    private static final int MAX_TEXT_LENGTH = 500;
 
     private final AuditLog log;
     private final Supplier<String> node;
@@ -31,7 +31,7 @@ public final class AuditTrail {
         this.log = log;
         this.node = node;
         this.clock = clock;
-        this.refused = new LogThrottle(clock, REFUSED_A_MINUTE);
+        this.refused = new LogThrottle(clock, REFUSALS_PER_MINUTE);
     }
 
     /** Whether the request's method may change state. */
@@ -47,9 +47,9 @@ public final class AuditTrail {
      *
      * @param pattern the route's registered path pattern
      */
-    public void follow(HttpExchange exchange, String pattern) {
+    public void observe(HttpExchange exchange, String pattern) {
         if (changes(exchange)) {
-            exchange.follow(new PendingAuditEvent(exchange, pattern));
+            exchange.setObserver(new PendingAuditEvent(exchange, pattern));
         }
     }
 
@@ -66,8 +66,8 @@ public final class AuditTrail {
         }
 
         @Override
-        public void onBody(byte[] asked) {
-            body = asked;
+        public void onBody(byte[] requestBody) {
+            body = requestBody;
         }
 
         @Override
@@ -76,38 +76,39 @@ public final class AuditTrail {
         }
 
         @Override
-        public void onTask(Task begun) {
-            task = begun;
+        public void onTask(Task started) {
+            task = started;
         }
 
         @Override
-        public void onAnswer(int status, @Nullable Problem problem) {
-            Task begun = task;
+        public void onResponse(int status, @Nullable Problem problem) {
+            Task started = task;
             if (problem != null) {
-                boolean barred = status == 401 || status == 403 || status == 429;
-                if (!barred || refused.takes()) {
-                    tell(barred ? "refused" : "failed", problem.type() + ": " + problem.detail());
+                boolean denied = status == 401 || status == 403 || status == 429;
+                if (!denied || refused.tryAcquire()) {
+                    record(denied ? "refused" : "failed", problem.type() + ": " + problem.detail());
                 }
-            } else if (begun == null) {
-                tell("done", "");
-            } else if (begun.state().isOver()) {
-                onTaskOver(begun);
+            } else if (started == null) {
+                record("done", "");
+            } else if (started.state().isFinished()) {
+                onTaskFinished(started);
             } else {
-                tell("begun", "");
-                begun.whenOver(() -> onTaskOver(begun));
+                record("begun", "");
+                started.whenFinished(() -> onTaskFinished(started));
             }
         }
 
-        private void onTaskOver(Task over) {
+        private void onTaskFinished(Task over) {
             boolean done = over.state() == Task.State.DONE;
-            tell(over.state().text(), done ? "" : over.detail());
+            record(over.state().text(), done ? "" : over.detail());
         }
 
-        private void tell(String outcome, String why) {
-            String what =
-                    cut(AuditActions.of(exchange.method().name(), pattern, exchange.path(), exchange.query(), body)
+        private void record(String outcome, String reason) {
+            String action =
+                    truncate(AuditActions.of(exchange.method().name(), pattern, exchange.path(), exchange.query(), body)
                             + (facts.isEmpty() ? "" : " (" + facts + ")"));
-            add(new AuditEvent(exchange.who(), exchange.from(), what, outcome, cut(why), exchange.requestId()));
+            add(new AuditEvent(
+                    exchange.callerName(), exchange.from(), action, outcome, truncate(reason), exchange.requestId()));
         }
     }
 
@@ -118,8 +119,8 @@ public final class AuditTrail {
     }
 
     /** Also masks secrets, which a request may contain in place of a name. */
-    private static String cut(String whole) {
+    private static String truncate(String whole) {
         String text = Redaction.of(whole);
-        return text.length() <= MOST_TEXT ? text : text.substring(0, MOST_TEXT) + "...";
+        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 }

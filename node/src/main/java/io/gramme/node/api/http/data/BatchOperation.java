@@ -298,12 +298,13 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
     }
 
     private static Content value(JsonNode json, long nowMillis) throws Refused {
-        int given = (json.has("value") ? 1 : 0) + (json.has("text") ? 1 : 0) + (json.has("base64") ? 1 : 0);
-        if (given != 1) {
+        int valueCount = (json.has("value") ? 1 : 0) + (json.has("text") ? 1 : 0) + (json.has("base64") ? 1 : 0);
+        if (valueCount != 1) {
             throw new Refused(Problem.invalidParameter("a put takes exactly one of value, text and base64"));
         }
-        String usual = json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
-        String type = json.has("contentType") ? text(json, "contentType") : usual;
+        String defaultType =
+                json.has("value") ? "application/json" : json.has("text") ? "text/plain; charset=utf-8" : "";
+        String type = json.has("contentType") ? text(json, "contentType") : defaultType;
         if (type.length() > WriteOptions.MAX_CONTENT_TYPE || !HttpText.isHeaderValue(type)) {
             throw new Refused(
                     Problem.invalidParameter("contentType must be a valid header value of at most 255 characters"));

@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
 public final class BatchRoutes {
     public static final String PATH = "/v1/batch";
 
-    private static final int MOST = 1_000;
+    private static final int MAX_OPERATIONS = 1_000;
     public static final int MAX_BODY_BYTES = 16 << 20;
     /** Once the results exceed this size, further reads are rejected, which bounds the response's memory. */
     private static final long MAX_RESULT_BYTES = 32L << 20;
 
-    private static final int AT_ONCE = 16;
+    private static final int MAX_CONCURRENT = 16;
     private static final Set<String> PARAMETERS = Set.of("timeout");
 
     private final DataServices services;
@@ -91,7 +91,7 @@ public final class BatchRoutes {
     /** @throws VerbatimJson.Unreadable if the body is not a list of operations */
     private static List<JsonNode> operations(byte[] body, boolean lines) throws VerbatimJson.Unreadable {
         if (lines) {
-            return VerbatimJson.lines(body, MOST + 1);
+            return VerbatimJson.lines(body, MAX_OPERATIONS + 1);
         }
         JsonNode json = VerbatimJson.document(body);
         JsonNode list = json.isArray() ? json : json.path("operations");
@@ -107,14 +107,14 @@ public final class BatchRoutes {
         List<JsonNode> operations;
         try {
             operations = operations(body, lines);
-        } catch (VerbatimJson.Unreadable why) {
+        } catch (VerbatimJson.Unreadable reason) {
             exchange.problem(Problem.invalidParameter("the body must be {\"operations\": [...]} or, as "
-                    + JsonLines.TYPE + ", one operation per line: " + why.getMessage()));
+                    + JsonLines.TYPE + ", one operation per line: " + reason.getMessage()));
             return;
         }
-        if (operations.size() > MOST) {
+        if (operations.size() > MAX_OPERATIONS) {
             exchange.problem(Problem.invalidParameter(
-                    "the batch has more than " + MOST + " operations; send them in several batches"));
+                    "the batch has more than " + MAX_OPERATIONS + " operations; send them in several batches"));
         } else {
             new Batch(exchange, operations, budget, type).start();
         }
@@ -133,14 +133,14 @@ public final class BatchRoutes {
         private long resultBytes;
         private int next;
         private int running;
-        private boolean turning;
+        private boolean advancing;
 
         Batch(HttpExchange exchange, List<JsonNode> operations, int budget, String type) {
             this.exchange = exchange;
             this.operations = operations;
             this.type = type;
             this.terms = new BatchOperation.Terms(
-                    services.shown().tokens(),
+                    services.responses().tokens(),
                     exchange.grant(),
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT));
@@ -150,20 +150,20 @@ public final class BatchRoutes {
         }
 
         void start() {
-            turn();
+            advance();
         }
 
-        private void turn() {
-            if (turning) {
+        private void advance() {
+            if (advancing) {
                 return;
             }
-            turning = true;
-            while (next < operations.size() && running < AT_ONCE && begin()) {
+            advancing = true;
+            while (next < operations.size() && running < MAX_CONCURRENT && begin()) {
                 next++;
             }
-            turning = false;
+            advancing = false;
             if (next == operations.size() && running == 0) {
-                answer();
+                respond();
             }
         }
 
@@ -211,10 +211,18 @@ public final class BatchRoutes {
                 end(at, key, failed(operation, Problem.of(413, "response-too-large", detail)));
             } else if (operation.work() instanceof BatchOperation.Read get) {
                 ReadRequest request = new ReadRequest(
-                        key, get.r(), null, left(), false, null, exchange.requestId(), phases[at], get.regions());
+                        key,
+                        get.r(),
+                        null,
+                        remainingMillis(),
+                        false,
+                        null,
+                        exchange.requestId(),
+                        phases[at],
+                        get.regions());
                 execute(at, request, result -> read(operation, key, result));
             } else if (operation.work() instanceof BatchOperation.Write write) {
-                WriteRequest request = write.request(key, left(), exchange.requestId(), phases[at]);
+                WriteRequest request = write.request(key, remainingMillis(), exchange.requestId(), phases[at]);
                 execute(at, request, result -> written(operation, key, result));
             } else if (services.clock().monotonicNanos() - deadlineNanos >= 0) {
                 // Starting a change without time to finish it would only make its outcome unknown.
@@ -223,7 +231,7 @@ public final class BatchRoutes {
             } else {
                 BatchOperation.Strong strong = (BatchOperation.Strong) operation.work();
                 StrongRequest request = new StrongRequest(
-                        key, strong.command(), strong.attempt(), left(), exchange.requestId(), phases[at]);
+                        key, strong.command(), strong.attempt(), remainingMillis(), exchange.requestId(), phases[at]);
                 execute(at, request, result -> strong(operation, request, result));
             }
         }
@@ -233,7 +241,7 @@ public final class BatchRoutes {
                     .execute(request, exchange.safely(result -> end(at, request.key(), describe.apply(result))));
         }
 
-        private int left() {
+        private int remainingMillis() {
             return (int) Math.max(1, (deadlineNanos - services.clock().monotonicNanos()) / 1_000_000);
         }
 
@@ -242,13 +250,13 @@ public final class BatchRoutes {
             remember(phases[at], key, result);
             busy.remove(key);
             running--;
-            turn();
+            advance();
         }
 
         /** Records each operation separately, because a large batch is expected to be slow as a whole. */
         private void remember(Phases times, Key key, ObjectNode result) {
             long now = services.clock().monotonicNanos();
-            long took = now - times.givenNanos();
+            long took = now - times.dispatchedNanos();
             boolean done = result.path("status").asInt() < 500;
             services.recent().served(key.bucket(), done, took, now);
             String failure = done ? null : result.path("problem").path("detail").asText();
@@ -262,7 +270,7 @@ public final class BatchRoutes {
                                 key,
                                 result.path("status").asInt(),
                                 0,
-                                exchange.who(),
+                                exchange.callerName(),
                                 false,
                                 exchange.timed().trace(exchange),
                                 services.clock().wallMillis(),
@@ -272,7 +280,7 @@ public final class BatchRoutes {
         }
 
         private ObjectNode found(Key key, LiveView view) {
-            ObjectNode json = services.shown().document(key, view);
+            ObjectNode json = services.responses().document(key, view);
             json.put("etag", view.etag());
             json.put("op", "get");
             json.put("status", view.siblings().size() == 1 ? 200 : 300);
@@ -288,7 +296,7 @@ public final class BatchRoutes {
             if (result instanceof ReadResult.NotFound missing) {
                 ObjectNode json = failed(operation, ReadResponses.NOT_FOUND);
                 if (missing.context() != null) {
-                    json.put("context", services.shown().tokens().encode(key, missing.context()));
+                    json.put("context", services.responses().tokens().encode(key, missing.context()));
                 }
                 return withRegions(json, missing.achieved());
             }
@@ -299,7 +307,7 @@ public final class BatchRoutes {
             if (result instanceof RequestFailure failure) {
                 ObjectNode json = failed(operation, Problem.of(failure));
                 if (failure.context() != null) {
-                    json.put("context", services.shown().tokens().encode(key, failure.context()));
+                    json.put("context", services.responses().tokens().encode(key, failure.context()));
                 }
                 if (failure.etag() != null) {
                     json.put("etag", failure.etag());
@@ -309,7 +317,7 @@ public final class BatchRoutes {
             WriteResult.Written written = (WriteResult.Written) result;
             ObjectNode json = named(operation);
             json.put("status", 204);
-            json.put("context", services.shown().tokens().encode(key, written.context()));
+            json.put("context", services.responses().tokens().encode(key, written.context()));
             json.put("etag", written.etag());
             json.put("durable", written.achieved().durable());
             json.put("owners", written.achieved().owners());
@@ -372,7 +380,7 @@ public final class BatchRoutes {
             return json;
         }
 
-        private void answer() {
+        private void respond() {
             if (type.equals(JsonLines.TYPE)) {
                 Buffer body = Buffer.buffer();
                 for (ObjectNode result : results) {

@@ -123,7 +123,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
         if (value.isNull()) {
             return null;
         }
-        long number = whole(name, value);
+        long number = integer(name, value);
         if (number < from || number > to) {
             throw new IllegalArgumentException(
                     name + " is " + value + ", expected a whole number from " + from + " to " + to);
@@ -132,7 +132,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
     }
 
     /** Parses a JSON number, a numeric string, or a size with a unit. Returns -1 if the value is invalid. */
-    private static long whole(String name, JsonNode value) {
+    private static long integer(String name, JsonNode value) {
         if (!value.isTextual()) {
             return value.isIntegralNumber() && value.canConvertToLong() ? value.longValue() : -1;
         }
@@ -149,7 +149,7 @@ record BucketDocument(BucketSettings settings, @Nullable String problem) {
             return null;
         }
         try {
-            return value.isBoolean() ? value.booleanValue() : Units.truth(value.asText());
+            return value.isBoolean() ? value.booleanValue() : Units.parseBoolean(value.asText());
         } catch (IllegalArgumentException neither) {
             throw new IllegalArgumentException(name + " is " + value + ", expected true or false", neither);
         }

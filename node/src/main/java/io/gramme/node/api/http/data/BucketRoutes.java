@@ -48,7 +48,7 @@ public final class BucketRoutes {
         if (parsed instanceof KvPath.OfBucket named) {
             boolean reads = exchange.isHead() || exchange.method().name().equals("GET");
             if (Access.permits(exchange, reads ? Permission.READ : Permission.ADMIN, named.bucket())) {
-                one(exchange, named.bucket());
+                handleBucket(exchange, named.bucket());
             }
         } else if (parsed instanceof KvPath.Bad bad) {
             exchange.problem(bad.problem());
@@ -57,7 +57,7 @@ public final class BucketRoutes {
         }
     }
 
-    private void one(HttpExchange exchange, byte[] bucket) {
+    private void handleBucket(HttpExchange exchange, byte[] bucket) {
         switch (exchange.method().name()) {
             case "GET", "HEAD" ->
                 exchange.json(200, document(bucket, services.buckets().settings(bucket)));
@@ -95,7 +95,7 @@ public final class BucketRoutes {
                         + ring.shape().replicas() + ", not " + json.path("n") + "; gramme plan region set changes it"));
                 return;
             }
-            int replicas = ring.regions().mostReplicas();
+            int replicas = ring.regions().maxReplicas();
             BucketDocument document = BucketDocument.apply(BucketSettings.NONE, json, replicas);
             if (document.problem() != null) {
                 exchange.problem(Problem.invalidParameter(document.problem()));
@@ -115,7 +115,7 @@ public final class BucketRoutes {
             ObjectNode json = document(bucket, saved.settings());
             ArrayNode pending = json.putArray("pendingNodes");
             saved.pending().forEach(pending::add);
-            tellPending(exchange, saved);
+            putPendingNodes(exchange, saved);
             exchange.json(saved.created() ? 201 : 200, json);
         } else {
             exchange.problem(problem(edited));
@@ -124,7 +124,7 @@ public final class BucketRoutes {
 
     private void deleted(HttpExchange exchange, Edited edited) {
         if (edited instanceof BucketEditor.Saved saved) {
-            tellPending(exchange, saved);
+            putPendingNodes(exchange, saved);
             exchange.empty(204);
         } else {
             exchange.problem(problem(edited));
@@ -143,7 +143,7 @@ public final class BucketRoutes {
                         "this node's disk is full: the change is pending and takes effect once space is available");
     }
 
-    private static void tellPending(HttpExchange exchange, BucketEditor.Saved saved) {
+    private static void putPendingNodes(HttpExchange exchange, BucketEditor.Saved saved) {
         if (!saved.pending().isEmpty()) {
             exchange.put(PENDING_NODES, String.join(", ", saved.pending()));
         }

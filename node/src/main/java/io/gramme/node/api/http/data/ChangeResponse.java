@@ -117,13 +117,13 @@ final class ChangeResponse implements FeedSink {
 
     private void send(FeedPage page) {
         byte[] bytes = format.page(page, services.clock().monotonicMillis() - openedMillis);
-        exchange.pass().charge(bytes.length);
+        exchange.caller().charge(bytes.length);
         write(bytes);
         if (!follow && page.caughtUp()) {
             end();
             return;
         }
-        long delayMillis = exchange.pass().byteDelayNanos() / 1_000_000;
+        long delayMillis = exchange.caller().byteDelayNanos() / 1_000_000;
         ratePause = delayMillis == 0 ? null : new RatePause(page, lastWriteMillis, lastWriteMillis + delayMillis);
         updateFull();
     }
@@ -160,9 +160,9 @@ final class ChangeResponse implements FeedSink {
 
     /** Ends the response if the access token is no longer valid. */
     private boolean isAuthorized() {
-        if (lines == null && !Access.goesOn(exchange)) {
+        if (lines == null && !Access.revalidate(exchange)) {
             stop();
-        } else if (!exchange.pass().isGood()) {
+        } else if (!exchange.caller().isValid()) {
             fail(Access.revoked());
         }
         return !stopped;

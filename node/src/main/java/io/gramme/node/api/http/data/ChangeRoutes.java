@@ -55,7 +55,7 @@ public final class ChangeRoutes {
         } else if (!(path instanceof KvPath.OfBucket named)) {
             exchange.problem(Problem.invalidParameter("a change feed follows a bucket, not a key; remove the key from"
                     + " the path, and select keys with prefix="));
-        } else if (!exchange.takesPieces()) {
+        } else if (!exchange.canStream()) {
             exchange.problem(Problem.of(
                     406, "not-acceptable", "a client stream cannot carry a change feed; request it by HTTP instead"));
         } else if (Access.permits(exchange, Permission.READ, named.bucket())) {
@@ -84,7 +84,7 @@ public final class ChangeRoutes {
         ChangeCursor cursors = new ChangeCursor(signer, ring.shape().cluster(), selection);
         FeedStart start = start(exchange, query, cursors, from);
         if (start != null) {
-            ChangeFormat format = new ChangeFormat(services.shown(), cursors, exchange.header(HttpHeaders.ACCEPT));
+            ChangeFormat format = new ChangeFormat(services.responses(), cursors, exchange.header(HttpHeaders.ACCEPT));
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
             new ChangeResponse(services, exchange, format, backlog, follow)
                     .open(feeds, new FeedRequest(selection, start, heartbeatMillis));
@@ -129,11 +129,11 @@ public final class ChangeRoutes {
         // A browser reconnects with the original URL and adds this header, which must therefore take precedence.
         String header = exchange.header("Last-Event-ID");
         boolean inHeader = header != null && !header.isBlank();
-        String given = inHeader ? header : query.text("cursor", null);
-        if (given == null) {
+        String token = inHeader ? header : query.text("cursor", null);
+        if (token == null) {
             return from;
         }
-        String text = given.strip();
+        String text = token.strip();
         FeedStart cursor = cursors.decode(text);
         if (cursor == null) {
             exchange.problem(rejection(inHeader ? "Last-Event-ID" : "cursor", text, cursors));

@@ -18,11 +18,11 @@ record ContextHeader(
         if (outcome instanceof DecodedContext.Valid valid) {
             return new ContextHeader(valid.context(), null);
         }
-        String why = outcome instanceof DecodedContext.Malformed malformed
+        String reason = outcome instanceof DecodedContext.Malformed malformed
                 ? "it is malformed: " + malformed.reason()
                 : outcome instanceof DecodedContext.OtherKey
                         ? "it belongs to another key"
                         : "it was not issued by this cluster";
-        return new ContextHeader(null, Problem.of(400, "invalid-context", "the context is invalid: " + why));
+        return new ContextHeader(null, Problem.of(400, "invalid-context", "the context is invalid: " + reason));
     }
 }

@@ -51,8 +51,8 @@ public final class DataApi {
     private final Access access;
     private final AuditTrail trail;
     private RingRoutes.Lags lags = region -> null;
-    private Consumer<HttpExchange> streams = DataApi::nothingHere;
-    private Consumer<HttpExchange> changes = DataApi::nothingHere;
+    private Consumer<HttpExchange> streams = DataApi::noSuchRoute;
+    private Consumer<HttpExchange> changes = DataApi::noSuchRoute;
 
     /** @param trail records requests that change settings */
     public DataApi(DataServices services, BucketRoutes buckets, HttpMetrics metrics, Access access, AuditTrail trail) {
@@ -109,7 +109,7 @@ public final class DataApi {
         HttpExchange exchange = exchange(call);
         String path = exchange.path();
         if (path.startsWith(BucketRoutes.ALL + "/")) {
-            trail.follow(exchange, BucketRoutes.ALL + "/");
+            trail.observe(exchange, BucketRoutes.ALL + "/");
         }
         if (!access.enter(exchange) || isClosed(exchange, path)) {
             return;
@@ -139,7 +139,7 @@ public final class DataApi {
         } else if (path.equals(Frame.PATH)) {
             streams.accept(exchange);
         } else {
-            nothingHere(exchange);
+            noSuchRoute(exchange);
         }
     }
 
@@ -155,7 +155,7 @@ public final class DataApi {
         return true;
     }
 
-    private static void nothingHere(HttpExchange exchange) {
+    private static void noSuchRoute(HttpExchange exchange) {
         exchange.problem(
                 Problem.of(404, "no-such-route", "no route matches this path; see /openapi.yaml on the admin port"));
     }
@@ -164,7 +164,7 @@ public final class DataApi {
     public static void invalid(HttpServerRequest request, String requestId) {
         Throwable cause = request.decoderResult().cause();
         if (cause instanceof RequestHead.Refused refused) {
-            HttpExchange.bare(request, refused.problem(), requestId);
+            HttpExchange.reject(request, refused.problem(), requestId);
             return;
         }
         String name = cause == null ? "" : cause.getClass().getSimpleName();
@@ -177,7 +177,7 @@ public final class DataApi {
                                 "headers-too-large",
                                 "the request headers have more than " + HttpSettings.MAX_HEADER_BYTES + " bytes")
                         : Problem.of(400, "malformed-request", "this is not a valid HTTP/1.1 request" + reason(cause));
-        HttpExchange.bare(request, problem, requestId);
+        HttpExchange.reject(request, problem, requestId);
     }
 
     /** Returns the decoder's error message, if it is short and safe to show. */

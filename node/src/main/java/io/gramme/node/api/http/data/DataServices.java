@@ -25,7 +25,7 @@ import java.util.List;
  * @param coordinator executes reads and writes
  * @param views this loop's cluster views
  * @param buckets this loop's view of the bucket settings
- * @param shown renders values and contexts for clients
+ * @param responses renders values and contexts for clients
  * @param contextKeys the cluster's keys for encoded contexts and cursors, newest first
  * @param clock the wall clock for expiry and dates
  * @param timers this loop's timers
@@ -37,7 +37,7 @@ public record DataServices(
         Coordinator coordinator,
         ClusterViews views,
         BucketViews buckets,
-        ValueResponses shown,
+        ValueResponses responses,
         List<byte[]> contextKeys,
         HttpSettings settings,
         Clock clock,
@@ -83,7 +83,7 @@ public record DataServices(
     void fail(HttpExchange exchange, Key key, RequestFailure failure) {
         exchange.epoch(failure.epoch());
         if (failure.context() != null) {
-            shown.context(exchange, key, failure.context());
+            responses.context(exchange, key, failure.context());
         }
         if (failure.etag() != null) {
             exchange.put(HttpHeaders.ETAG, '"' + failure.etag() + '"');

@@ -140,7 +140,7 @@ public final class KvRoutes {
             exchange.problem(query.problem());
             return;
         }
-        ContextHeader after = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.READ_AFTER));
+        ContextHeader after = ContextHeader.of(services.responses().tokens(), key, exchange.header(Headers.READ_AFTER));
         if (after.problem() != null) {
             exchange.problem(after.problem());
             return;
@@ -149,7 +149,7 @@ public final class KvRoutes {
                 key, r, pr, budget, consistent, after.context(), exchange.requestId(), phases(exchange, key), regions);
         Watches.Watch watch = sibling == null ? watches.enter(exchange) : null;
         if (watch == null) {
-            services.coordinator().execute(request, exchange.safely(result -> answer(exchange, key, sibling, result)));
+            services.coordinator().execute(request, exchange.safely(result -> respond(exchange, key, sibling, result)));
         } else {
             watch(exchange, request, watch);
         }
@@ -169,7 +169,7 @@ public final class KvRoutes {
     }
 
     private static Phases phases(HttpExchange exchange, Key key) {
-        return exchange.timed().given(key.bucket(), key);
+        return exchange.timed().dispatched(key.bucket(), key);
     }
 
     /** Repeats the read until the client's ETag is no longer current or the wait expires. */
@@ -179,9 +179,10 @@ public final class KvRoutes {
                     (result instanceof ReadResult.Found found && ReadResponses.isUnchanged(exchange, found.view()))
                             || (result instanceof ReadResult.NotFound && ReadResponses.isKnownAbsent(exchange));
             if (!same
-                    || !watch.again(again -> watch(exchange, request.again(phases(exchange, request.key())), again))) {
+                    || !watch.scheduleNext(
+                            again -> watch(exchange, request.withPhases(phases(exchange, request.key())), again))) {
                 watch.leave();
-                answer(exchange, request.key(), null, result);
+                respond(exchange, request.key(), null, result);
             }
         }));
     }
@@ -191,7 +192,7 @@ public final class KvRoutes {
         return tag == null ? null : SiblingTag.decode(tag);
     }
 
-    private void answer(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
+    private void respond(HttpExchange exchange, Key key, @Nullable Dot sibling, ReadResult result) {
         if (result instanceof RequestFailure failure) {
             services.fail(exchange, key, failure);
         } else if (result instanceof ReadResult.NotFound missing) {
@@ -202,17 +203,17 @@ public final class KvRoutes {
     }
 
     private void notFound(HttpExchange exchange, Key key, ReadResult.NotFound missing) {
-        services.shown().achieved(exchange, missing.achieved(), false);
+        services.responses().achieved(exchange, missing.achieved(), false);
         CausalContext context = missing.context();
         if (context != null) {
-            services.shown().context(exchange, key, context);
+            services.responses().context(exchange, key, context);
         }
         ReadResponses.absent(exchange, ReadResponses.NOT_FOUND);
     }
 
     private void found(HttpExchange exchange, Key key, @Nullable Dot tag, ReadResult.Found found) {
         LiveView view = found.view();
-        services.shown().achieved(exchange, found.achieved(), false);
+        services.responses().achieved(exchange, found.achieved(), false);
         if (tag == null) {
             reads.found(exchange, key, view);
         } else {

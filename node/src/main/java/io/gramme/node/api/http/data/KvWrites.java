@@ -67,7 +67,7 @@ final class KvWrites {
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
         int budget = services.budgetMillis(query);
         WriteOptions parsed = options(exchange, key, query);
-        Problem problem = parsed.problem() != null ? parsed.problem() : WriteHeaders.judgeMeaning(exchange);
+        Problem problem = parsed.problem() != null ? parsed.problem() : WriteHeaders.validateSemantics(exchange);
         if (problem != null) {
             exchange.problem(problem);
             return;
@@ -82,7 +82,7 @@ final class KvWrites {
             Query query = new Query(exchange.query(), PUT_PARAMETERS);
             int budget = services.budgetMillis(query);
             WriteOptions parsed = options(exchange, key, query);
-            Problem problem = parsed.problem() != null ? parsed.problem() : PatchHeaders.judge(exchange);
+            Problem problem = parsed.problem() != null ? parsed.problem() : PatchHeaders.validate(exchange);
             if (problem != null) {
                 exchange.problem(problem);
             } else if (PatchHeaders.prefersDocument(exchange)) {
@@ -115,7 +115,7 @@ final class KvWrites {
             return;
         }
         WriteRequest request = write.request(
-                key, budget, exchange.requestId(), exchange.timed().given(key.bucket(), key));
+                key, budget, exchange.requestId(), exchange.timed().dispatched(key.bucket(), key));
         services.coordinator().execute(request, exchange.safely(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, request.key(), failure);
@@ -127,7 +127,7 @@ final class KvWrites {
 
     private void written(HttpExchange exchange, WriteRequest request, WriteResult.Written written, boolean created) {
         Key key = request.key();
-        services.shown().achieved(exchange, written.achieved(), true);
+        services.responses().achieved(exchange, written.achieved(), true);
         if (created) {
             exchange.put(
                     HttpHeaders.LOCATION,
@@ -136,16 +136,17 @@ final class KvWrites {
         if (written.view() != null && !created && !written.view().isNotFound()) {
             // The write has already happened, so it can no longer be rejected with 406.
             Accepted accepted = Negotiation.ofView(exchange.header(HttpHeaders.ACCEPT), written.view());
-            services.shown().view(exchange, key, written.view(), accepted == Accepted.NONE ? Accepted.ANY : accepted);
+            services.responses()
+                    .view(exchange, key, written.view(), accepted == Accepted.NONE ? Accepted.ANY : accepted);
             return;
         }
-        services.shown().context(exchange, key, written.context());
+        services.responses().context(exchange, key, written.context());
         exchange.put(HttpHeaders.ETAG, '"' + written.etag() + '"');
         exchange.empty(created ? 201 : 204);
     }
 
     private WriteOptions options(HttpExchange exchange, Key key, Query query) {
-        ContextHeader context = ContextHeader.of(services.shown().tokens(), key, exchange.header(Headers.CONTEXT));
+        ContextHeader context = ContextHeader.of(services.responses().tokens(), key, exchange.header(Headers.CONTEXT));
         Conditions conditions =
                 Conditions.ofWrite(exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
         WriteRequest.Attempt attempt = Repeats.attempt(exchange.header(Headers.REPEAT));

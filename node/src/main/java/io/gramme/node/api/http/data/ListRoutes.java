@@ -89,18 +89,18 @@ final class ListRoutes {
     void listLocks(HttpExchange exchange, byte[] bucket) {
         Query query = PageParameters.query(exchange, LOCK_PARAMETERS);
         Selection.OfBucket selection = Selection.OfBucket.ofStrong(bucket, query.bytes("prefix"));
-        PageParameters asked = PageParameters.ofBucket(services, cursors, query, selection);
-        if (StrongCalls.rejects(exchange, asked.problem(), StrongOptions.checkNoContext(exchange))) {
+        PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
+        if (StrongCalls.rejects(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
             return;
         }
-        ListRequest request = asked.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new Phases());
+        ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new Phases());
         page(exchange, request, (json, page) -> {
             ArrayNode locks = json.putArray("locks");
             for (Listed listed : page.keys()) {
                 LiveView view = listed.view();
                 Content value = view == null ? null : view.siblings().get(0).content();
                 if (value != null && Leases.isLease(value)) {
-                    locks.add(LockRoutes.held(listed.key(), value));
+                    locks.add(LockRoutes.leaseJson(listed.key(), value));
                 }
             }
             if (page.next() != null) {
@@ -111,18 +111,18 @@ final class ListRoutes {
 
     private void list(HttpExchange exchange, Query query, Selection.OfBucket selection) {
         Detail detail = query.flag("values") ? Detail.VALUES : Detail.NAMES;
-        PageParameters asked = PageParameters.ofBucket(services, cursors, query, selection);
-        List<String> offered = exchange.takesPieces() ? PAGES_AND_LINES : PAGES;
+        PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
+        List<String> offered = exchange.canStream() ? PAGES_AND_LINES : PAGES;
         String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
-        if (asked.problem() != null) {
-            exchange.problem(asked.problem());
+        if (parameters.problem() != null) {
+            exchange.problem(parameters.problem());
         } else if (type == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
         } else {
             exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
-            ListRequest request = asked.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new Phases());
+            ListRequest request = parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new Phases());
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
-                new Stream(exchange, request, asked.limit()).next(request.from());
+                new Stream(exchange, request, parameters.limit()).next(request.from());
             } else {
                 keys(exchange, selection, request);
             }
@@ -144,7 +144,7 @@ final class ListRoutes {
     /** @param entries adds the page's entries and its cursor to the response */
     private void page(HttpExchange exchange, ListRequest request, BiConsumer<ObjectNode, Page> entries) {
         byte[] bucket = request.selection().bucket();
-        exchange.timed().given(bucket, null);
+        exchange.timed().dispatched(bucket, null);
         services.coordinator().list(request, exchange.safely(result -> {
             if (result instanceof Page page) {
                 exchange.epoch(page.epoch());
@@ -178,7 +178,7 @@ final class ListRoutes {
             Json.putKey(json, listed.key());
             return json;
         }
-        ObjectNode json = services.shown().document(listed.key(), view);
+        ObjectNode json = services.responses().document(listed.key(), view);
         json.remove(List.of("bucket", "bucketBase64"));
         json.put("etag", view.etag());
         return json;
@@ -201,8 +201,9 @@ final class ListRoutes {
         }
 
         void next(ListPosition from) {
-            int left = limit == null ? PageParameters.MAX_LIMIT : limit - sent;
-            int page = request.detail() == Detail.VALUES ? Math.min(left, PageParameters.DEFAULT_LIMIT) : left;
+            int remaining = limit == null ? PageParameters.MAX_LIMIT : limit - sent;
+            int page =
+                    request.detail() == Detail.VALUES ? Math.min(remaining, PageParameters.DEFAULT_LIMIT) : remaining;
             services.coordinator()
                     .list(
                             request.part(from, page, request.budgetMillis()),
@@ -239,7 +240,7 @@ final class ListRoutes {
             if (next == null || enough) {
                 finish(open, end(next));
             } else {
-                open.whenTaken(() -> next(next));
+                open.whenDrained(() -> next(next));
             }
         }
 

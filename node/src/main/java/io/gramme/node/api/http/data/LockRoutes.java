@@ -113,12 +113,12 @@ final class LockRoutes {
         if (isUnchanged(exchange, read)) {
             exchange.empty(304);
         } else {
-            exchange.json(200, held(key, lease.content()));
+            exchange.json(200, leaseJson(key, lease.content()));
         }
     }
 
     /** Describes a held lock in a read or list. */
-    static ObjectNode held(Key key, Content lease) {
+    static ObjectNode leaseJson(Key key, Content lease) {
         return document(key, Leases.owner(lease), Leases.token(lease))
                 .put("expires", Instant.ofEpochMilli(lease.expiryMillis()).toString());
     }

@@ -97,7 +97,7 @@ record PageParameters(
 
     /** The request for the first page. */
     ListRequest request(HttpExchange exchange, int defaultLimit, Detail detail, Phases phases) {
-        int most = limit == null ? defaultLimit : limit;
-        return new ListRequest(selection, from, most, detail, r, budgetMillis, exchange.requestId(), phases);
+        int pageLimit = limit == null ? defaultLimit : limit;
+        return new ListRequest(selection, from, pageLimit, detail, r, budgetMillis, exchange.requestId(), phases);
     }
 }

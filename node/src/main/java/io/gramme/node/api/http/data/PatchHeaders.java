@@ -49,7 +49,7 @@ final class PatchHeaders {
     }
 
     /** Returns the error in the other headers, or {@code null} if they are acceptable. */
-    static @Nullable Problem judge(HttpExchange exchange) {
+    static @Nullable Problem validate(HttpExchange exchange) {
         boolean identified = KvWrites.requestId(exchange) != null || exchange.header(Headers.SEQUENCE) != null;
         Problem invalid = Repeats.validate(
                 "Gramme-Repeat", exchange.header(Headers.REPEAT), identified, "Idempotency-Key or Gramme-Sequence");
@@ -57,7 +57,7 @@ final class PatchHeaders {
             return invalid;
         }
         return ValueBodies.metadata(exchange).isEmpty()
-                ? WriteHeaders.judge(exchange)
+                ? WriteHeaders.validate(exchange)
                 : Problem.of(400, "invalid-patch", "a document has no metadata; use fields instead of Gramme-Meta-*");
     }
 

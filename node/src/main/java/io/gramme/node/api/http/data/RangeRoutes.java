@@ -55,20 +55,20 @@ final class RangeRoutes {
     private void range(HttpExchange exchange, Key collection) {
         Query query = PageParameters.query(exchange, PARAMETERS);
         Detail detail = !query.has("values") || query.flag("values") ? Detail.VALUES : Detail.NAMES;
-        PageParameters asked = PageParameters.ofCollection(services, cursors, query, collection);
-        if (asked.problem() != null) {
-            exchange.problem(asked.problem());
+        PageParameters parameters = PageParameters.ofCollection(services, cursors, query, collection);
+        if (parameters.problem() != null) {
+            exchange.problem(parameters.problem());
             return;
         }
         if (Negotiation.best(exchange.header(HttpHeaders.ACCEPT), OFFERED) == null) {
             exchange.problem(Problem.of(406, "not-acceptable", "offered: " + Headers.JSON));
             return;
         }
-        ListRequest request = asked.request(
+        ListRequest request = parameters.request(
                 exchange,
                 PageParameters.DEFAULT_LIMIT,
                 detail,
-                exchange.timed().given(collection.bucket(), collection));
+                exchange.timed().dispatched(collection.bucket(), collection));
         services.coordinator().list(request, exchange.safely(result -> {
             if (result instanceof RequestFailure failure) {
                 services.fail(exchange, collection, failure);
@@ -102,7 +102,7 @@ final class RangeRoutes {
             Json.writeBytes(out, "sort", listed.key().sort());
             LiveView view = listed.view();
             if (view != null) {
-                services.shown().writeVersions(out, listed.key(), view);
+                services.responses().writeVersions(out, listed.key(), view);
             }
             out.writeEndObject();
         }

@@ -44,7 +44,7 @@ final class ReadResponses {
                 .findFirst()
                 .orElse(null);
         if (sibling == null) {
-            services.shown().context(exchange, key, view.context());
+            services.responses().context(exchange, key, view.context());
             exchange.problem(Problem.of(404, "key-not-found", "this sibling has been replaced"));
         } else if (Negotiation.ofValue(
                         exchange.header(HttpHeaders.ACCEPT), sibling.content().contentType())
@@ -52,7 +52,7 @@ final class ReadResponses {
             notAcceptable(exchange, sibling.content().contentType(), "");
         } else {
             putTtl(exchange, key, List.of(sibling));
-            services.shown().sibling(exchange, key, view, sibling);
+            services.responses().sibling(exchange, key, view, sibling);
         }
     }
 
@@ -66,20 +66,20 @@ final class ReadResponses {
         }
         String match = exchange.header(HttpHeaders.IF_MATCH);
         if (match != null && !Etags.match(match, view.etag())) {
-            services.shown().context(exchange, key, view.context());
+            services.responses().context(exchange, key, view.context());
             exchange.put(HttpHeaders.ETAG, ValueResponses.etag(view, false));
             exchange.problem(Problem.of(412, "precondition-failed", "the key's ETag does not match"));
             return;
         }
         if (isUnchanged(exchange, view)) {
-            services.shown().context(exchange, key, view.context());
+            services.responses().context(exchange, key, view.context());
             exchange.put(HttpHeaders.ETAG, etag(exchange, view));
             exchange.put(HttpHeaders.VARY, Headers.VARY_ACCEPT);
             exchange.empty(304);
             return;
         }
         putTtl(exchange, key, view.siblings());
-        services.shown().view(exchange, key, view, accepted);
+        services.responses().view(exchange, key, view, accepted);
     }
 
     private void putTtl(HttpExchange exchange, Key key, List<Sibling> siblings) {

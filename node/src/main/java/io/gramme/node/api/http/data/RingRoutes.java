@@ -63,7 +63,7 @@ public final class RingRoutes {
         }
         exchange.epoch(ring.epoch());
         if (view.selfIndex() != ClusterView.NOT_JOINED) {
-            exchange.put(Headers.ANSWERED_BY, view.name(view.selfIndex()));
+            exchange.put(Headers.NODE, view.name(view.selfIndex()));
         }
         String tag = '"' + HttpExchange.text(ring.epoch()) + '-' + stateHash(view, ring, lags) + '"';
         exchange.put(HttpHeaders.ETAG, tag);
@@ -189,8 +189,8 @@ public final class RingRoutes {
         for (Condition condition : view.peer(member.index()).conditions()) {
             conditions.add(condition.text());
         }
-        for (PeerProblem trouble : view.peer(member.index()).troubles()) {
-            conditions.add(trouble.text());
+        for (PeerProblem problem : view.peer(member.index()).problems()) {
+            conditions.add(problem.text());
         }
         return json;
     }

@@ -55,7 +55,7 @@ final class StrongCalls {
         services.coordinator().execute(request, exchange.safely(result -> {
             if (watch != null) {
                 boolean same = result instanceof StrongResult.Read read && reader.isUnchanged.test(read);
-                if (same && watch.again(next -> poll(exchange, again(exchange, request), reader, next))) {
+                if (same && watch.scheduleNext(next -> poll(exchange, again(exchange, request), reader, next))) {
                     return;
                 }
                 watch.leave();
@@ -90,7 +90,7 @@ final class StrongCalls {
 
     static StrongRequest request(
             HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
-        Phases phases = exchange.timed().given(key.bucket(), key);
+        Phases phases = exchange.timed().dispatched(key.bucket(), key);
         return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases);
     }
 }

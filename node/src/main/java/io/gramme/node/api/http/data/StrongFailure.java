@@ -25,11 +25,11 @@ record StrongFailure(
     static StrongFailure of(StrongCommand command, StrongResult result) {
         if (result instanceof StrongResult.Refused refused) {
             Sibling current = refused.current();
-            int status = switch (refused.why()) {
+            int status = switch (refused.reason()) {
                 case PRECONDITION_FAILED, FENCED -> 412;
                 case NOT_A_NUMBER, LOCK_HELD, LOCK_LOST, CONFLICT -> 409;
             };
-            Problem problem = Problem.of(status, refused.why().text(), detail(command, refused))
+            Problem problem = Problem.of(status, refused.reason().text(), detail(command, refused))
                     .withOutcome(Outcome.NONE);
             return current == null
                     ? new StrongFailure(problem, null, null)
@@ -52,7 +52,7 @@ record StrongFailure(
 
     private static String detail(StrongCommand command, StrongResult.Refused refused) {
         Sibling current = refused.current();
-        return switch (refused.why()) {
+        return switch (refused.reason()) {
             case PRECONDITION_FAILED ->
                 current == null
                         ? "the condition is not met: the key does not exist"

@@ -51,7 +51,7 @@ record StrongOptions(
     static StrongOptions of(HttpExchange exchange) {
         Problem problem = checkNoContext(exchange);
         if (problem == null) {
-            problem = WriteHeaders.judgeMeaning(exchange);
+            problem = WriteHeaders.validateSemantics(exchange);
         }
         return problem == null ? parse(Names.HEADERS, exchange::header) : invalid(problem);
     }

@@ -65,7 +65,7 @@ public final class SweepRoutes {
             Sweep.count(
                     ports,
                     request,
-                    answer(
+                    responder(
                             exchange,
                             request,
                             step -> Json.object()
@@ -98,7 +98,7 @@ public final class SweepRoutes {
                     ports,
                     request,
                     new WriteRequest.Options(w, null, Preconditions.NONE, false, regions),
-                    answer(exchange, request, SweepRoutes::deleted));
+                    responder(exchange, request, SweepRoutes::deleted));
         }
     }
 
@@ -134,22 +134,22 @@ public final class SweepRoutes {
 
     /** Returns {@code null} after responding with a problem. */
     private @Nullable ListRequest request(HttpExchange exchange, KvPath path, Query query, Detail detail) {
-        PageParameters asked = parameters(exchange, path, query);
-        if (asked == null
-                || !Access.permits(exchange, Permission.READ, asked.selection().bucket())) {
+        PageParameters page = parameters(exchange, path, query);
+        if (page == null
+                || !Access.permits(exchange, Permission.READ, page.selection().bucket())) {
             return null;
         }
         Ring ring = services.views().current().ring();
-        if (asked.problem() != null) {
-            exchange.problem(asked.problem());
+        if (page.problem() != null) {
+            exchange.problem(page.problem());
         } else if (ring == null) {
             exchange.problem(Problem.noRing());
         } else if (!ring.level().allows(FeatureLevel.COLLECTIONS)) {
             exchange.problem(Problem.of(UnavailableFeature.collections(ring)));
         } else {
-            byte[] bucket = asked.selection().bucket();
-            return asked.request(
-                    exchange, PageParameters.MAX_LIMIT, detail, exchange.timed().given(bucket, null));
+            byte[] bucket = page.selection().bucket();
+            return page.request(
+                    exchange, PageParameters.MAX_LIMIT, detail, exchange.timed().dispatched(bucket, null));
         }
         return null;
     }
@@ -171,7 +171,7 @@ public final class SweepRoutes {
         return null;
     }
 
-    private Consumer<SweepResult> answer(
+    private Consumer<SweepResult> responder(
             HttpExchange exchange, ListRequest request, Function<Step, ObjectNode> figures) {
         return exchange.safely(result -> {
             if (result instanceof RequestFailure failure) {

@@ -32,7 +32,7 @@ final class ValueBodies {
             Consumer<Content> onValue) {
         String contentType = Objects.requireNonNullElse(exchange.header(HttpHeaders.CONTENT_TYPE), "");
         Map<String, String> metadata = metadata(exchange);
-        Problem problem = invalid != null ? invalid : WriteHeaders.judge(exchange);
+        Problem problem = invalid != null ? invalid : WriteHeaders.validate(exchange);
         if (problem == null && ValueBytes.of(contentType).length() > WriteOptions.MAX_CONTENT_TYPE) {
             problem = Problem.of(431, "headers-too-large", "Content-Type has more than 255 bytes");
         }

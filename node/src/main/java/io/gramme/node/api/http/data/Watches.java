@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watches {
     /** The maximum number of concurrent watches per event loop. Further requests are served as plain reads. */
-    static final int MOST = 1_024;
+    static final int MAX_WATCHES = 1_024;
     /** The longest wait; shorter than the idle timeout of connections. */
-    public static final int LONGEST_SECONDS = 60;
+    public static final int MAX_SECONDS = 60;
 
     private static final Backoff POLL_MILLIS = new Backoff(50, 1_000);
 
@@ -44,7 +44,7 @@ public final class Watches {
             String[] parts = preference.split(";", 2)[0].split("=", 2);
             if (parts.length == 2 && parts[0].strip().equals("wait")) {
                 String number = parts[1].strip().replace("\"", "");
-                return number.matches("\\d{1,9}") ? Math.min(LONGEST_SECONDS, Integer.parseInt(number)) : 0;
+                return number.matches("\\d{1,9}") ? Math.min(MAX_SECONDS, Integer.parseInt(number)) : 0;
             }
         }
         return 0;
@@ -59,7 +59,7 @@ public final class Watches {
     @Nullable
     Watch enter(HttpExchange exchange) {
         int seconds = secondsOf(exchange);
-        if (seconds == 0 || waiting >= MOST) {
+        if (seconds == 0 || waiting >= MAX_WATCHES) {
             return null;
         }
         waiting++;
@@ -72,7 +72,7 @@ public final class Watches {
         private final HttpExchange exchange;
         private final long endNanos;
         private int polls;
-        private boolean left;
+        private boolean released;
 
         Watch(HttpExchange exchange, long endNanos) {
             this.exchange = exchange;
@@ -80,13 +80,13 @@ public final class Watches {
         }
 
         /** Schedules the next poll. Returns {@code false} if the wait has expired and the caller must respond. */
-        boolean again(Consumer<Watch> task) {
+        boolean scheduleNext(Consumer<Watch> task) {
             long millisLeft = (endNanos - clock.monotonicNanos()) / 1_000_000;
             if (millisLeft <= 0) {
                 return false;
             }
             timers.schedule(Math.min(millisLeft, POLL_MILLIS.delay(polls++)), () -> {
-                if (exchange.isOver() || !Access.goesOn(exchange)) {
+                if (exchange.isOver() || !Access.revalidate(exchange)) {
                     leave();
                 } else {
                     task.accept(this);
@@ -97,8 +97,8 @@ public final class Watches {
 
         /** Unregisters the watch. Idempotent. */
         void leave() {
-            if (!left) {
-                left = true;
+            if (!released) {
+                released = true;
                 waiting--;
             }
         }

@@ -20,7 +20,7 @@ final class WriteHeaders {
     private WriteHeaders() {}
 
     /** Checks the headers of a put or patch. Returns the error, or {@code null} if they are acceptable. */
-    static @Nullable Problem judge(HttpExchange exchange) {
+    static @Nullable Problem validate(HttpExchange exchange) {
         if (exchange.header(HttpHeaders.CONTENT_RANGE) != null) {
             return refused("Content-Range: a write stores a whole value, never a part of one");
         }
@@ -33,11 +33,11 @@ final class WriteHeaders {
                     "Content-Encoding is not stored with a value: send it uncompressed, or use a matching Content-Type"
                             + " (application/gzip)");
         }
-        return judgeMeaning(exchange);
+        return validateSemantics(exchange);
     }
 
     /** Checks the headers that apply to every write, including a delete. */
-    static @Nullable Problem judgeMeaning(HttpExchange exchange) {
+    static @Nullable Problem validateSemantics(HttpExchange exchange) {
         for (String name : OVERRIDES) {
             String other = exchange.header(name);
             if (other != null

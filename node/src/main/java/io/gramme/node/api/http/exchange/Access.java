@@ -22,36 +22,36 @@ public final class Access {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     private static final String SCHEME = "bearer ";
     private static final String CHALLENGE = "Bearer realm=\"gramme\"";
-    private static final int LINES_A_MINUTE = 10;
+    private static final int LOGS_PER_MINUTE = 10;
     private static final long SECOND = 1_000_000_000L;
 
-    private final Supplier<AccessTokenTable> books;
+    private final Supplier<AccessTokenTable> tables;
     private final Clock clock;
-    private final LogThrottle lines;
+    private final LogThrottle logThrottle;
     private @Nullable String lastHeader;
     private @Nullable AccessTokenHash lastHash;
-    private final AuthenticatedCaller anyone = new AuthenticatedCaller() {
+    private final AuthenticatedCaller anonymous = new AuthenticatedCaller() {
         @Override
         public Grant grant() {
             return Grant.EVERYTHING;
         }
 
         @Override
-        public @Nullable String who() {
+        public @Nullable String callerName() {
             return null;
         }
 
         @Override
-        public boolean isGood() {
-            return books.get().isOpen();
+        public boolean isValid() {
+            return tables.get().isOpen();
         }
     };
 
-    /** @param books supplies this loop's current view of the access tokens */
-    public Access(Supplier<AccessTokenTable> books, Clock clock) {
-        this.books = books;
+    /** @param tables supplies this loop's current view of the access tokens */
+    public Access(Supplier<AccessTokenTable> tables, Clock clock) {
+        this.tables = tables;
         this.clock = clock;
-        this.lines = new LogThrottle(clock, LINES_A_MINUTE);
+        this.logThrottle = new LogThrottle(clock, LOGS_PER_MINUTE);
     }
 
     private final class ByToken implements AuthenticatedCaller {
@@ -69,13 +69,13 @@ public final class Access {
         }
 
         @Override
-        public String who() {
+        public String callerName() {
             return token.name();
         }
 
         @Override
-        public boolean isGood() {
-            AccessTokenStatus now = books.get().judge(hash, clock.wallMillis()).standing();
+        public boolean isValid() {
+            AccessTokenStatus now = tables.get().check(hash, clock.wallMillis()).status();
             return now == AccessTokenStatus.GOOD || now == AccessTokenStatus.NOT_YET_KNOWN;
         }
 
@@ -96,33 +96,33 @@ public final class Access {
      * Authenticates a request and records its permissions. Returns {@code false} after responding with 401, 429 or 503.
      */
     public boolean enter(HttpExchange exchange) {
-        AccessTokenTable book = books.get();
-        if (book.isOpen()) {
-            exchange.pass(anyone);
+        AccessTokenTable table = tables.get();
+        if (table.isOpen()) {
+            exchange.caller(anonymous);
             return true;
         }
         String header = exchange.header(HttpHeaders.AUTHORIZATION);
         String sent = header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
                 ? header.substring(SCHEME.length()).strip()
                 : null;
-        if (sent == null && !book.isBehind()) {
+        if (sent == null && !table.isBehind()) {
             refuse(exchange, header == null ? CHALLENGE : CHALLENGE + ", error=\"invalid_token\"", NO_TOKEN);
             return false;
         }
         AccessTokenHash hash = hash(header, sent == null ? "" : sent);
-        Verdict verdict = book.judge(hash, clock.wallMillis());
+        Verdict verdict = table.check(hash, clock.wallMillis());
         AccessTokenState token = verdict.token();
-        if (token != null && verdict.standing() == AccessTokenStatus.GOOD) {
-            exchange.pass(new ByToken(hash, token));
-            return hasRoom(exchange, token);
+        if (token != null && verdict.status() == AccessTokenStatus.GOOD) {
+            exchange.caller(new ByToken(hash, token));
+            return checkRateLimit(exchange, token);
         }
-        if (verdict.standing() == AccessTokenStatus.NOT_YET_KNOWN) {
+        if (verdict.status() == AccessTokenStatus.NOT_YET_KNOWN) {
             exchange.problem(Problem.of(
                     503,
                     "starting",
                     "this node has just started and is still fetching the access tokens from its peers"));
         } else {
-            refuse(exchange, CHALLENGE + ", error=\"invalid_token\"", why(verdict.standing(), token));
+            refuse(exchange, CHALLENGE + ", error=\"invalid_token\"", reason(verdict.status(), token));
         }
         return false;
     }
@@ -141,9 +141,9 @@ public final class Access {
 
     private static final String NO_TOKEN = "this cluster requires an access token: Authorization: Bearer ...";
 
-    private static String why(AccessTokenStatus standing, @Nullable AccessTokenState token) {
+    private static String reason(AccessTokenStatus status, @Nullable AccessTokenState token) {
         String name = token == null ? "" : " " + token.name();
-        return switch (standing) {
+        return switch (status) {
             case REVOKED -> "the token" + name + " was revoked";
             case EXPIRED -> "the token" + name + " has expired";
             case REPLACED -> "a different token" + name + " is configured on this node";
@@ -151,21 +151,21 @@ public final class Access {
         };
     }
 
-    private void refuse(HttpExchange exchange, String challenge, String why) {
-        if (lines.takes()) {
-            long more = lines.leftOut();
+    private void refuse(HttpExchange exchange, String challenge, String reason) {
+        if (logThrottle.tryAcquire()) {
+            long more = logThrottle.drainSuppressed();
             LOG.warn(
                     "rejected request {} from {}: {}{}",
                     exchange.requestId(),
                     exchange.from(),
-                    why,
+                    reason,
                     more == 0 ? "" : "; " + more + " more were rejected since the last such message");
         }
         exchange.put("WWW-Authenticate", challenge);
-        exchange.problem(Problem.of(401, "unauthorized", why));
+        exchange.problem(Problem.of(401, "unauthorized", reason));
     }
 
-    private boolean hasRoom(HttpExchange exchange, AccessTokenState token) {
+    private boolean checkRateLimit(HttpExchange exchange, AccessTokenState token) {
         long wait = token.enter(clock.monotonicNanos(), clock.wallMillis());
         if (wait == 0) {
             return true;
@@ -192,8 +192,8 @@ public final class Access {
      * Checks that a long-running request's access token is still valid; called at least once per second. Returns
      * {@code false} after responding with 401.
      */
-    public static boolean goesOn(HttpExchange exchange) {
-        if (exchange.pass().isGood()) {
+    public static boolean revalidate(HttpExchange exchange) {
+        if (exchange.caller().isValid()) {
             return true;
         }
         exchange.put("WWW-Authenticate", CHALLENGE + ", error=\"invalid_token\"");

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /** The result of authenticating a request: the caller and its permissions. Confined to the connection's event loop. */
 public interface AuthenticatedCaller {
     /** Used for requests that need no authentication. */
-    AuthenticatedCaller ANYONE = new AuthenticatedCaller() {
+    AuthenticatedCaller ANONYMOUS = new AuthenticatedCaller() {
         @Override
         public Grant grant() {
             return Grant.EVERYTHING;
         }
 
         @Override
-        public @Nullable String who() {
+        public @Nullable String callerName() {
             return null;
         }
     };
@@ -22,10 +22,10 @@ public interface AuthenticatedCaller {
 
     /** The name of the access token, or {@code null} if there is none. */
     @Nullable
-    String who();
+    String callerName();
 
     /** Whether the credentials are still valid. Long-running requests check this at least once per second. */
-    default boolean isGood() {
+    default boolean isValid() {
         return true;
     }
 

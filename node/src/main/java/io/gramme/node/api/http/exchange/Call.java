@@ -31,7 +31,7 @@ public interface Call {
     }
 
     /** Whether the response can be streamed. */
-    default boolean takesPieces() {
+    default boolean canStream() {
         return false;
     }
 
@@ -53,7 +53,7 @@ public interface Call {
         void onEnd();
 
         /** Receives the entire body, instead of {@link #onChunk} and {@link #onEnd}. */
-        void onWhole(byte[] body);
+        void onFullBody(byte[] body);
 
         void onBroken();
     }
@@ -62,7 +62,7 @@ public interface Call {
     void hangUp();
 
     /** Registers a callback that runs once if the client stops waiting for the response. */
-    void onGone(Runnable gone);
+    void onDisconnect(Runnable task);
 
     /** Whether it is too late to send a response. */
     boolean isOver();
@@ -74,7 +74,7 @@ public interface Call {
      *
      * @param body the body, which the call now owns, or {@code null} for none
      */
-    void answer(int status, byte @Nullable [] body);
+    void respond(int status, byte @Nullable [] body);
 
     /** Responds with an internal error after a handler has thrown, which is a bug. */
     void broken(RuntimeException fault);

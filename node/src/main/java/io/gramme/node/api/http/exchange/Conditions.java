@@ -16,10 +16,10 @@ public record Conditions(
         boolean ifNoneMatchAny,
         @Nullable Problem problem) {
     private static final Conditions NONE = new Conditions(List.of(), false, null);
-    private static final int MOST_TAGS = 64;
-    private static final int LONGEST_TAG = 64;
+    private static final int MAX_TAGS = 64;
+    private static final int MAX_TAG_LENGTH = 64;
     /** Matches no version, because real ETags are hexadecimal. */
-    private static final String NOBODYS = "-";
+    private static final String NO_MATCH = "-";
 
     public static Conditions ofWrite(@Nullable String match, @Nullable String noneMatch) {
         if (match == null && noneMatch == null) {
@@ -33,8 +33,8 @@ public record Conditions(
         if (match != null && tags.isEmpty()) {
             return refused("If-Match contains no ETag");
         }
-        if (tags.size() > MOST_TAGS) {
-            return refused("If-Match contains " + tags.size() + " ETags; the limit is " + MOST_TAGS);
+        if (tags.size() > MAX_TAGS) {
+            return refused("If-Match contains " + tags.size() + " ETags; the limit is " + MAX_TAGS);
         }
         boolean any = tags.stream().anyMatch(Etags.Tag::isAny);
         if (any && tags.size() > 1) {
@@ -48,7 +48,7 @@ public record Conditions(
     /** Returns the version that a tag identifies. A weak tag matches none: it does not imply equal bytes. */
     private static String strong(Etags.Tag tag) {
         String version = tag.version();
-        return tag.weak() || version.equals("*") || version.length() > LONGEST_TAG ? NOBODYS : version;
+        return tag.weak() || version.equals("*") || version.length() > MAX_TAG_LENGTH ? NO_MATCH : version;
     }
 
     private static Conditions refused(String detail) {

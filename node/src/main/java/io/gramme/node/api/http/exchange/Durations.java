@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses durations in requests, following the rules of {@link Units}. */
 public final class Durations {
-    private static final int MOST_DIGITS = 15;
+    private static final int MAX_DIGITS = 15;
 
     private Durations() {}
 
@@ -24,7 +24,7 @@ public final class Durations {
                 return false;
             }
         }
-        return !text.isEmpty() && text.length() <= MOST_DIGITS;
+        return !text.isEmpty() && text.length() <= MAX_DIGITS;
     }
 
     /**

@@ -7,7 +7,7 @@ public final class Headers {
     public static final CharSequence CONTEXT = HttpHeaders.createOptimized("Gramme-Context");
     public static final CharSequence REQUEST_ID = HttpHeaders.createOptimized("Gramme-Request-Id");
     /** The name of the responding node. */
-    public static final CharSequence ANSWERED_BY = HttpHeaders.createOptimized("Gramme-Node");
+    public static final CharSequence NODE = HttpHeaders.createOptimized("Gramme-Node");
 
     static final CharSequence RING_EPOCH = HttpHeaders.createOptimized("Gramme-Ring-Epoch");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");

@@ -58,7 +58,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public boolean takesPieces() {
+    public boolean canStream() {
         return true;
     }
 
@@ -105,7 +105,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public void onGone(Runnable gone) {
+    public void onDisconnect(Runnable gone) {
         response().exceptionHandler(fault -> gone.run());
         response().closeHandler(closed -> gone.run());
     }
@@ -121,7 +121,7 @@ public record HttpCall(HttpServerRequest request) implements Call {
     }
 
     @Override
-    public void answer(int status, byte @Nullable [] body) {
+    public void respond(int status, byte @Nullable [] body) {
         response().setStatusCode(status);
         if (body == null) {
             response().end();

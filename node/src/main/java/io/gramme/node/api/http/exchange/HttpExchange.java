@@ -36,12 +36,12 @@ public final class HttpExchange {
     private final long startNanos;
     private String route = "other";
     private @Nullable String operation;
-    private AuthenticatedCaller pass = AuthenticatedCaller.ANYONE;
+    private AuthenticatedCaller caller = AuthenticatedCaller.ANONYMOUS;
     private @Nullable String from;
-    private ExchangeObserver follower = NO_OBSERVER;
+    private ExchangeObserver observer = NO_OBSERVER;
     private Epoch epoch = Epoch.NONE;
     private @Nullable String query;
-    private boolean answered;
+    private boolean responded;
     private boolean measured;
     private final TimedRequest timed;
 
@@ -58,11 +58,11 @@ public final class HttpExchange {
         this.timed = new TimedRequest(clock, startNanos);
         this.query = call.query();
         call.put(Headers.REQUEST_ID, requestId);
-        call.onGone(() -> answered = true);
+        call.onDisconnect(() -> responded = true);
     }
 
     /** Rejects a request that has no exchange, and closes its connection. */
-    public static void bare(HttpServerRequest request, Problem problem, String requestId) {
+    public static void reject(HttpServerRequest request, Problem problem, String requestId) {
         Problem reported = Repeats.adapt(problem, request.method(), request.getHeader(Headers.REPEAT));
         if (problem.status() == 503) {
             request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
@@ -94,7 +94,7 @@ public final class HttpExchange {
         if (!request.response().headWritten()) {
             Problem bug = Problem.of(
                     500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id);
-            bare(request, Repeats.isChange(request.method()) ? bug.unsure() : bug, id);
+            reject(request, Repeats.isChange(request.method()) ? bug.withUnknownOutcome() : bug, id);
         }
     }
 
@@ -130,41 +130,41 @@ public final class HttpExchange {
         default void onTask(Task task) {}
 
         /** @param problem {@code null} on success */
-        void onAnswer(int status, @Nullable Problem problem);
+        void onResponse(int status, @Nullable Problem problem);
     }
 
     /** The no-op observer. */
     public static final ExchangeObserver NO_OBSERVER = (status, problem) -> {};
 
     /** Sets the observer of this exchange, replacing any previous one. */
-    public void follow(ExchangeObserver who) {
-        follower = who;
+    public void setObserver(ExchangeObserver listener) {
+        observer = listener;
     }
 
     /** Returns the current observer, which may be {@link #NO_OBSERVER}. */
-    public ExchangeObserver follower() {
-        return follower;
+    public ExchangeObserver observer() {
+        return observer;
     }
 
     /** Returns the result of authentication. */
-    public AuthenticatedCaller pass() {
-        return pass;
+    public AuthenticatedCaller caller() {
+        return caller;
     }
 
-    public void pass(AuthenticatedCaller granted) {
-        pass = granted;
+    public void caller(AuthenticatedCaller granted) {
+        caller = granted;
     }
 
     /** Returns the caller's identity: the access token's name, else the certificate's subject, else "anyone". */
-    public String who() {
-        String token = pass.who();
+    public String callerName() {
+        String token = caller.callerName();
         String certificate = token == null ? call.certificate() : null;
         return token != null ? token : certificate != null ? certificate : "anyone";
     }
 
     /** Returns the request's permissions. */
     public Grant grant() {
-        return pass.grant();
+        return caller.grant();
     }
 
     /** Returns the connection's remote address. Headers that claim another address are not trusted. */
@@ -183,28 +183,28 @@ public final class HttpExchange {
 
     /** Whether the response has been sent or the connection has closed. */
     public boolean isOver() {
-        return answered;
+        return responded;
     }
 
     /** Registers the task to run if the client disconnects before the response is complete. It may run twice. */
     public void onGone(Runnable task) {
-        call.onGone(() -> {
-            answered = true;
+        call.onDisconnect(() -> {
+            responded = true;
             task.run();
         });
     }
 
-    /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #takesPieces}. */
+    /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #canStream}. */
     public HttpServerRequest request() {
-        if (call instanceof HttpCall here) {
-            return here.request();
+        if (call instanceof HttpCall httpCall) {
+            return httpCall.request();
         }
         throw new IllegalStateException("this request did not come by HTTP");
     }
 
     /** Whether the response can be streamed. */
-    public boolean takesPieces() {
-        return call.takesPieces();
+    public boolean canStream() {
+        return call.canStream();
     }
 
     /** Returns the request's timing. */
@@ -283,14 +283,14 @@ public final class HttpExchange {
         methodNotAllowed(allowed, "");
     }
 
-    /** @param meant a hint that is appended to the error message */
-    public void methodNotAllowed(String allowed, String meant) {
+    /** @param hint a hint that is appended to the error message */
+    public void methodNotAllowed(String allowed, String hint) {
         put(HttpHeaders.ALLOW, allowed);
         if (method().name().equals("OPTIONS")) {
             empty(204);
             return;
         }
-        String detail = method().name() + " is not allowed on this path; allowed: " + allowed + meant;
+        String detail = method().name() + " is not allowed on this path; allowed: " + allowed + hint;
         problem(Problem.of(405, "method-not-allowed", detail));
     }
 
@@ -326,15 +326,15 @@ public final class HttpExchange {
 
     private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
         // Notify the observer even if the client has gone, because the request still took effect.
-        ExchangeObserver told = follower;
-        follower = NO_OBSERVER;
-        told.onAnswer(status, problem);
+        ExchangeObserver current = observer;
+        observer = NO_OBSERVER;
+        current.onResponse(status, problem);
         timed.served(status);
-        if (answered || call.isOver()) {
+        if (responded || call.isOver()) {
             timed.traced(this, status, problem);
             return;
         }
-        answered = true;
+        responded = true;
         putEpoch();
         if (call.header(Headers.TIMING) != null) {
             call.put(Headers.SERVER_TIMING, timed.text());
@@ -343,15 +343,15 @@ public final class HttpExchange {
             if (status != 204 && status != 304) {
                 call.put(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length));
             }
-            call.answer(status, null);
+            call.respond(status, null);
         } else {
-            pass.charge(body.length);
-            timed.moved(body.length);
-            call.answer(status, body);
+            caller.charge(body.length);
+            timed.countBytes(body.length);
+            call.respond(status, body);
         }
         long now = clock.monotonicNanos();
-        metrics.answered(route, methodName(), status, now - startNanos);
-        timed.answered(this, status, now);
+        metrics.responded(route, methodName(), status, now - startNanos);
+        timed.responded(this, status, now);
         timed.traced(this, status, problem);
     }
 
@@ -371,8 +371,8 @@ public final class HttpExchange {
 
     /** Marks the exchange as complete after a protocol upgrade. */
     public void switched() {
-        answered = true;
-        metrics.answered(route, methodName(), SWITCHED, clock.monotonicNanos() - startNanos);
+        responded = true;
+        metrics.responded(route, methodName(), SWITCHED, clock.monotonicNanos() - startNanos);
     }
 
     /** Starts a streamed response; {@link #endStream} completes it. */
@@ -388,8 +388,8 @@ public final class HttpExchange {
     }
 
     void endStream() {
-        if (!answered && !call.isOver()) {
-            answered = true;
+        if (!responded && !call.isOver()) {
+            responded = true;
             request().response().end();
             measureStream();
         }
@@ -403,7 +403,7 @@ public final class HttpExchange {
         if (!measured) {
             measured = true;
             int status = request().response().getStatusCode();
-            metrics.answered(route, methodName(), status, clock.monotonicNanos() - startNanos);
+            metrics.responded(route, methodName(), status, clock.monotonicNanos() - startNanos);
             timed.traced(this, status, null);
         }
     }
@@ -432,6 +432,6 @@ public final class HttpExchange {
 
     /** Ends the exchange without a response, because the request's body was cut short. */
     void abandon() {
-        answered = true;
+        responded = true;
     }
 }

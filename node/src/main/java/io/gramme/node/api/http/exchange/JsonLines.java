@@ -41,7 +41,7 @@ public final class JsonLines {
     public void write(JsonNode document) {
         if (!exchange.isOver()) {
             Buffer line = line(document);
-            exchange.pass().charge(line.length());
+            exchange.caller().charge(line.length());
             response.write(line);
         }
     }
@@ -57,7 +57,7 @@ public final class JsonLines {
     }
 
     /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */
-    public void whenTaken(Runnable task) {
+    public void whenDrained(Runnable task) {
         if (exchange.isOver()) {
             return;
         }

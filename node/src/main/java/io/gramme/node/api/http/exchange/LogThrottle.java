@@ -11,36 +11,36 @@ public final class LogThrottle {
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
     private final Clock clock;
-    private final int most;
-    private long beganNanos;
-    private int taken;
-    private long left;
+    private final int maxPerMinute;
+    private long windowStartNanos;
+    private int allowed;
+    private long suppressed;
 
-    public LogThrottle(Clock clock, int most) {
+    public LogThrottle(Clock clock, int maxPerMinute) {
         this.clock = clock;
-        this.most = most;
-        this.beganNanos = clock.monotonicNanos();
+        this.maxPerMinute = maxPerMinute;
+        this.windowStartNanos = clock.monotonicNanos();
     }
 
     /** Whether one more event is allowed. */
-    public boolean takes() {
+    public boolean tryAcquire() {
         long now = clock.monotonicNanos();
-        if (now - beganNanos >= MINUTE) {
-            beganNanos = now;
-            taken = 0;
+        if (now - windowStartNanos >= MINUTE) {
+            windowStartNanos = now;
+            allowed = 0;
         }
-        if (taken < most) {
-            taken++;
+        if (allowed < maxPerMinute) {
+            allowed++;
             return true;
         }
-        left++;
+        suppressed++;
         return false;
     }
 
     /** Returns the number of events suppressed since the last call. */
-    public long leftOut() {
-        long count = left;
-        left = 0;
+    public long drainSuppressed() {
+        long count = suppressed;
+        suppressed = 0;
         return count;
     }
 }

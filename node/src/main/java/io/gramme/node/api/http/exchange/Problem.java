@@ -60,7 +60,7 @@ public record Problem(
     }
 
     /** Returns this problem with the outcome {@code unknown}, for a change that may have taken effect. */
-    public Problem unsure() {
+    public Problem withUnknownOutcome() {
         return withOutcome(Outcome.UNKNOWN);
     }
 
@@ -74,7 +74,7 @@ public record Problem(
      * outcome is unknown unless the problem already covers all attempts.
      */
     public Problem ofRepeat() {
-        return outcome == null ? unsure() : this;
+        return outcome == null ? withUnknownOutcome() : this;
     }
 
     private static int status(RequestFailure.Reason reason) {
@@ -131,7 +131,7 @@ public record Problem(
         RequestFailure known = failure;
         if (known != null && known.needed() > 0) {
             json.put("required", known.needed());
-            json.put("received", known.got());
+            json.put("received", known.received());
         }
         List<FailedNode> failed = known == null ? List.of() : known.failed();
         if (!failed.isEmpty()) {

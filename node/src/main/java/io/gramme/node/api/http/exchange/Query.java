@@ -160,14 +160,14 @@ public final class Query {
         return regions;
     }
 
-    /** Returns a boolean parsed by {@link Units#truth}. A bare name is true; an absent one is false. */
+    /** Returns a boolean parsed by {@link Units#parseBoolean}. A bare name is true; an absent one is false. */
     public boolean flag(String name) {
         String text = values.get(name);
         if (text == null || text.isEmpty()) {
             return text != null;
         }
         try {
-            return Units.truth(text);
+            return Units.parseBoolean(text);
         } catch (IllegalArgumentException neither) {
             fault(name + "=" + text + " is neither true nor false");
             return false;

@@ -10,14 +10,14 @@ final class RequestBody implements Call.BodyReader {
     private static final int TOO_LARGE = 413;
 
     /** Shared and never written to. */
-    private static final Buffer NOTHING = Buffer.buffer(0);
+    private static final Buffer EMPTY = Buffer.buffer(0);
 
     private final HttpExchange exchange;
     private final Call call;
     private final int limit;
     private final UnaryOperator<String> detail;
     private final Consumer<byte[]> onBody;
-    private Buffer gathered = NOTHING;
+    private Buffer gathered = EMPTY;
     private long length;
 
     RequestBody(HttpExchange exchange, Call call, int limit, UnaryOperator<String> detail, Consumer<byte[]> onBody) {
@@ -47,12 +47,12 @@ final class RequestBody implements Call.BodyReader {
     @Override
     public void onChunk(Buffer chunk) {
         length += chunk.length();
-        exchange.pass().charge(chunk.length());
+        exchange.caller().charge(chunk.length());
         if (length <= limit) {
             gathered = length == chunk.length() ? chunk : gathered.appendBuffer(chunk);
             return;
         }
-        gathered = NOTHING;
+        gathered = EMPTY;
         if (length > HttpSettings.DISCARDED_BODY_BYTES && !exchange.isOver()) {
             call.put(HttpHeaders.CONNECTION, "close");
             tooLarge("more than " + HttpSettings.DISCARDED_BODY_BYTES + " bytes");
@@ -68,24 +68,24 @@ final class RequestBody implements Call.BodyReader {
         if (length > limit) {
             tooLarge(length + " bytes");
         } else {
-            give(gathered.getBytes());
+            deliver(gathered.getBytes());
         }
     }
 
     @Override
-    public void onWhole(byte[] body) {
-        exchange.pass().charge(body.length);
+    public void onFullBody(byte[] body) {
+        exchange.caller().charge(body.length);
         if (body.length > limit) {
             tooLarge(body.length + " bytes");
         } else {
-            give(body);
+            deliver(body);
         }
     }
 
-    private void give(byte[] body) {
+    private void deliver(byte[] body) {
         try {
-            exchange.timed().moved(body.length);
-            exchange.follower().onBody(body);
+            exchange.timed().countBytes(body.length);
+            exchange.observer().onBody(body);
             onBody.accept(body);
         } catch (RuntimeException fault) {
             call.broken(fault);

@@ -60,7 +60,7 @@ public final class RequestHead {
     }
 
     /** Validates the head and combines repeated headers. Returns the error, or {@code null} if it is valid. */
-    public static @Nullable Problem judge(HttpRequest request) {
+    public static @Nullable Problem validate(HttpRequest request) {
         HttpHeaders headers = request.headers();
         String coding = headers.get(HttpHeaderNames.TRANSFER_ENCODING);
         if (coding != null && !coding.strip().equalsIgnoreCase("chunked")) {

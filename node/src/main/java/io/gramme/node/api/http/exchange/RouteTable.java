@@ -42,9 +42,9 @@ public final class RouteTable {
     }
 
     public void on(String method, String path, Consumer<HttpExchange> handler) {
-        Map<String, Entry> where = path.endsWith("/") ? prefixes : exact;
+        Map<String, Entry> routes = path.endsWith("/") ? prefixes : exact;
         Consumer<HttpExchange> before =
-                where.computeIfAbsent(path, Entry::new).methods.put(method, handler);
+                routes.computeIfAbsent(path, Entry::new).methods.put(method, handler);
         if (before != null) {
             throw new IllegalArgumentException("two handlers for " + method + " " + path);
         }

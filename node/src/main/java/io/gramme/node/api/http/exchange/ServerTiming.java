@@ -18,9 +18,9 @@ final class ServerTiming {
     static String of(long arrivedNanos, @Nullable Phases phases, long nowNanos) {
         ServerTiming timing = new ServerTiming();
         if (phases != null && phases.reachedNanos() != Phases.NOT_YET) {
-            timing.add("receive", null, phases.givenNanos() - phases.arrivedNanos());
-            timing.add("queue", null, phases.begunNanos() - phases.givenNanos());
-            timing.add("replicas", null, phases.reachedNanos() - phases.begunNanos());
+            timing.add("receive", null, phases.dispatchedNanos() - phases.arrivedNanos());
+            timing.add("queue", null, phases.startedNanos() - phases.dispatchedNanos());
+            timing.add("replicas", null, phases.reachedNanos() - phases.startedNanos());
             for (Replica replica : phases.replicas()) {
                 timing.add(replica, phases.reachedNanos());
             }
@@ -31,17 +31,18 @@ final class ServerTiming {
     }
 
     private void add(Replica replica, long reachedNanos) {
-        boolean silent = replica.answeredNanos() == Phases.NOT_YET;
-        String how = silent ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
-        long end = silent ? reachedNanos : replica.answeredNanos();
-        add(replica.deed().text(), replica.node() + how, end - replica.askedNanos());
+        boolean silent = replica.repliedNanos() == Phases.NOT_YET;
+        String suffix = silent ? ": no answer yet" : replica.failure() == null ? "" : ": " + replica.failure();
+        long end = silent ? reachedNanos : replica.repliedNanos();
+        add(replica.action().text(), replica.node() + suffix, end - replica.sentNanos());
     }
 
-    private void add(String name, @Nullable String what, long nanos) {
+    private void add(String name, @Nullable String description, long nanos) {
         text.append(text.isEmpty() ? "" : ", ").append(name);
-        if (what != null) {
+        if (description != null) {
             text.append(";desc=\"");
-            what.chars()
+            description
+                    .chars()
                     .forEach(c ->
                             text.append(c == '"' || c == '\\' ? "\\" : "").append(c < ' ' || c > '~' ? '?' : (char) c));
             text.append('"');

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop.
  */
 public final class TimedRequest {
-    private static final byte[] NOTHING = {};
+    private static final byte[] NO_BUCKET = {};
     private static final int FAILED = 500;
 
     private final Clock clock;
@@ -23,7 +23,7 @@ public final class TimedRequest {
     private @Nullable RecentRequests recent;
     private @Nullable OpenSpan span;
     private @Nullable Phases phases;
-    private byte[] bucket = NOTHING;
+    private byte[] bucket = NO_BUCKET;
     private @Nullable Key key;
     private long bytes;
     private boolean counted;
@@ -39,8 +39,8 @@ public final class TimedRequest {
     }
 
     /** Sets the span that covers the request from its first byte; {@code null} disables tracing. */
-    public void trace(@Nullable OpenSpan begun) {
-        span = begun;
+    public void trace(@Nullable OpenSpan started) {
+        span = started;
     }
 
     /** Returns the trace id, even if this node does not record the trace; {@code null} if there is none. */
@@ -66,7 +66,7 @@ public final class TimedRequest {
      *
      * @param itsKey the key, or {@code null} if the request concerns the whole bucket
      */
-    public Phases given(byte[] itsBucket, @Nullable Key itsKey) {
+    public Phases dispatched(byte[] itsBucket, @Nullable Key itsKey) {
         Phases before = phases;
         if (before != null) {
             SpanNames.coordinated(before, "get", bucket, null);
@@ -79,7 +79,7 @@ public final class TimedRequest {
     }
 
     /** Counts received or sent body bytes. */
-    void moved(int more) {
+    void countBytes(int more) {
         bytes += more;
     }
 
@@ -119,14 +119,14 @@ public final class TimedRequest {
         if (known != null && times != null && !counted) {
             counted = true;
             long now = clock.monotonicNanos();
-            known.served(bucket, status < FAILED, key == null ? -1 : now - times.givenNanos(), now);
+            known.served(bucket, status < FAILED, key == null ? -1 : now - times.dispatchedNanos(), now);
         }
     }
 
-    void answered(HttpExchange exchange, int status, long nowNanos) {
+    void responded(HttpExchange exchange, int status, long nowNanos) {
         RecentRequests known = recent;
         Phases times = phases;
-        if (known != null && times != null && known.isSlow(nowNanos - times.givenNanos(), nowNanos)) {
+        if (known != null && times != null && known.isSlow(nowNanos - times.dispatchedNanos(), nowNanos)) {
             known.add(new SlowRequest(
                     exchange.requestId(),
                     exchange.operation(),
@@ -134,7 +134,7 @@ public final class TimedRequest {
                     key,
                     status,
                     bytes,
-                    exchange.who(),
+                    exchange.callerName(),
                     false,
                     trace(exchange),
                     clock.wallMillis(),

@@ -34,8 +34,8 @@ public final class VerbatimJson {
     public static final class Unreadable extends Exception {
         private static final long serialVersionUID = 1;
 
-        public Unreadable(@Nullable String why) {
-            super(why, null, false, false);
+        public Unreadable(@Nullable String reason) {
+            super(reason, null, false, false);
         }
     }
 
@@ -47,9 +47,9 @@ public final class VerbatimJson {
     /**
      * Parses a body with one document per line, skipping blank lines.
      *
-     * @param most the number of documents after which parsing stops
+     * @param maxLines the number of documents after which parsing stops
      */
-    public static List<JsonNode> lines(byte[] body, int most) throws Unreadable {
+    public static List<JsonNode> lines(byte[] body, int maxLines) throws Unreadable {
         List<JsonNode> documents = new ArrayList<>();
         int number = 0;
         for (String line : text(body).split("\r\n|\n|\r", -1)) {
@@ -59,10 +59,10 @@ public final class VerbatimJson {
             }
             try {
                 documents.add(new VerbatimJson(line).whole());
-            } catch (Unreadable why) {
-                throw new Unreadable("line " + number + ": " + why.getMessage());
+            } catch (Unreadable reason) {
+                throw new Unreadable("line " + number + ": " + reason.getMessage());
             }
-            if (documents.size() == most) {
+            if (documents.size() == maxLines) {
                 break;
             }
         }

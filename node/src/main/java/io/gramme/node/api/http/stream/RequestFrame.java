@@ -11,7 +11,7 @@ final class RequestFrame {
     private RequestFrame() {}
 
     /** Returns the error, or {@code null} if the frame is valid. */
-    static @Nullable Problem judge(Frame.Request request) {
+    static @Nullable Problem validate(Frame.Request request) {
         if (!isTarget(request.target())) {
             return malformed(
                     "the target must be a path that starts with a slash, with an optional query and no spaces");

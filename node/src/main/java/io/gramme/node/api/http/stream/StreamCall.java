@@ -17,18 +17,18 @@ import org.slf4j.LoggerFactory;
 /** A request that arrived as a frame of a client stream. */
 final class StreamCall implements Call {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final StreamSession session;
     private final Frame.Request request;
     private final HttpMethod method;
     private final String path;
     private final @Nullable String query;
-    private final Fields answered = new Fields();
+    private final Fields responseFields = new Fields();
     private Runnable onGone = () -> {};
-    private boolean over;
+    private boolean finished;
     /** The index of this call in its session's list of requests in flight. */
-    int place;
+    int index;
 
     StreamCall(StreamSession session, Frame.Request request) {
         this.session = session;
@@ -45,8 +45,8 @@ final class StreamCall implements Call {
     }
 
     /** Marks the request as abandoned by the client. */
-    void gone() {
-        over = true;
+    void abandon() {
+        finished = true;
         onGone.run();
     }
 
@@ -92,7 +92,7 @@ final class StreamCall implements Call {
 
     @Override
     public void read(BodyReader reader) {
-        reader.onWhole(request.body());
+        reader.onFullBody(request.body());
     }
 
     @Override
@@ -101,13 +101,13 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public void onGone(Runnable gone) {
+    public void onDisconnect(Runnable gone) {
         onGone = gone;
     }
 
     @Override
     public boolean isOver() {
-        return over;
+        return finished;
     }
 
     /** Omits Content-Length, because a frame carries its body's length. Responses to HEAD keep the header. */
@@ -115,53 +115,54 @@ final class StreamCall implements Call {
     @SuppressWarnings("ReferenceEquality") // the header name is a constant
     public void put(CharSequence name, CharSequence value) {
         if (name != HttpHeaders.CONTENT_LENGTH || method.equals(HttpMethod.HEAD)) {
-            answered.set(name.toString(), value.toString());
+            responseFields.set(name.toString(), value.toString());
         }
     }
 
     @Override
-    public void answer(int status, byte @Nullable [] body) {
-        byte[] bytes = body == null ? NOTHING : body;
+    public void respond(int status, byte @Nullable [] body) {
+        byte[] bytes = body == null ? EMPTY : body;
         if (bytes.length > 0 && session.isFull()) {
-            instead(Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
+            sendProblem(
+                    Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
             return;
         }
         try {
-            send(status, answered, bytes);
-        } catch (IllegalArgumentException unfit) {
-            instead(Problem.of(
+            send(status, responseFields, bytes);
+        } catch (IllegalArgumentException tooLarge) {
+            sendProblem(Problem.of(
                     406,
                     "not-acceptable",
-                    "the response does not fit in a frame; use HTTP instead: " + unfit.getMessage()));
+                    "the response does not fit in a frame; use HTTP instead: " + tooLarge.getMessage()));
         }
     }
 
     private void send(int status, Fields fields, byte[] body) {
-        session.answer(this, new Frame.Response(request.id(), status, fields, body));
-        over = true;
+        session.respond(this, new Frame.Response(request.id(), status, fields, body));
+        finished = true;
     }
 
     /** Sends an error instead of a response that cannot be sent. The request itself has been executed. */
-    private void instead(Problem problem) {
+    private void sendProblem(Problem problem) {
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-        Problem told = read ? problem : problem.unsure();
-        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        Problem reported = read ? problem : problem.withUnknownOutcome();
+        String id = String.valueOf(responseFields.get(Headers.REQUEST_ID));
         Fields fields = new Fields()
                 .add(Headers.REQUEST_ID.toString(), id)
                 .add("content-type", Headers.PROBLEM_JSON.toString());
-        if (told.status() == 503) {
+        if (reported.status() == 503) {
             fields.add("retry-after", "1");
         }
-        send(told.status(), fields, Json.bytes(told.document("request", path, id)));
+        send(reported.status(), fields, Json.bytes(reported.document("request", path, id)));
     }
 
     @Override
     public void broken(RuntimeException fault) {
-        String id = String.valueOf(answered.get(Headers.REQUEST_ID));
+        String id = String.valueOf(responseFields.get(Headers.REQUEST_ID));
         String trace = HttpExchange.ofTrace(header(Headers.TRACEPARENT));
         LOG.error("request {} {} on a client stream failed unexpectedly{}", id, request.method(), trace, fault);
-        if (!over) {
-            instead(Problem.of(
+        if (!finished) {
+            sendProblem(Problem.of(
                     500, "internal-error", "this is a bug in Gramme; search the node's log for request " + id));
         }
     }

@@ -2,7 +2,7 @@ package io.gramme.node.api.http.stream;
 
 /**
  * The connection that carries a client stream. It passes input to {@link StreamSession#onBytes}, and reports when it
- * becomes {@linkplain StreamSession#onRoom writable} again and when it is {@linkplain StreamSession#onClosed closed}.
+ * becomes {@linkplain StreamSession#onWritable writable} again and when it is {@linkplain StreamSession#onClosed closed}.
  * Confined to the connection's event loop.
  */
 public interface StreamPort {

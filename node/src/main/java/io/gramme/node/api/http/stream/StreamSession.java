@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * loop.
  *
  * <p>The memory used by a client that does not read its responses is bounded. Once {@link #FULL_BYTES} are buffered,
- * the session stops reading requests. Requests already in flight may fill the buffer up to {@link #MOST_UNREAD_BYTES};
+ * the session stops reading requests. Requests already in flight may fill the buffer up to {@link #MAX_UNREAD_BYTES};
  * beyond that, responses with a body are replaced by errors. That happens sooner if the total for all clients is high.
  */
 public final class StreamSession {
@@ -24,33 +24,33 @@ public final class StreamSession {
     /** Reading pauses when the buffered output exceeds this size. */
     public static final int FULL_BYTES = 1 << 20;
     /** Reading resumes when the buffered output falls below this size. */
-    public static final int ROOM_BYTES = 1 << 18;
+    public static final int RESUME_BYTES = 1 << 18;
     /** Responses with a body are rejected when the buffered output exceeds this size. */
-    static final long MOST_UNREAD_BYTES = 64L << 20;
+    static final long MAX_UNREAD_BYTES = 64L << 20;
 
     /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */
-    private static final long FAREWELL_MILLIS = 500;
+    private static final long GRACE_MILLIS = 500;
 
     private final Streams streams;
     private final StreamClient client;
     private final StreamPort port;
     private final FrameReader in = new FrameReader(Streams.LIMITS.bytes());
-    private final List<StreamCall> underWay = new ArrayList<>(0);
+    private final List<StreamCall> inFlight = new ArrayList<>(0);
     /** The output of the current event loop iteration, or {@code null} if there is none. */
     private @Nullable FrameWriter out;
 
     /** The {@link Streams} ticks of the last input and of the last progress of the output. */
-    private int heardAt;
+    private int lastInputTick;
 
-    private int movedAt;
+    private int lastOutputTick;
     private long unsent;
-    private boolean held;
+    private boolean paused;
     /** Whether the node is stopping and new requests are rejected. */
     private boolean leaving;
     /** Whether the grace period has ended; the stream then closes once no request is in flight. */
-    private boolean farewell;
+    private boolean graceExpired;
     /** Whether the stream closes after the next flush. */
-    private boolean ends;
+    private boolean closeAfterFlush;
 
     private boolean over;
 
@@ -58,7 +58,7 @@ public final class StreamSession {
         this.streams = streams;
         this.client = client;
         this.port = port;
-        this.heardAt = streams.looks();
+        this.lastInputTick = streams.ticks();
     }
 
     StreamClient client() {
@@ -68,7 +68,7 @@ public final class StreamSession {
     /** Whether too much output is buffered to add another body. */
     boolean isFull() {
         long unread = port.unsent() + (out == null ? 0 : out.length());
-        return unread > (streams.isFull() ? FULL_BYTES : MOST_UNREAD_BYTES);
+        return unread > (streams.isFull() ? FULL_BYTES : MAX_UNREAD_BYTES);
     }
 
     /** Updates the amount of buffered output, and records progress if it has changed. */
@@ -76,19 +76,19 @@ public final class StreamSession {
         if (waiting != unsent) {
             streams.unsent(waiting - unsent);
             unsent = waiting;
-            movedAt = streams.looks();
+            lastOutputTick = streams.ticks();
         }
     }
 
     /** Processes received bytes. The caller may reuse the array after the call. */
     public void onBytes(byte[] chunk, int length) {
-        if (ends || over) {
+        if (closeAfterFlush || over) {
             return;
         }
-        heardAt = streams.looks();
+        lastInputTick = streams.ticks();
         try {
             in.feed(chunk, length);
-            for (Frame frame = in.next(); frame != null && !ends; frame = in.next()) {
+            for (Frame frame = in.next(); frame != null && !closeAfterFlush; frame = in.next()) {
                 on(frame);
             }
         } catch (RuntimeException defect) {
@@ -107,7 +107,7 @@ public final class StreamSession {
         } else if (frame instanceof Frame.Ping ping) {
             send(new Frame.Pong(ping.id()));
         } else if (frame instanceof Frame.Malformed malformed) {
-            onMalformed(malformed.why());
+            onMalformed(malformed.reason());
         } else if (!(frame instanceof Frame.Pong || frame instanceof Frame.Unknown)) {
             onMalformed("only nodes may send this type of frame");
         }
@@ -119,10 +119,10 @@ public final class StreamSession {
             request.fields().add("authorization", authorization);
         }
         StreamCall call = new StreamCall(this, request);
-        call.place = underWay.size();
-        underWay.add(call);
+        call.index = inFlight.size();
+        inFlight.add(call);
         try {
-            Problem problem = underWay.size() > Streams.LIMITS.requests()
+            Problem problem = inFlight.size() > Streams.LIMITS.requests()
                     ? Problem.of(
                             503,
                             "overloaded",
@@ -130,7 +130,7 @@ public final class StreamSession {
                                     + " requests are already in flight on this stream, which is the limit")
                     : leaving
                             ? Problem.of(503, "draining", "this node is stopping; use another node")
-                            : RequestFrame.judge(request);
+                            : RequestFrame.validate(request);
             if (problem == null) {
                 streams.api().handle(call);
             } else {
@@ -142,42 +142,42 @@ public final class StreamSession {
     }
 
     private void onCancel(int id) {
-        for (StreamCall call : underWay) {
+        for (StreamCall call : inFlight) {
             if (call.id() == id) {
                 leave(call);
-                call.gone();
+                call.abandon();
                 return;
             }
         }
     }
 
-    private void onMalformed(String why) {
-        Frame.Request nothing = new Frame.Request(0, "GET", "", new Fields(), new byte[0]);
-        streams.api().refuse(new StreamCall(this, nothing), Problem.of(400, "malformed-request", why));
-        ends = true;
+    private void onMalformed(String reason) {
+        Frame.Request placeholder = new Frame.Request(0, "GET", "", new Fields(), new byte[0]);
+        streams.api().refuse(new StreamCall(this, placeholder), Problem.of(400, "malformed-request", reason));
+        closeAfterFlush = true;
     }
 
     /** @throws IllegalArgumentException if the response does not fit in a frame */
-    void answer(StreamCall call, Frame.Response answer) {
-        send(answer);
+    void respond(StreamCall call, Frame.Response response) {
+        send(response);
         leave(call);
     }
 
     /** Removes a call by moving the last one into its position. */
     private void leave(StreamCall call) {
-        if (call.place < underWay.size() && underWay.get(call.place) == call) {
-            StreamCall last = underWay.remove(underWay.size() - 1);
+        if (call.index < inFlight.size() && inFlight.get(call.index) == call) {
+            StreamCall last = inFlight.remove(inFlight.size() - 1);
             if (last != call) {
-                underWay.set(call.place, last);
-                last.place = call.place;
+                inFlight.set(call.index, last);
+                last.index = call.index;
             }
         }
         endWhenIdle();
     }
 
     private void endWhenIdle() {
-        if (farewell && underWay.isEmpty()) {
-            ends = true;
+        if (graceExpired && inFlight.isEmpty()) {
+            closeAfterFlush = true;
             writer();
         }
     }
@@ -202,24 +202,24 @@ public final class StreamSession {
         FrameWriter writer = out;
         out = null;
         if (writer != null) {
-            writer.lendTo((frames, length) -> {
+            writer.drainTo((frames, length) -> {
                 if (!over && length > 0) {
                     port.send(frames, length);
                 }
             });
-            streams.takeBack(writer);
+            streams.recycle(writer);
         }
         if (over) {
             return;
         }
         count(port.unsent());
-        if (ends) {
+        if (closeAfterFlush) {
             over = true;
-            movedAt = streams.looks();
+            lastOutputTick = streams.ticks();
             port.end();
-        } else if (!held && unsent > FULL_BYTES) {
-            held = true;
-            movedAt = streams.looks();
+        } else if (!paused && unsent > FULL_BYTES) {
+            paused = true;
+            lastOutputTick = streams.ticks();
             port.reads(false);
         }
     }
@@ -232,25 +232,25 @@ public final class StreamSession {
     }
 
     /** Resumes reading, because the client has consumed enough output. */
-    public void onRoom() {
+    public void onWritable() {
         count(port.unsent());
-        if (held && !over) {
-            held = false;
-            heardAt = streams.looks();
+        if (paused && !over) {
+            paused = false;
+            lastInputTick = streams.ticks();
             port.reads(true);
         }
     }
 
     /** Periodic check: pings an idle client, and disconnects one that is unresponsive or does not read. */
-    void look() {
-        int now = streams.looks();
+    void onTick() {
+        int now = streams.ticks();
         count(port.unsent());
         // While reading is paused or the stream has ended, only output progress counts as activity.
-        boolean deaf = held || over;
-        int since = now - (deaf ? movedAt : heardAt);
-        if (since >= (deaf ? Streams.STUCK_LOOKS : Streams.GONE_LOOKS)) {
+        boolean notReading = paused || over;
+        int since = now - (notReading ? lastOutputTick : lastInputTick);
+        if (since >= (notReading ? Streams.STALL_TIMEOUT_TICKS : Streams.IDLE_TIMEOUT_TICKS)) {
             port.close();
-        } else if (!deaf && since == Streams.SILENT_LOOKS) {
+        } else if (!notReading && since == Streams.PING_TICKS) {
             send(new Frame.Ping(now));
         }
     }
@@ -260,8 +260,8 @@ public final class StreamSession {
         if (!leaving) {
             leaving = true;
             send(new Frame.Draining());
-            streams.later(FAREWELL_MILLIS, () -> {
-                farewell = true;
+            streams.later(GRACE_MILLIS, () -> {
+                graceExpired = true;
                 endWhenIdle();
             });
         }
@@ -272,8 +272,8 @@ public final class StreamSession {
         over = true;
         count(0);
         streams.forget(this);
-        List<StreamCall> left = List.copyOf(underWay);
-        underWay.clear();
-        left.forEach(StreamCall::gone);
+        List<StreamCall> left = List.copyOf(inFlight);
+        inFlight.clear();
+        left.forEach(StreamCall::abandon);
     }
 }

@@ -26,32 +26,32 @@ public final class Streams {
     /** The first frame of every stream. The size limit fits the largest batch plus its head. */
     public static final Frame.Limits LIMITS = new Frame.Limits(1_024, BatchRoutes.MAX_BODY_BYTES + (1 << 20));
 
-    private static final long LOOK_MILLIS = 5_000;
+    private static final long TICK_MILLIS = 5_000;
     /** An idle client is pinged after one minute and disconnected after two. */
-    static final int SILENT_LOOKS = 12;
+    static final int PING_TICKS = 12;
 
-    static final int GONE_LOOKS = 24;
+    static final int IDLE_TIMEOUT_TICKS = 24;
     /** A client with a full output buffer is disconnected after one minute without progress. */
-    static final int STUCK_LOOKS = 12;
+    static final int STALL_TIMEOUT_TICKS = 12;
 
     /** Limits ring change notifications to ten per second. */
-    private static final long TELL_MILLIS = 100;
+    private static final long NOTIFY_MILLIS = 100;
 
     /** Above this total of buffered output, clients with full buffers receive no more bodies. */
-    static final long MOST_UNSENT_BYTES = 128L << 20;
+    static final long MAX_UNSENT_BYTES = 128L << 20;
 
-    private static final int KEPT_WRITERS = 16;
-    private static final int KEPT_BYTES = 1 << 18;
+    private static final int MAX_POOLED_WRITERS = 16;
+    private static final int POOLED_WRITER_BYTES = 1 << 18;
 
     private final Ports ports;
     private final Set<StreamSession> sessions = new LinkedHashSet<>();
-    private final List<StreamSession> speaking = new ArrayList<>();
+    private final List<StreamSession> pendingFlush = new ArrayList<>();
     private final Deque<FrameWriter> writers = new ArrayDeque<>();
-    private Epoch told = Epoch.NONE;
+    private Epoch notifiedEpoch = Epoch.NONE;
     private boolean draining;
-    private boolean telling;
-    private boolean looking;
-    private int looks;
+    private boolean notifyScheduled;
+    private boolean ticking;
+    private int ticks;
     /** The total buffered output, as of each session's last write or check. */
     private long unsent;
 
@@ -65,7 +65,7 @@ public final class Streams {
 
     public Streams(Ports ports) {
         this.ports = ports;
-        this.told = ports.views().current().epoch();
+        this.notifiedEpoch = ports.views().current().epoch();
         this.draining = isDraining(ports.views().current());
         ports.views().onChange((before, after) -> onView(after));
     }
@@ -75,15 +75,15 @@ public final class Streams {
         StreamSession session = new StreamSession(this, client, port);
         sessions.add(session);
         session.send(LIMITS);
-        if (!told.equals(Epoch.NONE)) {
-            session.send(new Frame.RingChanged(HttpExchange.text(told)));
+        if (!notifiedEpoch.equals(Epoch.NONE)) {
+            session.send(new Frame.RingChanged(HttpExchange.text(notifiedEpoch)));
         }
         if (draining) {
             session.send(new Frame.Draining());
         }
-        if (!looking) {
-            looking = true;
-            ports.timers().schedule(LOOK_MILLIS, this::look);
+        if (!ticking) {
+            ticking = true;
+            ports.timers().schedule(TICK_MILLIS, this::tick);
         }
         return session;
     }
@@ -93,8 +93,8 @@ public final class Streams {
     }
 
     /** Returns the number of periodic checks so far, which the sessions use as their clock. */
-    int looks() {
-        return looks;
+    int ticks() {
+        return ticks;
     }
 
     void unsent(long more) {
@@ -102,15 +102,15 @@ public final class Streams {
     }
 
     boolean isFull() {
-        return unsent > MOST_UNSENT_BYTES;
+        return unsent > MAX_UNSENT_BYTES;
     }
 
-    private void look() {
-        looks++;
-        List.copyOf(sessions).forEach(StreamSession::look);
-        looking = !sessions.isEmpty();
-        if (looking) {
-            ports.timers().schedule(LOOK_MILLIS, this::look);
+    private void tick() {
+        ticks++;
+        List.copyOf(sessions).forEach(StreamSession::onTick);
+        ticking = !sessions.isEmpty();
+        if (ticking) {
+            ports.timers().schedule(TICK_MILLIS, this::tick);
         }
     }
 
@@ -119,21 +119,21 @@ public final class Streams {
         if (drains != draining) {
             draining = drains;
             // After Draining, a Limits frame signals that the node is serving again.
-            tell(drains ? new Frame.Draining() : LIMITS);
+            broadcast(drains ? new Frame.Draining() : LIMITS);
         }
-        if (!view.epoch().equals(told) && !telling) {
-            telling = true;
-            ports.timers().schedule(TELL_MILLIS, this::tellRing);
+        if (!view.epoch().equals(notifiedEpoch) && !notifyScheduled) {
+            notifyScheduled = true;
+            ports.timers().schedule(NOTIFY_MILLIS, this::notifyRingChange);
         }
     }
 
-    private void tellRing() {
-        telling = false;
-        told = ports.views().current().epoch();
-        tell(new Frame.RingChanged(HttpExchange.text(told)));
+    private void notifyRingChange() {
+        notifyScheduled = false;
+        notifiedEpoch = ports.views().current().epoch();
+        broadcast(new Frame.RingChanged(HttpExchange.text(notifiedEpoch)));
     }
 
-    private void tell(Frame frame) {
+    private void broadcast(Frame frame) {
         sessions.forEach(session -> session.send(frame));
     }
 
@@ -144,24 +144,24 @@ public final class Streams {
 
     /** Returns an output buffer and schedules the session's flush for the end of this event loop iteration. */
     FrameWriter writer(StreamSession session) {
-        if (speaking.isEmpty()) {
+        if (pendingFlush.isEmpty()) {
             ports.loop().execute(this::flush);
         }
-        speaking.add(session);
-        FrameWriter kept = writers.poll();
-        return kept == null ? new FrameWriter(KEPT_BYTES) : kept;
+        pendingFlush.add(session);
+        FrameWriter pooled = writers.poll();
+        return pooled == null ? new FrameWriter(POOLED_WRITER_BYTES) : pooled;
     }
 
-    void takeBack(FrameWriter writer) {
-        if (writers.size() < KEPT_WRITERS) {
+    void recycle(FrameWriter writer) {
+        if (writers.size() < MAX_POOLED_WRITERS) {
             writers.push(writer);
         }
     }
 
     private void flush() {
         // A send may close a connection and make other sessions write; those are appended to the list.
-        for (int i = 0; i < speaking.size(); i++) {
-            StreamSession session = speaking.get(i);
+        for (int i = 0; i < pendingFlush.size(); i++) {
+            StreamSession session = pendingFlush.get(i);
             try {
                 session.flush();
             } catch (RuntimeException | OutOfMemoryError fault) {
@@ -169,7 +169,7 @@ public final class Streams {
                 session.onUnsendable(fault);
             }
         }
-        speaking.clear();
+        pendingFlush.clear();
     }
 
     void later(long millis, Runnable task) {

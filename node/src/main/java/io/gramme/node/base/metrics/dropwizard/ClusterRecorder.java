@@ -12,7 +12,7 @@ final class ClusterRecorder {
     private final Instruments.Level degraded;
     private final Instruments.Level withoutQuorum;
     private final Instruments.Level oldestHint;
-    private Set<Trouble> shown = Set.of();
+    private Set<Trouble> published = Set.of();
 
     ClusterRecorder(Instruments instruments) {
         this.instruments = instruments;
@@ -22,19 +22,19 @@ final class ClusterRecorder {
         this.oldestHint = instruments.level(Families.HINTS_OLDEST);
     }
 
-    synchronized void show(ClusterHealthSample now) {
+    synchronized void publish(ClusterHealthSample now) {
         whole.set(now.whole());
         degraded.set(now.degraded());
         withoutQuorum.set(now.withoutQuorum());
         oldestHint.set(now.oldestHintSeconds());
-        Set<Trouble> troubles = new HashSet<>(now.troubles());
-        for (Trouble over : shown) {
-            if (!troubles.contains(over)) {
+        Set<Trouble> problems = new HashSet<>(now.problems());
+        for (Trouble over : published) {
+            if (!problems.contains(over)) {
                 instruments.remove(Families.TROUBLES, over.member(), over.reason());
             }
         }
-        troubles.forEach(one ->
+        problems.forEach(one ->
                 instruments.level(Families.TROUBLES, one.member(), one.reason()).set(1));
-        shown = troubles;
+        published = problems;
     }
 }

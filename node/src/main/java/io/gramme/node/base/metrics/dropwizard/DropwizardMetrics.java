@@ -26,7 +26,7 @@ public final class DropwizardMetrics {
     private final Instruments instruments;
     private final ClusterRecorder cluster;
     private final ObjectiveMetrics objectives;
-    private volatile Supplier<ClusterHealthSample> standing = () -> ClusterHealthSample.NONE;
+    private volatile Supplier<ClusterHealthSample> clusterHealth = () -> ClusterHealthSample.NONE;
 
     /** Registers the node's and the JVM's metrics in a registry. */
     public DropwizardMetrics(MetricRegistry registry, String version, String commit) {
@@ -45,7 +45,7 @@ public final class DropwizardMetrics {
 
     /** Samples the cluster's health on this thread, and returns a supplier of the text for use on any thread. */
     public Supplier<String> scrape() {
-        cluster.show(standing.get());
+        cluster.publish(clusterHealth.get());
         return () -> PrometheusText.of(registry);
     }
 
@@ -55,8 +55,8 @@ public final class DropwizardMetrics {
     }
 
     /** @param now supplies the cluster's health; called on each scrape, on the scraping thread */
-    public void standing(Supplier<ClusterHealthSample> now) {
-        standing = now;
+    public void clusterHealth(Supplier<ClusterHealthSample> now) {
+        clusterHealth = now;
     }
 
     public CoordinatorMetrics coordinator() {

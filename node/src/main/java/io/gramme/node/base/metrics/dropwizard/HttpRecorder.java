@@ -5,9 +5,9 @@ import io.gramme.node.base.metrics.HttpMetrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Records HTTP metrics. Label combinations beyond {@link #MOST_SERIES} are counted as route {@code other}. */
+/** Records HTTP metrics. Label combinations beyond {@link #MAX_SERIES} are counted as route {@code other}. */
 final class HttpRecorder implements HttpMetrics {
-    static final int MOST_SERIES = 512;
+    static final int MAX_SERIES = 512;
 
     private record Route(String route, String method, int status) {}
 
@@ -23,11 +23,11 @@ final class HttpRecorder implements HttpMetrics {
     }
 
     @Override
-    public void answered(String route, String method, int status, long nanos) {
-        Route asked = new Route(route, method, status);
-        Series known = series.get(asked);
+    public void responded(String route, String method, int status, long nanos) {
+        Route key = new Route(route, method, status);
+        Series known = series.get(key);
         if (known == null) {
-            Route kept = series.size() < MOST_SERIES ? asked : new Route("other", "OTHER", 0);
+            Route kept = series.size() < MAX_SERIES ? key : new Route("other", "OTHER", 0);
             known = series.computeIfAbsent(kept, this::make);
         }
         known.requests().inc();

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /** Creates and registers the metrics of families. Repeated calls return the same metric. */
 final class Instruments {
-    private static final long MOST_MICROS = 100_000_000;
-    private static final long MOST_NUMBER = 1_000_000;
+    private static final long MAX_MICROS = 100_000_000;
+    private static final long MAX_NUMBER = 1_000_000;
 
     private final MetricRegistry registry;
 
@@ -37,8 +37,8 @@ final class Instruments {
 
     /** Creates a new cell of a histogram. */
     Distribution.Cell cell(Family family, String... labels) {
-        long most = family.kind() == Kind.SECONDS ? MOST_MICROS : MOST_NUMBER;
-        return ((Distribution) metric(family.with(labels), () -> new Distribution(most))).cell();
+        long max = family.kind() == Kind.SECONDS ? MAX_MICROS : MAX_NUMBER;
+        return ((Distribution) metric(family.with(labels), () -> new Distribution(max))).cell();
     }
 
     /** Returns a counter for each value of a family's only label. */

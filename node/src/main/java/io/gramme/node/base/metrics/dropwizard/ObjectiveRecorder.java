@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Records objective metrics. The first {@link #MOST_BUCKETS} buckets used get their own series, as do that many more
+ * Records objective metrics. The first {@link #MAX_BUCKETS} buckets used get their own series, as do that many more
  * with their own objectives. The rest, and any bucket of that name, are counted as {@link #OTHERS}.
  */
 final class ObjectiveRecorder implements ObjectiveMetrics {
-    static final int MOST_BUCKETS = 50;
+    static final int MAX_BUCKETS = 50;
     static final String OTHERS = "other";
 
     private final Instruments instruments;
@@ -28,12 +28,12 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
             return known;
         }
         int named = series.size() - (series.containsKey(OTHERS) ? 1 : 0);
-        boolean hasRoom = named < (own ? 2 * MOST_BUCKETS : MOST_BUCKETS);
-        return series.computeIfAbsent(name.isEmpty() || !hasRoom ? OTHERS : name, Series::new);
+        boolean hasCapacity = named < (own ? 2 * MAX_BUCKETS : MAX_BUCKETS);
+        return series.computeIfAbsent(name.isEmpty() || !hasCapacity ? OTHERS : name, Series::new);
     }
 
     /** A bucket's objectives. */
-    private record ObjectiveTargets(double answered, double inTime, double seconds) {}
+    private record ObjectiveTargets(double availability, double inTime, double seconds) {}
 
     private final class Series implements OfBucket {
         private final ByLabel<Objective, Counter> requests;
@@ -45,7 +45,7 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
                     Objective.class, each -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, each));
             missed = new ByLabel<>(
                     Objective.class, each -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, each));
-            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::answered, bucket, Objective.AVAILABILITY.text());
+            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::availability, bucket, Objective.AVAILABILITY.text());
             gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::inTime, bucket, Objective.LATENCY.text());
             gauge(Families.OBJECTIVE_SECONDS, ObjectiveTargets::seconds, bucket);
         }
@@ -55,8 +55,8 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
         }
 
         @Override
-        public void objectives(double answered, double inTime, double seconds) {
-            asked = new ObjectiveTargets(answered, inTime, seconds);
+        public void objectives(double availability, double inTime, double seconds) {
+            asked = new ObjectiveTargets(availability, inTime, seconds);
         }
 
         @Override

@@ -32,7 +32,7 @@ final class StrongRecorder implements StrongMetrics {
     }
 
     @Override
-    public void ballotBegun() {
+    public void ballotStarted() {
         ballots.inc();
     }
 

@@ -21,7 +21,7 @@ final class Inodes {
     /** Exhaustion lasts at least this long, so that the caller whose operation failed still sees the cause. */
     private static final long RECHECK_NANOS = 2_000_000_000L;
     /** With less free space than this, a failure is attributed to the bytes. */
-    private static final long LEAST_FREE_BYTES = 1 << 20;
+    private static final long MIN_FREE_BYTES = 1 << 20;
 
     private final Path directory;
     private final FileStore store;
@@ -86,7 +86,7 @@ final class Inodes {
     private boolean lacksInodes(IOException fault) throws IOException {
         return fault instanceof FileSystemException failure
                 && noSpaceText().equals(failure.getReason())
-                && store.getUsableSpace() >= LEAST_FREE_BYTES;
+                && store.getUsableSpace() >= MIN_FREE_BYTES;
     }
 
     /** Java reports ENOSPC only as text in the system's language. Writing to /dev/full yields that text. */

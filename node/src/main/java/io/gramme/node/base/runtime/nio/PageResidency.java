@@ -42,9 +42,9 @@ final class PageResidency {
         }
     }
 
-    private MappedByteBuffer window(long start, long wantedBytes) throws IOException {
+    private MappedByteBuffer window(long start, long requiredBytes) throws IOException {
         MappedByteBuffer old = windows.get(start);
-        if (old != null && old.capacity() >= wantedBytes) {
+        if (old != null && old.capacity() >= requiredBytes) {
             return old;
         }
         long bytes = Math.max(0, Math.min(WINDOW_BYTES, channel.size() - start));

@@ -40,9 +40,9 @@ public final class ReaderPool implements Executor {
     }
 
     /** Discards queued and later tasks, and waits for the running ones. */
-    public void stop(Duration patience) throws InterruptedException {
+    public void stop(Duration timeout) throws InterruptedException {
         pool.shutdown();
         pool.getQueue().clear();
-        pool.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+        pool.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

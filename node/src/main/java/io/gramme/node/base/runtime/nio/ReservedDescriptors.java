@@ -16,10 +16,10 @@ import java.util.Deque;
  * failure. Thread-safe.
  */
 final class ReservedDescriptors {
-    private static final int MOST = 8;
+    private static final int MAX_RESERVED = 8;
 
     private final Path any;
-    private final Deque<FileChannel> kept = new ArrayDeque<>();
+    private final Deque<FileChannel> reserved = new ArrayDeque<>();
 
     /** Opens a file. */
     @FunctionalInterface
@@ -40,19 +40,19 @@ final class ReservedDescriptors {
                 T file = opening.open();
                 refill();
                 return file;
-            } catch (NoSuchFileException | FileAlreadyExistsException | AccessDeniedException answer) {
-                throw answer;
+            } catch (NoSuchFileException | FileAlreadyExistsException | AccessDeniedException expected) {
+                throw expected;
             } catch (IOException fault) {
                 // The error text depends on the system locale, so every other failure is retried.
-                if (!giveOne()) {
+                if (!releaseOne()) {
                     throw fault;
                 }
             }
         }
     }
 
-    private synchronized boolean giveOne() throws IOException {
-        FileChannel spare = kept.poll();
+    private synchronized boolean releaseOne() throws IOException {
+        FileChannel spare = reserved.poll();
         if (spare != null) {
             spare.close();
         }
@@ -61,8 +61,8 @@ final class ReservedDescriptors {
 
     private synchronized void refill() {
         try {
-            while (kept.size() < MOST) {
-                kept.add(FileChannel.open(any, StandardOpenOption.READ));
+            while (reserved.size() < MAX_RESERVED) {
+                reserved.add(FileChannel.open(any, StandardOpenOption.READ));
             }
         } catch (IOException noRoom) {
             // The reserve is refilled after the next successful open.
@@ -70,6 +70,6 @@ final class ReservedDescriptors {
     }
 
     synchronized int count() {
-        return kept.size();
+        return reserved.size();
     }
 }

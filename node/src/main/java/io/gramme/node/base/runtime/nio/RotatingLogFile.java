@@ -17,13 +17,13 @@ public final class RotatingLogFile extends OutputStream {
     public static final long NODE_LOG_BYTES = 16 << 20;
 
     private final Path path;
-    private final long mostBytes;
+    private final long maxBytes;
     /** Not a channel, which would be closed if a logging thread is interrupted. */
     private FileOutputStream out;
 
-    public RotatingLogFile(Path path, long mostBytes) throws IOException {
+    public RotatingLogFile(Path path, long maxBytes) throws IOException {
         this.path = path;
-        this.mostBytes = mostBytes;
+        this.maxBytes = maxBytes;
         this.out = new FileOutputStream(path.toFile(), true);
     }
 
@@ -43,7 +43,7 @@ public final class RotatingLogFile extends OutputStream {
     public synchronized void write(byte[] bytes, int from, int length) {
         try {
             long size = path.toFile().length();
-            if (size > 0 && size + length > mostBytes) {
+            if (size > 0 && size + length > maxBytes) {
                 rotate();
             }
             out.write(bytes, from, length);

@@ -56,11 +56,11 @@ public final class ThreadExecutor implements SerialExecutor {
      * @return whether the thread exited in time
      * @throws InterruptedException if the waiting thread is interrupted
      */
-    public boolean stop(Duration patience) throws InterruptedException {
-        if (thread.isAlive() && !queue.offer(stop, patience.toMillis(), TimeUnit.MILLISECONDS)) {
+    public boolean stop(Duration timeout) throws InterruptedException {
+        if (thread.isAlive() && !queue.offer(stop, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return false;
         }
-        thread.join(Math.max(1, patience.toMillis()));
+        thread.join(Math.max(1, timeout.toMillis()));
         return !thread.isAlive();
     }
 

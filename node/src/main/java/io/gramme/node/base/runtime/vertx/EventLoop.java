@@ -31,12 +31,12 @@ public final class EventLoop implements SerialExecutor, Timers {
 
     @Override
     public void execute(Runnable task) {
-        hand(() -> run(task));
+        submit(() -> run(task));
     }
 
-    private void hand(Runnable turn) {
+    private void submit(Runnable action) {
         try {
-            context.runOnContext(ignored -> turn.run());
+            context.runOnContext(ignored -> action.run());
         } catch (RejectedExecutionException ended) {
             // The process is shutting down.
         }
@@ -55,7 +55,7 @@ public final class EventLoop implements SerialExecutor, Timers {
             timer.arm(delayMillis);
         } else {
             // Vert.x runs a timer on the context that sets it.
-            hand(() -> timer.arm(delayMillis));
+            submit(() -> timer.arm(delayMillis));
         }
         return timer;
     }

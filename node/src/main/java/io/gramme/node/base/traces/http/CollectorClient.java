@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Posts batches to a collector, within a time limit. It follows no redirects, so headers reach no other host. */
 public final class CollectorClient {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final int MOST_BODY_BYTES = 64 << 10;
-    private static final int MOST_MESSAGE = 200;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_BODY_BYTES = 64 << 10;
+    private static final int MAX_MESSAGE_LENGTH = 200;
 
     /** The statuses that the OTLP specification calls retryable. */
     private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(PATIENCE)
+            .connectTimeout(TIMEOUT)
             .build();
     private final URI endpoint;
     private final Map<String, String> headers;
@@ -75,10 +75,10 @@ public final class CollectorClient {
         CompletableFuture<HttpResponse<Void>> whole = client.sendAsync(request, info -> {
             head.complete(info);
             return HttpResponse.BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(
-                    bytes -> body.write(bytes, 0, Math.min(bytes.length, MOST_BODY_BYTES - body.size()))));
+                    bytes -> body.write(bytes, 0, Math.min(bytes.length, MAX_BODY_BYTES - body.size()))));
         });
         try {
-            whole.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            whole.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException failed) {
             if (!head.isDone()) {
                 throw new IOException(reason(failed.getCause()), failed);
@@ -93,7 +93,7 @@ public final class CollectorClient {
 
     private String reason(@Nullable Throwable cause) {
         if (cause == null) {
-            return "no response within " + PATIENCE.toSeconds() + " s";
+            return "no response within " + TIMEOUT.toSeconds() + " s";
         }
         return cause instanceof ConnectException ? "could not connect" : printable(cause.toString());
     }
@@ -124,6 +124,6 @@ public final class CollectorClient {
             line = line.replace(value.substring(value.lastIndexOf(' ') + 1), Redaction.MASK);
         }
         line = line.replaceAll("\\p{Cc}+", " ");
-        return line.length() <= MOST_MESSAGE ? line : line.substring(0, MOST_MESSAGE) + "...";
+        return line.length() <= MAX_MESSAGE_LENGTH ? line : line.substring(0, MAX_MESSAGE_LENGTH) + "...";
     }
 }

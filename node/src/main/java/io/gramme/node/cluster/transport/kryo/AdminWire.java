@@ -80,22 +80,22 @@ final class AdminWire {
         return new Explained(BoundedInput.body(input));
     }
 
-    static void writeAsk(Output output, ForwardedAdminRequest ask) {
-        BoundedInput.writeBytes(output, ask.head());
-        BoundedInput.writeBytes(output, ask.body());
+    static void writeRequest(Output output, ForwardedAdminRequest request) {
+        BoundedInput.writeBytes(output, request.head());
+        BoundedInput.writeBytes(output, request.body());
     }
 
-    static ForwardedAdminRequest readAsk(Input input) {
+    static ForwardedAdminRequest readRequest(Input input) {
         byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
         return new ForwardedAdminRequest(head, BoundedInput.bytes(input, ForwardedAdminRequest.MAX_BODY_BYTES));
     }
 
-    static void writeAnswer(Output output, ForwardedAdminReply answer) {
-        BoundedInput.writeBytes(output, answer.head());
-        BoundedInput.writeBytes(output, answer.body());
+    static void writeReply(Output output, ForwardedAdminReply reply) {
+        BoundedInput.writeBytes(output, reply.head());
+        BoundedInput.writeBytes(output, reply.body());
     }
 
-    static ForwardedAdminReply readAnswer(Input input) {
+    static ForwardedAdminReply readReply(Input input) {
         byte[] head = BoundedInput.bytes(input, ForwardedAdminRequest.MAX_HEAD_BYTES);
         return new ForwardedAdminReply(head, BoundedInput.body(input));
     }

@@ -18,14 +18,14 @@ import java.util.List;
 
 /** Serializes the anti-entropy messages. The field order must never change. */
 final class AntiEntropyWire {
-    private static final int LEAST_KEYED_BYTES = 4;
+    private static final int MIN_KEYED_BYTES = 4;
 
     private AntiEntropyWire() {}
 
-    static void writeRoot(Output output, CompareRoot ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        BoundedInput.writeBytes(output, ask.root());
+    static void writeRoot(Output output, CompareRoot request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        BoundedInput.writeBytes(output, request.root());
     }
 
     static CompareRoot readRoot(Input input) {
@@ -34,10 +34,10 @@ final class AntiEntropyWire {
         return new CompareRoot(partition, epoch, BoundedInput.bytes(input, AntiEntropyMessage.NODE_BYTES));
     }
 
-    static void writeLeaves(Output output, LeavesRequest ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        writeGaps(output, ask.leaves());
+    static void writeLeaves(Output output, LeavesRequest request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        writeGaps(output, request.leaves());
     }
 
     static LeavesRequest readLeaves(Input input) {
@@ -55,12 +55,12 @@ final class AntiEntropyWire {
         return new TreeNodes(BoundedInput.bytes(input, limit));
     }
 
-    static void writeKeys(Output output, LeafKeysRequest ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        writeGaps(output, ask.leaves());
-        output.writeBoolean(ask.resumes());
-        output.writeLong(ask.after());
+    static void writeKeys(Output output, LeafKeysRequest request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        writeGaps(output, request.leaves());
+        output.writeBoolean(request.resumes());
+        output.writeLong(request.after());
     }
 
     static LeafKeysRequest readKeys(Input input) {
@@ -91,23 +91,23 @@ final class AntiEntropyWire {
         return new KeyList(keyHashes, versionHashes, BoundedInput.flag(input));
     }
 
-    static void writeWanted(Output output, RecordsRequest ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        output.writeVarInt(ask.keyHashes().length, true);
-        for (long hash : ask.keyHashes()) {
+    static void writeRecordsRequest(Output output, RecordsRequest request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        output.writeVarInt(request.keyHashes().length, true);
+        for (long hash : request.keyHashes()) {
             output.writeLong(hash);
         }
     }
 
-    static RecordsRequest readWanted(Input input) {
+    static RecordsRequest readRecordsRequest(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
-        long[] wanted = new long[BoundedInput.count(input, AntiEntropyMessage.MAX_WANTED, Long.BYTES)];
-        for (int i = 0; i < wanted.length; i++) {
-            wanted[i] = input.readLong();
+        long[] keyHashes = new long[BoundedInput.count(input, AntiEntropyMessage.MAX_REQUESTED, Long.BYTES)];
+        for (int i = 0; i < keyHashes.length; i++) {
+            keyHashes[i] = input.readLong();
         }
-        return new RecordsRequest(partition, epoch, wanted);
+        return new RecordsRequest(partition, epoch, keyHashes);
     }
 
     static void writeRecords(Output output, RecordList list) {
@@ -116,12 +116,12 @@ final class AntiEntropyWire {
             BoundedInput.writeKey(output, each.key());
             BoundedInput.writeBytes(output, each.record());
         }
-        output.writeVarInt(list.answered(), true);
+        output.writeVarInt(list.covered(), true);
         output.writeVarInt(list.unreadable(), true);
     }
 
     static RecordList readRecords(Input input) {
-        int count = BoundedInput.count(input, AntiEntropyMessage.MAX_KEYS, LEAST_KEYED_BYTES);
+        int count = BoundedInput.count(input, AntiEntropyMessage.MAX_KEYS, MIN_KEYED_BYTES);
         List<Keyed> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = BoundedInput.key(input);
@@ -134,19 +134,19 @@ final class AntiEntropyWire {
     /** Delta-encodes ascending leaves: the count, then the gap before each leaf. */
     private static void writeGaps(Output output, int[] leaves) {
         output.writeVarInt(leaves.length, true);
-        int least = 0;
+        int min = 0;
         for (int leaf : leaves) {
-            output.writeVarInt(leaf - least, true);
-            least = leaf + 1;
+            output.writeVarInt(leaf - min, true);
+            min = leaf + 1;
         }
     }
 
     private static int[] readGaps(Input input) {
         int[] leaves = new int[BoundedInput.count(input, AntiEntropyMessage.MAX_LEAVES, 1)];
-        int least = 0;
+        int min = 0;
         for (int i = 0; i < leaves.length; i++) {
-            leaves[i] = least + input.readVarInt(true);
-            least = leaves[i] + 1;
+            leaves[i] = min + input.readVarInt(true);
+            min = leaves[i] + 1;
         }
         return leaves;
     }

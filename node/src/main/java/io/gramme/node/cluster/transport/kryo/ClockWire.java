@@ -9,19 +9,19 @@ import io.gramme.node.cluster.transport.ClockMessage.ClockRequest;
 final class ClockWire {
     private ClockWire() {}
 
-    static void writeAsk(Output output, ClockRequest ask) {
+    static void writeRequest(Output output, ClockRequest request) {
         // The request has no fields.
     }
 
-    static ClockRequest readAsk(Input input) {
+    static ClockRequest readRequest(Input input) {
         return new ClockRequest();
     }
 
-    static void writeIs(Output output, ClockReply is) {
+    static void writeReply(Output output, ClockReply is) {
         output.writeLong(is.wallMillis());
     }
 
-    static ClockReply readIs(Input input) {
+    static ClockReply readReply(Input input) {
         return new ClockReply(input.readLong());
     }
 }

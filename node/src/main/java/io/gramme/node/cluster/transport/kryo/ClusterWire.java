@@ -13,27 +13,27 @@ import java.nio.charset.StandardCharsets;
 final class ClusterWire {
     private ClusterWire() {}
 
-    static void writeAsk(Output output, ClusterNameRequest ask) {
-        write(output, ask.name());
+    static void writeNameRequest(Output output, ClusterNameRequest request) {
+        write(output, request.name());
     }
 
-    static ClusterNameRequest readAsk(Input input) {
+    static ClusterNameRequest readNameRequest(Input input) {
         return new ClusterNameRequest(read(input));
     }
 
-    static void writeIs(Output output, ClusterNameReply is) {
+    static void writeName(Output output, ClusterNameReply is) {
         write(output, is.name());
     }
 
-    static ClusterNameReply readIs(Input input) {
+    static ClusterNameReply readName(Input input) {
         return new ClusterNameReply(read(input));
     }
 
-    static void writeKeysAsk(Output output, HashKeysRequest ask) {
+    static void writeKeysRequest(Output output, HashKeysRequest request) {
         // The request has no fields.
     }
 
-    static HashKeysRequest readKeysAsk(Input input) {
+    static HashKeysRequest readKeysRequest(Input input) {
         return new HashKeysRequest();
     }
 

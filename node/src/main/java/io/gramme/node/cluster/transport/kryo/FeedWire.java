@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Serializes the messages of change feeds. The field order must never change. */
 final class FeedWire {
-    private static final int SMALLEST_NOTICE = 12;
+    private static final int MIN_NOTICE_BYTES = 12;
 
     private FeedWire() {}
 
@@ -77,7 +77,7 @@ final class FeedWire {
     }
 
     static Notices readNotices(Input input) {
-        int count = BoundedInput.count(input, FeedMessage.MAX_NOTICES, SMALLEST_NOTICE);
+        int count = BoundedInput.count(input, FeedMessage.MAX_NOTICES, MIN_NOTICE_BYTES);
         List<Notice> notices = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             notices.add(new Notice(

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class KryoCodec implements MessageCodec {
     private static final int INITIAL_BYTES = 4 * 1024;
     /** A buffer that has grown beyond this size is discarded. */
-    private static final int KEPT_BYTES = 1024 * 1024;
+    private static final int MAX_RETAINED_BYTES = 1024 * 1024;
 
     private final Input input = new Input();
     private Kryo kryo = newKryo();
@@ -42,7 +42,7 @@ public final class KryoCodec implements MessageCodec {
 
     @Override
     public int encodeToBuffer(Message message) {
-        if (output.getBuffer().length > KEPT_BYTES) {
+        if (output.getBuffer().length > MAX_RETAINED_BYTES) {
             output = newOutput();
         }
         output.setPosition(0);

@@ -58,7 +58,7 @@ final class NodeWire {
     }
 
     static void writeRingPull(Output output, RingPull pull) {
-        BoundedInput.writeEpoch(output, pull.have());
+        BoundedInput.writeEpoch(output, pull.knownEpoch());
     }
 
     static RingPull readRingPull(Input input) {
@@ -85,10 +85,10 @@ final class NodeWire {
 
     static void writePong(Output output, TcpPong pong) {
         output.writeLong(pong.sequence());
-        output.writeLong(pong.answered().node().high());
-        output.writeLong(pong.answered().node().low());
-        output.writeVarLong(pong.answered().bootCounter(), true);
-        output.writeLong(pong.answered().nonce());
+        output.writeLong(pong.responder().node().high());
+        output.writeLong(pong.responder().node().low());
+        output.writeVarLong(pong.responder().bootCounter(), true);
+        output.writeLong(pong.responder().nonce());
     }
 
     static TcpPong readPong(Input input) {

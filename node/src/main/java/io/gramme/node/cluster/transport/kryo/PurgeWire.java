@@ -29,12 +29,12 @@ import java.util.List;
 final class PurgeWire {
     private static final Holding[] HOLDINGS = Holding.values();
     /** Two lengths, a hash and a flag. */
-    private static final int LEAST_ITEM_BYTES = 11;
+    private static final int MIN_ITEM_BYTES = 11;
 
     private static final CopyState[] COPY_STATES = CopyState.values();
     private static final PurgeCheckResult[] RECALLS = PurgeCheckResult.values();
     /** Two lengths, a hash, a timestamp and a length. */
-    private static final int LEAST_RECALL_BYTES = 19;
+    private static final int MIN_RECALL_BYTES = 19;
 
     private PurgeWire() {}
 
@@ -72,7 +72,7 @@ final class PurgeWire {
     }
 
     private static List<PurgeItem> readItems(Input input) {
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, LEAST_ITEM_BYTES);
+        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
         List<PurgeItem> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = BoundedInput.key(input);
@@ -98,12 +98,12 @@ final class PurgeWire {
         return new PurgeHoldings(each);
     }
 
-    static void writeQuestion(Output output, HoldingsRequest message) {
+    static void writeHoldingsRequest(Output output, HoldingsRequest message) {
         output.writeVarInt(message.partition(), true);
         BoundedInput.writeEpoch(output, message.epoch());
     }
 
-    static HoldingsRequest readQuestion(Input input) {
+    static HoldingsRequest readHoldingsRequest(Input input) {
         int partition = input.readVarInt(true);
         return new HoldingsRequest(partition, BoundedInput.epoch(input));
     }
@@ -123,7 +123,7 @@ final class PurgeWire {
     static PurgeCheckRequest readRecall(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, LEAST_RECALL_BYTES);
+        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_RECALL_BYTES);
         List<PurgeCheckItem> items = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = BoundedInput.key(input);
@@ -164,7 +164,7 @@ final class PurgeWire {
     static PurgeNotice readNotice(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
-        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, LEAST_ITEM_BYTES);
+        int count = BoundedInput.count(input, PurgeMessage.MAX_ITEMS, MIN_ITEM_BYTES);
         List<PurgedKey> keys = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Key key = BoundedInput.key(input);

@@ -29,7 +29,7 @@ final class ReplicaWire {
         output.writeVarInt(write.partition(), true);
         BoundedInput.writeEpoch(output, write.rows().ring());
         output.writeByte(write.kind().code());
-        writeKeptFor(output, write.keptFor());
+        writeHintedFor(output, write.hintedFor());
         output.writeVarInt(write.needed(), true);
         output.writeBoolean(write.targetMissed());
         BoundedInput.writeKey(output, write.key());
@@ -41,24 +41,24 @@ final class ReplicaWire {
         int partition = input.readVarInt(true);
         Epoch ring = BoundedInput.epoch(input);
         WriteKind kind = BoundedInput.constant(input, KINDS);
-        int[] keptFor = readKeptFor(input);
+        int[] hintedFor = readHintedFor(input);
         int needed = input.readVarInt(true);
         boolean targetMissed = BoundedInput.flag(input);
         Key key = BoundedInput.key(input);
         byte[] record = BoundedInput.body(input);
         ReplicaSetVersion rows = BoundedInput.rowsAtEnd(input, ring);
-        return new ReplicaWrite(partition, rows, kind, keptFor, needed, targetMissed, key, record);
+        return new ReplicaWrite(partition, rows, kind, hintedFor, needed, targetMissed, key, record);
     }
 
-    private static void writeKeptFor(Output output, int[] owners) {
+    private static void writeHintedFor(Output output, int[] owners) {
         output.writeVarInt(owners.length, true);
         for (int owner : owners) {
             output.writeVarInt(owner, true);
         }
     }
 
-    private static int[] readKeptFor(Input input) {
-        int[] owners = new int[BoundedInput.count(input, WireLimits.MAX_KEPT_FOR, 1)];
+    private static int[] readHintedFor(Input input) {
+        int[] owners = new int[BoundedInput.count(input, WireLimits.MAX_HINTED_FOR, 1)];
         for (int i = 0; i < owners.length; i++) {
             owners[i] = input.readVarInt(true);
         }
@@ -96,27 +96,27 @@ final class ReplicaWire {
     }
 
     static void writeRecord(Output output, ReadRecord reply) {
-        writeKeptFor(output, reply.keptFor());
+        writeHintedFor(output, reply.hintedFor());
         BoundedInput.writeBytes(output, reply.record());
     }
 
     static ReadRecord readRecord(Input input) {
-        int[] keptFor = readKeptFor(input);
-        return new ReadRecord(keptFor, BoundedInput.body(input));
+        int[] hintedFor = readHintedFor(input);
+        return new ReadRecord(hintedFor, BoundedInput.body(input));
     }
 
     static void writeDigest(Output output, ReadDigest reply) {
-        writeKeptFor(output, reply.keptFor());
+        writeHintedFor(output, reply.hintedFor());
         output.writeLong(reply.versionHash());
         output.writeVarInt(reply.recordBytes(), true);
         output.writeLong(reply.hlc());
     }
 
     static ReadDigest readDigest(Input input) {
-        int[] keptFor = readKeptFor(input);
+        int[] hintedFor = readHintedFor(input);
         long versionHash = input.readLong();
         int recordBytes = input.readVarInt(true);
-        return new ReadDigest(keptFor, versionHash, recordBytes, input.readLong());
+        return new ReadDigest(hintedFor, versionHash, recordBytes, input.readLong());
     }
 
     static void writeAbsent(Output output, ReadAbsent reply) {

@@ -30,20 +30,20 @@ final class RoundWire {
     private static final int ROOT = 0;
     private static final int LEAVES = 1;
     private static final int KEYS = 2;
-    private static final int LEAST_ITEM_BYTES = 4;
+    private static final int MIN_ITEM_BYTES = 4;
 
     private RoundWire() {}
 
     static void writeCompare(Output output, RoundCompare request) {
-        if (request.question() instanceof CompareRoot root) {
+        if (request.request() instanceof CompareRoot root) {
             output.writeByte(ROOT);
             AntiEntropyWire.writeRoot(output, root);
-        } else if (request.question() instanceof LeavesRequest leaves) {
+        } else if (request.request() instanceof LeavesRequest leaves) {
             output.writeByte(LEAVES);
             AntiEntropyWire.writeLeaves(output, leaves);
         } else {
             output.writeByte(KEYS);
-            AntiEntropyWire.writeKeys(output, (LeafKeysRequest) request.question());
+            AntiEntropyWire.writeKeys(output, (LeafKeysRequest) request.request());
         }
     }
 
@@ -128,7 +128,7 @@ final class RoundWire {
         long process = input.readLong();
         boolean settled = BoundedInput.flag(input);
         List<Lag> lags = new ArrayList<>();
-        for (int left = BoundedInput.count(input, Regions.MAX, LEAST_ITEM_BYTES); left > 0; left--) {
+        for (int left = BoundedInput.count(input, Regions.MAX, MIN_ITEM_BYTES); left > 0; left--) {
             lags.add(new Lag(
                     input.readVarInt(true),
                     input.readVarLong(true),
@@ -158,7 +158,7 @@ final class RoundWire {
 
     private static List<Keyed> readKeyed(Input input) {
         List<Keyed> all = new ArrayList<>();
-        for (int left = BoundedInput.count(input, RoundMessage.MAX_RECORDS, LEAST_ITEM_BYTES); left > 0; left--) {
+        for (int left = BoundedInput.count(input, RoundMessage.MAX_RECORDS, MIN_ITEM_BYTES); left > 0; left--) {
             all.add(new Keyed(BoundedInput.key(input), BoundedInput.body(input)));
         }
         return all;

@@ -32,16 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class TransferWire {
     private static final PageKind[] KINDS = PageKind.values();
     /** The minimum encoded sizes of an owned or checked partition, a proof and an item. */
-    private static final int LEAST_OWNED = 5;
+    private static final int MIN_OWNED_BYTES = 5;
 
-    private static final int LEAST_PROOF = 3;
-    private static final int LEAST_ITEM = 11;
+    private static final int MIN_PROOF_BYTES = 3;
+    private static final int MIN_ITEM_BYTES = 11;
 
     private TransferWire() {}
 
-    static void writeMovesAsk(Output output, MovesRequest ask) {}
+    static void writeMovesRequest(Output output, MovesRequest request) {}
 
-    static MovesRequest readMovesAsk(Input input) {
+    static MovesRequest readMovesRequest(Input input) {
         return new MovesRequest();
     }
 
@@ -57,8 +57,8 @@ final class TransferWire {
         Epoch epoch = BoundedInput.epoch(input);
         boolean settled = BoundedInput.flag(input);
         long free = input.readLong();
-        List<Checked> checked = readAll(input, Partitions.MAX, LEAST_PROOF, TransferWire::readChecked);
-        return new MovesState(epoch, settled, free, checked, readOwneds(input));
+        List<Checked> checked = readAll(input, Partitions.MAX, MIN_PROOF_BYTES, TransferWire::readChecked);
+        return new MovesState(epoch, settled, free, checked, readOwnedList(input));
     }
 
     private static void writeChecked(Output output, Checked checked) {
@@ -76,8 +76,8 @@ final class TransferWire {
         long attempt = input.readVarLong(true);
         List<Proof> proofs = readAll(
                 input,
-                WireLimits.MAX_KEPT_FOR,
-                LEAST_PROOF,
+                WireLimits.MAX_HINTED_FOR,
+                MIN_PROOF_BYTES,
                 from -> new Proof(from.readVarInt(true), from.readVarLong(true), from.readVarLong(true)));
         return new Checked(partition, attempt, proofs);
     }
@@ -90,8 +90,8 @@ final class TransferWire {
         output.writeBoolean(owned.sealed());
     }
 
-    private static List<Owned> readOwneds(Input input) {
-        return readAll(input, Partitions.MAX, LEAST_OWNED, from -> {
+    private static List<Owned> readOwnedList(Input input) {
+        return readAll(input, Partitions.MAX, MIN_OWNED_BYTES, from -> {
             int partition = from.readVarInt(true);
             long attempt = from.readVarLong(true);
             long boot = from.readVarLong(true);
@@ -100,12 +100,12 @@ final class TransferWire {
         });
     }
 
-    static void writeSealAsk(Output output, SealRequest ask) {
-        writeAll(output, ask.wanted(), TransferWire::writeOwned);
+    static void writeSealRequest(Output output, SealRequest request) {
+        writeAll(output, request.requested(), TransferWire::writeOwned);
     }
 
-    static SealRequest readSealAsk(Input input) {
-        return new SealRequest(readOwneds(input));
+    static SealRequest readSealRequest(Input input) {
+        return new SealRequest(readOwnedList(input));
     }
 
     static void writeSealed(Output output, Sealed sealed) {
@@ -116,13 +116,13 @@ final class TransferWire {
         return new Sealed(readAll(input, Partitions.MAX, 1, from -> from.readVarInt(true)));
     }
 
-    static void writeSumsAsk(Output output, TreeSumsRequest ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        output.writeVarInt(ask.branch() + 1, true);
+    static void writeSumsRequest(Output output, TreeSumsRequest request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        output.writeVarInt(request.branch() + 1, true);
     }
 
-    static TreeSumsRequest readSumsAsk(Input input) {
+    static TreeSumsRequest readSumsRequest(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         return new TreeSumsRequest(partition, epoch, input.readVarInt(true) - 1);
@@ -140,19 +140,19 @@ final class TransferWire {
         return new TreeSums(boot, marks, BoundedInput.body(input));
     }
 
-    static void writePageAsk(Output output, TransferPageRequest ask) {
-        output.writeVarInt(ask.partition(), true);
-        BoundedInput.writeEpoch(output, ask.epoch());
-        output.writeByte(ask.kind().code());
-        output.writeVarInt(ask.leaf() + 1, true);
-        output.writeBoolean(ask.after() != null);
-        if (ask.after() != null) {
-            BoundedInput.writeKey(output, ask.after());
+    static void writePageRequest(Output output, TransferPageRequest request) {
+        output.writeVarInt(request.partition(), true);
+        BoundedInput.writeEpoch(output, request.epoch());
+        output.writeByte(request.kind().code());
+        output.writeVarInt(request.leaf() + 1, true);
+        output.writeBoolean(request.after() != null);
+        if (request.after() != null) {
+            BoundedInput.writeKey(output, request.after());
         }
-        output.writeVarInt(ask.maxBytes(), true);
+        output.writeVarInt(request.maxBytes(), true);
     }
 
-    static TransferPageRequest readPageAsk(Input input) {
+    static TransferPageRequest readPageRequest(Input input) {
         int partition = input.readVarInt(true);
         Epoch epoch = BoundedInput.epoch(input);
         PageKind kind = BoundedInput.constant(input, KINDS);
@@ -180,7 +180,7 @@ final class TransferWire {
     }
 
     private static List<Item> readItems(Input input) {
-        return readAll(input, TransferMessage.MAX_ITEMS, LEAST_ITEM, from -> {
+        return readAll(input, TransferMessage.MAX_ITEMS, MIN_ITEM_BYTES, from -> {
             Key key = BoundedInput.key(from);
             long hash = from.readLong();
             return new Item(key, hash, BoundedInput.body(from));

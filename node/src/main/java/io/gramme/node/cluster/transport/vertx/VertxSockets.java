@@ -134,12 +134,12 @@ public final class VertxSockets {
 
     /** Created lazily, because a node without a secret does not need it. */
     private synchronized PeerTls tls() {
-        PeerTls made = tls;
-        if (made == null) {
-            made = new PeerTls(times.handshake());
-            tls = made;
+        PeerTls prepared = tls;
+        if (prepared == null) {
+            prepared = new PeerTls(times.handshake());
+            tls = prepared;
         }
-        return made;
+        return prepared;
     }
 
     public Datagrams datagrams() {
@@ -181,10 +181,10 @@ public final class VertxSockets {
                         socket = udp;
                         return new PeerAddress(host, bound);
                     })
-                    .recover(taken -> udp.close()
+                    .recover(bindFailure -> udp.close()
                             .compose(done -> tries > 1
                                     ? bind(transport, loops, host, 0, tries - 1)
-                                    : Future.failedFuture(taken)));
+                                    : Future.failedFuture(bindFailure)));
         });
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * one carries the peer's. Confined to its shard's event loop.
  *
  * <p>The small frames of one event loop turn are batched into a single write, and wait while the pipe is full. A dialer
- * then refuses new requests through {@link #hasRoom}. An acceptor stops reading until its replies are sent, and closes
+ * then refuses new requests through {@link #hasCapacity}. An acceptor stops reading until its replies are sent, and closes
  * the connection if they reach twice the limit. Only acceptors stop reading, so two nodes cannot deadlock.
  */
 final class Connection implements Pipe.Events {
@@ -51,9 +51,9 @@ final class Connection implements Pipe.Events {
     private boolean flushScheduled;
     private boolean paused;
     private boolean pinged;
-    private long heardMillis;
+    private long lastReceivedMillis;
     private int served;
-    private boolean heard;
+    private boolean receivedAny;
     private boolean wrongKind;
     private boolean otherCluster;
 
@@ -65,7 +65,7 @@ final class Connection implements Pipe.Events {
         this.dialed = dialed;
         this.large = new LargeMessages(shard.assemblyBudget(), shard.config().largeBytes());
         this.startedMillis = shard.nowMillis();
-        this.heardMillis = startedMillis;
+        this.lastReceivedMillis = startedMillis;
     }
 
     /** Starts reading and, on a dialed connection, sends the hello. */
@@ -96,13 +96,13 @@ final class Connection implements Pipe.Events {
     // Sending
 
     /** Whether the send buffers have space for a message of this length. */
-    boolean hasRoom(int length) {
+    boolean hasCapacity(int length) {
         return length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY
-                ? large.hasRoom(length + FrameKind.REQUEST_FIELDS)
+                ? large.hasCapacity(length + FrameKind.REQUEST_FIELDS)
                 : batch.length() < shard.config().batchBytes();
     }
 
-    /** Sends a request, one-way if the id is 0. The caller must have checked {@link #hasRoom}. */
+    /** Sends a request, one-way if the id is 0. The caller must have checked {@link #hasCapacity}. */
     void sendRequest(long id, int budgetMillis, byte[] message, int length) {
         if (length + FrameKind.REQUEST_FIELDS > FrameKind.MAX_BODY) {
             byte[] body = new byte[FrameKind.REQUEST_FIELDS + length];
@@ -214,8 +214,8 @@ final class Connection implements Pipe.Events {
         if (state == State.CLOSED) {
             return;
         }
-        heardMillis = shard.nowMillis();
-        heard = true;
+        lastReceivedMillis = shard.nowMillis();
+        receivedAny = true;
         pinged = false;
         shard.metrics().read(bytes.length());
         try {
@@ -232,7 +232,7 @@ final class Connection implements Pipe.Events {
             Hello outsider = handshake.takeOutsider();
             if (outsider != null) {
                 String source = remoteHost();
-                boolean conflict = handshake.ownCluster() != null;
+                boolean conflict = handshake.localCluster() != null;
                 shard.reportOtherCluster(
                         listener -> listener.onCalled(source, outsider.ring().epoch(), conflict));
             }
@@ -246,20 +246,20 @@ final class Connection implements Pipe.Events {
     private void onMessageFrame(byte[] bytes, int offset, int length) throws BrokenStream {
         switch (bytes[offset]) {
             case FrameKind.CHUNK -> {
-                byte[] whole = large.onChunk(bytes, offset, length, this::onNoRoom);
+                byte[] whole = large.onChunk(bytes, offset, length, this::onOverBudget);
                 if (whole != null) {
-                    onWhole(whole, 0, whole.length);
+                    onMessage(whole, 0, whole.length);
                 }
             }
             case FrameKind.PING -> sendEmpty(FrameKind.PONG);
             case FrameKind.PONG -> {
                 // Receiving the frame has already reset the idle timer.
             }
-            default -> onWhole(bytes, offset, length);
+            default -> onMessage(bytes, offset, length);
         }
     }
 
-    private void onWhole(byte[] bytes, int offset, int length) throws BrokenStream {
+    private void onMessage(byte[] bytes, int offset, int length) throws BrokenStream {
         byte kind = bytes[offset];
         if (kind == FrameKind.REQUEST && !dialed && length > FrameKind.REQUEST_FIELDS) {
             long id = FrameBatch.readLong(bytes, offset + 1);
@@ -284,7 +284,7 @@ final class Connection implements Pipe.Events {
     }
 
     /** Refuses a large request that exceeds the reassembly budget. For a dropped reply, the request times out. */
-    private void onNoRoom(byte[] bytes, int offset, int length) {
+    private void onOverBudget(byte[] bytes, int offset, int length) {
         if (!dialed && length >= FrameKind.REQUEST_FIELDS && bytes[offset] == FrameKind.REQUEST) {
             served++;
             byte[] refusal = shard.overloadedRefusal();
@@ -306,7 +306,7 @@ final class Connection implements Pipe.Events {
         } else if (step instanceof Handshake.Step.Open) {
             open();
         } else if (step instanceof Handshake.Step.Judge judge) {
-            shard.judge(judge.peer(), this::onVerdict);
+            shard.evaluate(judge.peer(), this::onVerdict);
         } else if (step instanceof Handshake.Step.Fail failure) {
             refuse(failure);
         }
@@ -338,11 +338,11 @@ final class Connection implements Pipe.Events {
             shard.reportOtherCluster(listener -> listener.onRemovedBy(by));
         }
         if (!wrongKind || !dialed) {
-            String who = failure.tell() ? "refused: " : "the peer refused the connection: ";
-            String why = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();
-            shard.log().warn(Trouble.HELLO_REFUSED, remote(), who + verdict.text() + ", " + why);
+            String prefix = failure.notifyPeer() ? "refused: " : "the peer refused the connection: ";
+            String reason = verdict == Verdict.WRONG_VERSION ? shard.tooOld() : verdict.meaning();
+            shard.log().warn(Trouble.HELLO_REFUSED, remote(), prefix + verdict.text() + ", " + reason);
         }
-        if (failure.tell() && !dialed) {
+        if (failure.notifyPeer() && !dialed) {
             batch.begin(FrameKind.REFUSED, 2)
                     .put(new byte[] {(byte) verdict.code()}, 0, 1)
                     .end();
@@ -354,7 +354,7 @@ final class Connection implements Pipe.Events {
     /** Called periodically. Pings an idle connection, and closes one that stays idle for too long. */
     void check(long nowMillis) {
         TransportConfig.Times times = shard.config().times();
-        long silence = nowMillis - heardMillis;
+        long silence = nowMillis - lastReceivedMillis;
         if (state == State.HELLO && nowMillis - startedMillis > times.handshake()) {
             fail(Trouble.IDLE, "handshake timed out");
         } else if (state == State.OPEN && silence > times.idle()) {
@@ -368,8 +368,8 @@ final class Connection implements Pipe.Events {
         }
     }
 
-    private void fail(Trouble trouble, @Nullable String what) {
-        shard.log().warn(trouble, remote(), "connection closed: " + what);
+    private void fail(Trouble trouble, @Nullable String detail) {
+        shard.log().warn(trouble, remote(), "connection closed: " + detail);
         close();
     }
 
@@ -383,7 +383,7 @@ final class Connection implements Pipe.Events {
     @Override
     public void onClosed() {
         if (state != State.CLOSED) {
-            wrongKind = !heard && pipe.binding().length == 0;
+            wrongKind = !receivedAny && pipe.binding().length == 0;
             end();
         }
     }
@@ -397,7 +397,7 @@ final class Connection implements Pipe.Events {
     }
 
     /** Whether the handshake failed because the peer belongs to another cluster. */
-    boolean metOtherCluster() {
+    boolean isOtherCluster() {
         return otherCluster;
     }
 

@@ -16,24 +16,24 @@ import java.util.function.Supplier;
  * <p>Each decorator is confined to the event loop of the timers that it is given.
  */
 public final class EmulatedWan {
-    private final int ownPort;
+    private final int localPort;
     private final Supplier<WanLayout> layout;
 
     /**
-     * @param ownPort this node's peer port
+     * @param localPort this node's peer port
      * @param layout returns the current layout on any thread
      */
-    public EmulatedWan(int ownPort, Supplier<WanLayout> layout) {
-        this.ownPort = ownPort;
+    public EmulatedWan(int localPort, Supplier<WanLayout> layout) {
+        this.localPort = localPort;
         this.layout = layout;
     }
 
     public Network network(Network real, Timers timers) {
         return (address, encrypted, onDialed) -> {
             WanLayout now = layout.get();
-            if (!now.crosses(ownPort, address.port())) {
+            if (!now.crosses(localPort, address.port())) {
                 real.dial(address, encrypted, onDialed);
-            } else if (now.isCut(ownPort, address.port())) {
+            } else if (now.isCut(localPort, address.port())) {
                 timers.schedule(now.roundTripMillis(), () -> onDialed.onDialed(null));
             } else {
                 timers.schedule(
@@ -52,9 +52,9 @@ public final class EmulatedWan {
             @Override
             public void send(PeerAddress to, byte[] packet) {
                 WanLayout now = layout.get();
-                if (!now.crosses(ownPort, to.port())) {
+                if (!now.crosses(localPort, to.port())) {
                     real.send(to, packet);
-                } else if (!now.isCut(ownPort, to.port())) {
+                } else if (!now.isCut(localPort, to.port())) {
                     timers.schedule(now.roundTripMillis() / 2, () -> real.send(to, packet));
                 }
             }
@@ -100,7 +100,7 @@ public final class EmulatedWan {
         }
 
         private void carry(Runnable bytes) {
-            if (layout.get().isCut(ownPort, port)) {
+            if (layout.get().isCut(localPort, port)) {
                 hasGap = true;
             } else if (hasGap) {
                 real.close();

@@ -12,7 +12,7 @@ final class FrameBatch {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int INITIAL_BYTES = 8 * 1024;
     /** A buffer that has grown beyond this size is discarded after the turn. */
-    private static final int KEPT_BYTES = 256 * 1024;
+    private static final int MAX_RETAINED_BYTES = 256 * 1024;
 
     private final CRC32C crc = new CRC32C();
     private byte[] bytes = new byte[INITIAL_BYTES];
@@ -68,7 +68,7 @@ final class FrameBatch {
 
     void clear() {
         length = 0;
-        if (bytes.length > KEPT_BYTES) {
+        if (bytes.length > MAX_RETAINED_BYTES) {
             bytes = new byte[INITIAL_BYTES];
         }
     }

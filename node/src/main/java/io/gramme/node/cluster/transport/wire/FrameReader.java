@@ -34,19 +34,19 @@ final class FrameReader {
     void feed(Pipe.Incoming bytes, Sink sink) throws BrokenStream {
         int taken = 0;
         while (taken < bytes.length()) {
-            makeRoom();
+            ensureCapacity();
             int count = Math.min(buffer.length - end, bytes.length() - taken);
             bytes.copy(taken, taken + count, buffer, end);
             taken += count;
             end += count;
-            if (!handOut(sink)) {
+            if (!deliverFrames(sink)) {
                 return;
             }
         }
     }
 
-    private void makeRoom() {
-        int wanted = end - start >= FrameKind.HEADER_BYTES
+    private void ensureCapacity() {
+        int needed = end - start >= FrameKind.HEADER_BYTES
                 ? FrameKind.HEADER_BYTES + FrameBatch.readInt(buffer, start)
                 : INITIAL_BYTES;
         if (start > 0) {
@@ -54,12 +54,12 @@ final class FrameReader {
             end -= start;
             start = 0;
         }
-        if (wanted > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(wanted, buffer.length * 2));
+        if (needed > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.max(needed, buffer.length * 2));
         }
     }
 
-    private boolean handOut(Sink sink) throws BrokenStream {
+    private boolean deliverFrames(Sink sink) throws BrokenStream {
         while (end - start >= FrameKind.HEADER_BYTES) {
             int length = FrameBatch.readInt(buffer, start);
             if (length < 1 || length > maxBody) {

@@ -42,8 +42,8 @@ final class Handshake {
         /** The connection is open. */
         record Open() implements Step {}
 
-        /** Close the connection. If {@code tell}, first send REFUSED with the verdict's code. */
-        record Fail(Verdict verdict, boolean tell) implements Step {}
+        /** Close the connection. If {@code notifyPeer}, first send REFUSED with the verdict's code. */
+        record Fail(Verdict verdict, boolean notifyPeer) implements Step {}
     }
 
     private enum State {
@@ -56,10 +56,10 @@ final class Handshake {
     }
 
     private final ClusterSecret secret;
-    private final HelloFrame own;
-    private final byte[] ownBytes;
+    private final HelloFrame localHello;
+    private final byte[] localHelloBytes;
     private final boolean dialer;
-    private final @Nullable NodeId wanted;
+    private final @Nullable NodeId expectedPeer;
     private State state;
     private byte[] transcriptHead = {};
     private byte[] transcriptTail = {};
@@ -70,17 +70,17 @@ final class Handshake {
     private @Nullable Hello outsider;
     private boolean refusedByProvenPeer;
 
-    private Handshake(Side side, boolean dialer, @Nullable NodeId wanted) {
+    private Handshake(Side side, boolean dialer, @Nullable NodeId expectedPeer) {
         this.secret = side.secret;
         this.dialer = dialer;
-        this.wanted = wanted;
+        this.expectedPeer = expectedPeer;
         Hello hello = side.hello;
         List<Long> ids = new ArrayList<>();
         for (byte[] known : keysFor(hello.cluster())) {
             ids.add(HelloFrame.idOf(known));
         }
-        this.own = new HelloFrame(side.oldest, side.newest, hello, side.challenge, ids);
-        this.ownBytes = own.encode();
+        this.localHello = new HelloFrame(side.oldest, side.newest, hello, side.challenge, ids);
+        this.localHelloBytes = localHello.encode();
         this.state = dialer ? State.AWAIT_CHALLENGE : State.AWAIT_HELLO;
     }
 
@@ -92,9 +92,9 @@ final class Handshake {
      */
     record Side(ClusterSecret secret, Hello hello, byte[] challenge, int oldest, int newest) {}
 
-    /** @param wanted the expected node, or {@code null} to accept any */
-    static Handshake dial(Side side, @Nullable NodeId wanted) {
-        return new Handshake(side, true, wanted);
+    /** @param expectedPeer the expected node, or {@code null} to accept any */
+    static Handshake dial(Side side, @Nullable NodeId expectedPeer) {
+        return new Handshake(side, true, expectedPeer);
     }
 
     static Handshake accept(Side side) {
@@ -103,7 +103,7 @@ final class Handshake {
 
     /** The dialer's first frame. */
     Step.Send opening() {
-        return new Step.Send(FrameKind.HELLO, ownBytes, false);
+        return new Step.Send(FrameKind.HELLO, localHelloBytes, false);
     }
 
     /** The peer's hello. Available only after a {@link Step.Judge}. */
@@ -131,13 +131,13 @@ final class Handshake {
 
     /** Whether either side has no cluster id yet. */
     boolean lacksClusterId() {
-        return own.hello().cluster() == null || peer().cluster() == null;
+        return localHello.hello().cluster() == null || peer().cluster() == null;
     }
 
     /** The cluster id that this side sent in its hello. */
     @Nullable
-    ClusterId ownCluster() {
-        return own.hello().cluster();
+    ClusterId localCluster() {
+        return localHello.hello().cluster();
     }
 
     /**
@@ -176,7 +176,7 @@ final class Handshake {
     private Step onHello(byte[] bytes, int from, int count) throws BrokenStream {
         HelloFrame hello = HelloFrame.decode(bytes, from, count, 0);
         transcriptHead = Arrays.copyOfRange(bytes, from, from + count);
-        transcriptTail = ownBytes;
+        transcriptTail = localHelloBytes;
         outsider = isOutsider(hello) ? hello.hello() : null;
         Step.Fail problem = problemWith(hello);
         if (problem != null) {
@@ -191,8 +191,8 @@ final class Handshake {
         }
         peer = hello.hello();
         state = State.AWAIT_PROOF;
-        byte[] body = Arrays.copyOf(ownBytes, ownBytes.length + PROOF_BYTES);
-        System.arraycopy(proof(key, ACCEPTOR), 0, body, ownBytes.length, PROOF_BYTES);
+        byte[] body = Arrays.copyOf(localHelloBytes, localHelloBytes.length + PROOF_BYTES);
+        System.arraycopy(proof(key, ACCEPTOR), 0, body, localHelloBytes.length, PROOF_BYTES);
         return new Step.Send(FrameKind.CHALLENGE, body, false);
     }
 
@@ -201,7 +201,7 @@ final class Handshake {
         // Without a secret, any unrelated cluster on a reused port would match.
         return secret.isSet()
                 && theirs != null
-                && !theirs.equals(own.hello().cluster())
+                && !theirs.equals(localHello.hello().cluster())
                 && secret.helloKeys(null).stream()
                         .anyMatch(known -> hello.keyIds().contains(HelloFrame.idOf(known)));
     }
@@ -212,12 +212,12 @@ final class Handshake {
         if (problem != null) {
             return problem;
         }
-        transcriptHead = ownBytes;
+        transcriptHead = localHelloBytes;
         transcriptTail = Arrays.copyOfRange(bytes, from, from + count - PROOF_BYTES);
         for (byte[] candidate : keysFor(agreedCluster(hello))) {
             if (HelloFrame.endsWith(bytes, from, count, proof(candidate, ACCEPTOR))) {
                 key = candidate;
-                return lacksEncryption() ? fail(Verdict.NOT_ENCRYPTED) : judge(hello);
+                return lacksEncryption() ? fail(Verdict.NOT_ENCRYPTED) : evaluate(hello);
             }
         }
         return unproved(common(hello) != null);
@@ -241,9 +241,9 @@ final class Handshake {
         return new Step.Judge(peer());
     }
 
-    private Step judge(HelloFrame hello) {
+    private Step evaluate(HelloFrame hello) {
         peer = hello.hello();
-        if (wanted != null && !wanted.equals(peer.process().node())) {
+        if (expectedPeer != null && !expectedPeer.equals(peer.process().node())) {
             return fail(Verdict.OTHER_NODE);
         }
         state = State.AWAIT_VERDICT;
@@ -270,12 +270,12 @@ final class Handshake {
     }
 
     private Step.@Nullable Fail problemWith(HelloFrame hello) {
-        version = HelloFrame.common(own, hello);
+        version = HelloFrame.common(localHello, hello);
         if (version == 0) {
             return fail(Verdict.WRONG_VERSION);
         }
         ClusterId theirs = hello.hello().cluster();
-        ClusterId ours = own.hello().cluster();
+        ClusterId ours = localHello.hello().cluster();
         boolean foreign = theirs != null && ours != null && !theirs.equals(ours);
         return foreign ? fail(Verdict.OTHER_CLUSTER) : null;
     }
@@ -286,7 +286,7 @@ final class Handshake {
     }
 
     private @Nullable ClusterId agreedCluster(HelloFrame hello) {
-        return hello.hello().cluster() == null ? null : own.hello().cluster();
+        return hello.hello().cluster() == null ? null : localHello.hello().cluster();
     }
 
     private byte @Nullable [] common(HelloFrame hello) {

@@ -19,29 +19,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostNames {
     /** How long to wait for the lookup of a name without cached addresses. */
-    private static final int PATIENCE_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
 
-    private static final int MOST_WAITING = 256;
+    private static final int MAX_WAITING = 256;
     /** The maximum number of addresses tried in one dial. The next dial starts with other ones. */
-    private static final int MOST_TRIED = 4;
+    private static final int MAX_TRIED = 4;
 
     private final NameLookup lookup;
     private final Clock clock;
     private final Timers timers;
-    private final DnsCache book = new DnsCache();
+    private final DnsCache cache = new DnsCache();
     private final Map<String, List<Waiter>> waiting = new HashMap<>();
 
     private static final class Waiter {
         final Consumer<List<String>> onKnown;
-        boolean told;
+        boolean completed;
 
         Waiter(Consumer<List<String>> onKnown) {
             this.onKnown = onKnown;
         }
 
-        void tell(List<String> addresses) {
-            if (!told) {
-                told = true;
+        void complete(List<String> addresses) {
+            if (!completed) {
+                completed = true;
                 onKnown.accept(addresses);
             }
         }
@@ -63,7 +63,7 @@ public final class HostNames {
                     sockets.dial(peer, encrypted, onDialed);
                 } else {
                     BiConsumer<PeerAddress, OnDialed> connect =
-                            (address, onAnswer) -> sockets.dial(address, encrypted, onAnswer);
+                            (address, onDialResult) -> sockets.dial(address, encrypted, onDialResult);
                     resolve(peer.host(), addresses -> new Dial(connect, peer, addresses, onDialed).next());
                 }
             }
@@ -74,14 +74,14 @@ public final class HostNames {
             }
 
             @Override
-            public boolean doubt(PeerAddress peer) {
-                return !isAddress(peer.host()) && distrusted(peer.host());
+            public boolean demoteAddress(PeerAddress peer) {
+                return !isAddress(peer.host()) && demoteLastUsed(peer.host());
             }
 
             @Override
             public void suggest(PeerAddress peer, String sourceAddress) {
                 if (!isAddress(peer.host()) && isAddress(sourceAddress)) {
-                    book.suggest(peer.host(), sourceAddress, clock.monotonicMillis());
+                    cache.suggest(peer.host(), sourceAddress, clock.monotonicMillis());
                 }
             }
         };
@@ -116,10 +116,10 @@ public final class HostNames {
     }
 
     /** Demotes the name's last used address, and returns whether another address is now tried first. */
-    private boolean distrusted(String name) {
-        List<String> known = book.addresses(name);
+    private boolean demoteLastUsed(String name) {
+        List<String> known = cache.addresses(name);
         if (!known.isEmpty()) {
-            book.doubt(name, known.get(0));
+            cache.markSuspect(name, known.get(0));
         }
         refresh(name);
         return known.size() > 1;
@@ -128,31 +128,31 @@ public final class HostNames {
     /** Delivers cached addresses immediately; otherwise the lookup's result, or an empty list on timeout. */
     private void resolve(String name, Consumer<List<String>> onKnown) {
         refresh(name);
-        List<String> known = book.addresses(name);
+        List<String> known = cache.addresses(name);
         if (!known.isEmpty()) {
             onKnown.accept(known);
             return;
         }
         Waiter waiter = new Waiter(onKnown);
-        timers.schedule(joins(name, waiter) ? PATIENCE_MILLIS : 0, () -> waiter.tell(List.of()));
+        timers.schedule(tryJoin(name, waiter) ? TIMEOUT_MILLIS : 0, () -> waiter.complete(List.of()));
     }
 
     /** Joins the lookup in progress, if there is one and its waiting list is not full. */
-    private boolean joins(String name, Waiter waiter) {
-        if (!book.isLookedUp(name)) {
+    private boolean tryJoin(String name, Waiter waiter) {
+        if (!cache.isLookupPending(name)) {
             return false;
         }
-        List<Waiter> line = waiting.computeIfAbsent(name, first -> new ArrayList<>());
-        return line.size() < MOST_WAITING && line.add(waiter);
+        List<Waiter> waiters = waiting.computeIfAbsent(name, first -> new ArrayList<>());
+        return waiters.size() < MAX_WAITING && waiters.add(waiter);
     }
 
     private void refresh(String name) {
-        if (book.beginLookup(name, clock.monotonicMillis())) {
+        if (cache.beginLookup(name, clock.monotonicMillis())) {
             lookup.lookUp(name, found -> {
-                book.found(name, found);
-                List<Waiter> line = waiting.remove(name);
-                if (line != null) {
-                    line.forEach(waiter -> waiter.tell(book.addresses(name)));
+                cache.onResolved(name, found);
+                List<Waiter> waiters = waiting.remove(name);
+                if (waiters != null) {
+                    waiters.forEach(waiter -> waiter.complete(cache.addresses(name)));
                 }
             });
         }
@@ -178,21 +178,21 @@ public final class HostNames {
         }
 
         void next() {
-            if (tried == Math.min(MOST_TRIED, addresses.size())) {
+            if (tried == Math.min(MAX_TRIED, addresses.size())) {
                 onDialed.onDialed(null);
                 return;
             }
             String address = addresses.get(tried++);
-            connect.accept(new PeerAddress(address, peer.port()), pipe -> onAnswer(address, pipe));
+            connect.accept(new PeerAddress(address, peer.port()), pipe -> onDialResult(address, pipe));
         }
 
-        private void onAnswer(String address, @Nullable Pipe pipe) {
+        private void onDialResult(String address, @Nullable Pipe pipe) {
             if (pipe == null) {
-                book.doubt(peer.host(), address);
+                cache.markSuspect(peer.host(), address);
                 refresh(peer.host());
                 next();
             } else {
-                book.reached(peer.host(), address);
+                cache.markReachable(peer.host(), address);
                 onDialed.onDialed(pipe);
             }
         }

@@ -15,7 +15,7 @@ final class IncomingRequest implements Responder {
     private final NodeId from;
     private final long arrivedNanos;
     private final long deadlineNanos;
-    private boolean answered;
+    private boolean replied;
 
     /** @param shard the serving shard */
     IncomingRequest(ShardTransport shard, Connection connection, long id, long arrivedNanos, long deadlineNanos) {
@@ -44,18 +44,18 @@ final class IncomingRequest implements Responder {
 
     @Override
     public void reply(Reply reply) {
-        answer(reply);
+        sendReply(reply);
     }
 
     @Override
     public void refuse(Refusal refusal) {
-        answer(refusal);
+        sendReply(refusal);
     }
 
-    private void answer(Message message) {
+    private void sendReply(Message message) {
         Invariants.check(
-                !answered, "second reply %s to a request", message.getClass().getSimpleName());
-        answered = true;
-        shard.answer(connection, id, message);
+                !replied, "second reply %s to a request", message.getClass().getSimpleName());
+        replied = true;
+        shard.sendReply(connection, id, message);
     }
 }

@@ -21,26 +21,26 @@ final class LargeMessages {
 
     /** A shard's reassembly memory, shared by all its connections. */
     static final class Budget {
-        private int left;
+        private int available;
 
         Budget(int bytes) {
-            this.left = bytes;
+            this.available = bytes;
         }
 
-        boolean take(int bytes) {
-            if (bytes > left) {
+        boolean tryAcquire(int bytes) {
+            if (bytes > available) {
                 return false;
             }
-            left -= bytes;
+            available -= bytes;
             return true;
         }
 
-        void give(int bytes) {
-            left += bytes;
+        void release(int bytes) {
+            available += bytes;
         }
 
-        int left() {
-            return left;
+        int available() {
+            return available;
         }
     }
 
@@ -84,7 +84,7 @@ final class LargeMessages {
     }
 
     /** Whether the queue has space for a body of this length. */
-    boolean hasRoom(int length) {
+    boolean hasCapacity(int length) {
         return outgoingBytes + length <= outgoingLimit;
     }
 
@@ -113,10 +113,11 @@ final class LargeMessages {
     /**
      * Handles the body of a CHUNK frame.
      *
-     * @param onNoRoom receives the first chunk of a body that exceeds the budget
+     * @param onOverBudget receives the first chunk of a body that exceeds the budget
      * @return the body that this chunk completes, or {@code null}
      */
-    byte @Nullable [] onChunk(byte[] bytes, int offset, int length, NoRoom onNoRoom) throws FrameReader.BrokenStream {
+    byte @Nullable [] onChunk(byte[] bytes, int offset, int length, NoRoom onOverBudget)
+            throws FrameReader.BrokenStream {
         if (length <= FrameKind.CHUNK_FIELDS) {
             throw new FrameReader.BrokenStream("empty chunk");
         }
@@ -128,7 +129,7 @@ final class LargeMessages {
         if (assembly == null) {
             assembly = begin(id, total);
             if (assembly.bytes == null) {
-                onNoRoom.onNoRoom(bytes, from, count);
+                onOverBudget.onOverBudget(bytes, from, count);
             }
         }
         if (assembly.total != total || count > total - assembly.received) {
@@ -143,7 +144,7 @@ final class LargeMessages {
         }
         incoming.remove(id);
         if (assembly.bytes != null) {
-            budget.give(total);
+            budget.release(total);
         }
         return assembly.bytes;
     }
@@ -153,14 +154,14 @@ final class LargeMessages {
         if (total <= FrameKind.MAX_BODY || total > limit || incoming.size() == MAX_STREAMS) {
             throw new FrameReader.BrokenStream("chunked message of " + total + " bytes, allowed up to " + limit);
         }
-        Assembly assembly = new Assembly(total, budget.take(total) ? new byte[total] : null);
+        Assembly assembly = new Assembly(total, budget.tryAcquire(total) ? new byte[total] : null);
         incoming.put(id, assembly);
         return assembly;
     }
 
     /** Releases the memory of unfinished bodies when the connection closes. */
     void drop() {
-        incoming.values().forEach(assembly -> budget.give(assembly.bytes == null ? 0 : assembly.total));
+        incoming.values().forEach(assembly -> budget.release(assembly.bytes == null ? 0 : assembly.total));
         incoming.clear();
         outgoing.clear();
         outgoingBytes = 0;
@@ -169,6 +170,6 @@ final class LargeMessages {
     /** Notified of a body that will not be reassembled. The range holds its first bytes. */
     @FunctionalInterface
     interface NoRoom {
-        void onNoRoom(byte[] bytes, int offset, int length);
+        void onOverBudget(byte[] bytes, int offset, int length);
     }
 }

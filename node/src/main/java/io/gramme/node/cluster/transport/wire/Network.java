@@ -25,7 +25,7 @@ public interface Network {
      *
      * @return whether the next dial goes to another address of the same name
      */
-    default boolean doubt(PeerAddress address) {
+    default boolean demoteAddress(PeerAddress address) {
         return false;
     }
 

@@ -85,7 +85,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         } else if (mayWait()) {
             requestLater(message, budgetMillis, onOutcome);
         } else {
-            shard.answerSoon(onOutcome, Unreachable.UNREACHABLE);
+            shard.completeLater(onOutcome, Unreachable.UNREACHABLE);
         }
     }
 
@@ -95,17 +95,17 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     private void overloaded(OnOutcome onOutcome) {
         shard.metrics().requestOverloaded();
-        shard.answerSoon(onOutcome, Overloaded.OVERLOADED);
+        shard.completeLater(onOutcome, Overloaded.OVERLOADED);
     }
 
     private void requestNow(Request message, int budgetMillis, OnOutcome onOutcome) {
         Connection open = openConnection();
         if (!allows(open, message)) {
-            shard.answerSoon(onOutcome, Unreachable.UNREACHABLE);
+            shard.completeLater(onOutcome, Unreachable.UNREACHABLE);
             return;
         }
         int length = shard.ports().codec().encodeToBuffer(message);
-        Pending pending = open.hasRoom(length) ? add(budgetMillis, onOutcome) : null;
+        Pending pending = open.hasCapacity(length) ? add(budgetMillis, onOutcome) : null;
         if (pending == null) {
             overloaded(onOutcome);
             return;
@@ -138,7 +138,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         usedMillis = shard.nowMillis();
         if (state == State.OPEN && allows(openConnection(), message)) {
             int length = shard.ports().codec().encodeToBuffer(message);
-            if (openConnection().hasRoom(length)) {
+            if (openConnection().hasCapacity(length)) {
                 openConnection().sendRequest(0, 0, shard.ports().codec().buffer(), length);
             }
         } else if (state == State.IDLE) {
@@ -174,12 +174,12 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
      * Redials immediately, and lets requests wait for that dial despite earlier failures. It also replaces a dial in
      * progress, which may have started while the peer was down and could take long to fail.
      */
-    void isBack() {
-        boolean pausing = state == State.BACKING_OFF;
-        if (pausing) {
+    void onPeerBack() {
+        boolean backingOff = state == State.BACKING_OFF;
+        if (backingOff) {
             Objects.requireNonNull(redial).cancel();
         }
-        if (pausing || (state == State.DIALING && connection == null)) {
+        if (backingOff || (state == State.DIALING && connection == null)) {
             failures = 0;
             dial();
         }
@@ -206,7 +206,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         if (state == State.IDLE && connects) {
             dial();
         } else {
-            isBack();
+            onPeerBack();
         }
     }
 
@@ -227,7 +227,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     @Override
     public void onOpen(Connection open) {
-        if (node == null && shard.isSelf(open.handshake().peer()) && network().doubt(address)) {
+        if (node == null && shard.isSelf(open.handshake().peer()) && network().demoteAddress(address)) {
             // All seeds share one host name, which resolved to this node. Try another address.
             giveUp(open);
             return;
@@ -250,7 +250,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         int length = shard.ports().codec().encodeToBuffer(next.message);
         if (!allows(open, next.message)) {
             shard.complete(next.pending.id, Unreachable.UNREACHABLE);
-        } else if (!open.hasRoom(length)) {
+        } else if (!open.hasCapacity(length)) {
             shard.complete(next.pending.id, Overloaded.OVERLOADED);
         } else {
             open.sendRequest(next.pending.id, left, shard.ports().codec().buffer(), length);
@@ -272,22 +272,22 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         shard.forget(closed);
         if (closed == connection) {
             connection = null;
-            if (closed.metOtherCluster()) {
+            if (closed.isOtherCluster()) {
                 shard.reportOtherCluster(listener -> listener.onRefused(address));
             }
-            if (closed.wasWrongKind() && shard.encrypts() && turns(closed)) {
+            if (closed.wasWrongKind() && shard.encrypts() && trySwitchKind(closed)) {
                 dial();
                 return;
             }
-            network().doubt(address);
+            network().demoteAddress(address);
             onFailure();
         }
     }
 
     /** Whether to redial immediately with the other stream kind after the peer rejected this one. */
-    private boolean turns(Connection closed) {
+    private boolean trySwitchKind(Connection closed) {
         if (mayBePlain()) {
-            return kind.turn();
+            return kind.toggle();
         }
         shard.log()
                 .warn(
@@ -298,9 +298,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     /** Disconnects from an unexpected node, so that the next request uses the name's address at that time. */
-    void onMistaken() {
+    void onWrongPeer() {
         if (state == State.OPEN) {
-            network().doubt(address);
+            network().demoteAddress(address);
             giveUp(openConnection());
         }
     }
@@ -328,7 +328,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         TransportConfig.Times times = shard.config().times();
         failures++;
         if (isUnused(shard.nowMillis())) {
-            rest();
+            becomeIdle();
             return;
         }
         state = State.BACKING_OFF;
@@ -340,7 +340,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         redial = shard.ports().timers().schedule(half + shard.ports().jitter().nextInt((int) half + 1), this::dial);
     }
 
-    private void rest() {
+    private void becomeIdle() {
         state = State.IDLE;
         failures = 0;
     }
@@ -350,14 +350,14 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     /** Called periodically. Closes a long-unused connection, and returns whether the link is idle and unused. */
-    boolean restIfUnused(long nowMillis) {
+    boolean closeIfUnused(long nowMillis) {
         if (state == State.IDLE && isUnused(nowMillis)) {
             return true;
         }
         if (state == State.OPEN && isUnused(nowMillis)) {
             Connection open = openConnection();
             connection = null;
-            rest();
+            becomeIdle();
             open.close();
         }
         return false;
@@ -370,7 +370,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
 
     /** Reopens a connection that was opened before this node had a cluster id. */
     void onClusterIdKnown() {
-        if (connection != null && connection.handshake().ownCluster() == null) {
+        if (connection != null && connection.handshake().localCluster() == null) {
             connection.close();
         }
     }

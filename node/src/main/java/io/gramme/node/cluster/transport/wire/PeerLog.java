@@ -22,24 +22,25 @@ final class PeerLog {
         TOO_MANY_CONNECTIONS
     }
 
-    private record LastWarning(long atMillis, int unsaid) {}
+    private record LastWarning(long atMillis, int suppressed) {}
 
     private final Clock clock;
-    private final Map<Trouble, LastWarning> said = new HashMap<>();
+    private final Map<Trouble, LastWarning> lastWarnings = new HashMap<>();
 
     PeerLog(Clock clock) {
         this.clock = clock;
     }
 
-    void warn(Trouble trouble, String remote, String what) {
+    void warn(Trouble trouble, String remote, String message) {
         long now = clock.monotonicMillis();
-        LastWarning last = said.get(trouble);
+        LastWarning last = lastWarnings.get(trouble);
         if (last != null && now - last.atMillis < QUIET_MILLIS) {
-            said.put(trouble, new LastWarning(last.atMillis, last.unsaid + 1));
+            lastWarnings.put(trouble, new LastWarning(last.atMillis, last.suppressed + 1));
             return;
         }
-        said.put(trouble, new LastWarning(now, 0));
-        String more = last != null && last.unsaid > 0 ? " (" + last.unsaid + " similar messages suppressed)" : "";
-        LOG.warn("peer {}: {}{}", remote, what, more);
+        lastWarnings.put(trouble, new LastWarning(now, 0));
+        String more =
+                last != null && last.suppressed > 0 ? " (" + last.suppressed + " similar messages suppressed)" : "";
+        LOG.warn("peer {}: {}{}", remote, message, more);
     }
 }

@@ -124,9 +124,9 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Consults the policy on the control loop and delivers the verdict on this shard's event loop. */
-    void judge(Hello peer, Consumer<Verdict> onVerdict) {
+    void evaluate(Hello peer, Consumer<Verdict> onVerdict) {
         node.control().execute(() -> {
-            Verdict verdict = node.ports().policy().judge(peer);
+            Verdict verdict = node.ports().policy().check(peer);
             ports.executor().execute(() -> onVerdict.accept(verdict));
         });
     }
@@ -138,7 +138,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         checkBudget(budgetMillis);
         PeerLink link = link(peer);
         if (link == null) {
-            answerSoon(onOutcome, Failure.Unreachable.UNREACHABLE);
+            completeLater(onOutcome, Failure.Unreachable.UNREACHABLE);
         } else {
             link.request(message, budgetMillis, onOutcome);
         }
@@ -154,7 +154,7 @@ final class ShardTransport implements Transport, Connection.Owner {
             addressLinks.put(address, link);
         }
         if (link == null) {
-            answerSoon(onOutcome, Failure.Overloaded.OVERLOADED);
+            completeLater(onOutcome, Failure.Overloaded.OVERLOADED);
         } else {
             link.request(message, budgetMillis, onOutcome);
         }
@@ -172,7 +172,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     public void isBack(NodeId peer) {
         PeerLink link = links.get(peer);
         if (link != null) {
-            link.isBack();
+            link.onPeerBack();
         }
     }
 
@@ -180,7 +180,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     public void isMistaken(PeerAddress address) {
         PeerLink link = addressLinks.get(address);
         if (link != null) {
-            link.onMistaken();
+            link.onWrongPeer();
         }
     }
 
@@ -208,7 +208,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         return link;
     }
 
-    void answerSoon(OnOutcome onOutcome, Outcome outcome) {
+    void completeLater(OnOutcome onOutcome, Outcome outcome) {
         ports.executor().execute(() -> onOutcome.onOutcome(outcome));
     }
 
@@ -261,9 +261,9 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Records a malformed message. If it was a reply, the request's effect is unknown. */
-    private Failure malformed(Connection connection, String what) {
+    private Failure malformed(Connection connection, String description) {
         metrics().messageMalformed();
-        log.warn(Trouble.MALFORMED_MESSAGE, connection.remote(), what);
+        log.warn(Trouble.MALFORMED_MESSAGE, connection.remote(), description);
         return Failure.Lost.LOST;
     }
 
@@ -291,8 +291,8 @@ final class ShardTransport implements Transport, Connection.Owner {
         connection.start();
     }
 
-    Connection dialed(Pipe pipe, PeerLink link, @Nullable NodeId wanted) {
-        Connection connection = new Connection(this, pipe, link, Handshake.dial(side(), wanted), true);
+    Connection dialed(Pipe pipe, PeerLink link, @Nullable NodeId expectedPeer) {
+        Connection connection = new Connection(this, pipe, link, Handshake.dial(side(), expectedPeer), true);
         connections.add(connection);
         return connection;
     }
@@ -314,13 +314,13 @@ final class ShardTransport implements Transport, Connection.Owner {
             message = ports.codec().decode(body.bytes(), body.offset(), body.length());
         } catch (MalformedMessage malformed) {
             malformed(connection, String.valueOf(malformed.getMessage()));
-            answer(connection, id, new NotServed(Reason.MALFORMED));
+            sendReply(connection, id, new NotServed(Reason.MALFORMED));
             return;
         }
         if (!(message instanceof Request request)) {
-            answer(connection, id, new NotServed(Reason.MALFORMED));
+            sendReply(connection, id, new NotServed(Reason.MALFORMED));
         } else if (connection.handshake().lacksClusterId() && !request.allowedWithoutClusterId()) {
-            answer(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
+            sendReply(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
         } else {
             long millis = id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis;
             long now = node.ports().clock().monotonicNanos();
@@ -361,7 +361,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Sends a reply from this shard over a connection that may belong to another shard. */
-    void answer(Connection connection, long id, Message message) {
+    void sendReply(Connection connection, long id, Message message) {
         if (connection.shard() != this) {
             handover.add(
                     connection, id, id == 0 ? overloadedRefusal : ports.codec().encode(message));
@@ -435,7 +435,7 @@ final class ShardTransport implements Transport, Connection.Owner {
             addressLinks.values().forEach(PeerLink::onClusterIdKnown);
             for (Connection connection : List.copyOf(connections)) {
                 // This includes handshakes in progress, which would stay restricted to bootstrap messages.
-                if (connection.handshake().ownCluster() == null) {
+                if (connection.handshake().localCluster() == null) {
                     connection.close();
                 }
             }
@@ -443,7 +443,7 @@ final class ShardTransport implements Transport, Connection.Owner {
     }
 
     /** Emulates a release that supports no newer protocol version. Call before starting. */
-    void speakUpTo(int version) {
+    void limitVersion(int version) {
         newestVersion = version;
     }
 
@@ -475,8 +475,8 @@ final class ShardTransport implements Transport, Connection.Owner {
         }
         long now = nowMillis();
         List.copyOf(connections).forEach(connection -> connection.check(now));
-        links.values().forEach(link -> link.restIfUnused(now));
-        addressLinks.values().removeIf(link -> link.restIfUnused(now));
+        links.values().forEach(link -> link.closeIfUnused(now));
+        addressLinks.values().removeIf(link -> link.closeIfUnused(now));
         ports.timers().schedule(CHECK_MILLIS, this::check);
     }
 }

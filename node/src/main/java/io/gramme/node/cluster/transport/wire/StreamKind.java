@@ -10,7 +10,7 @@ package io.gramme.node.cluster.transport.wire;
  */
 final class StreamKind {
     private boolean plain;
-    private boolean turned;
+    private boolean toggled;
 
     boolean isPlain() {
         return plain;
@@ -18,7 +18,7 @@ final class StreamKind {
 
     /** Records that the peer accepted the stream. */
     void onOpen() {
-        turned = false;
+        toggled = false;
     }
 
     /**
@@ -26,9 +26,9 @@ final class StreamKind {
      *
      * @return whether to redial immediately; a peer that rejects both kinds gets the normal backoff
      */
-    boolean turn() {
+    boolean toggle() {
         plain = !plain;
-        turned = !turned;
-        return turned;
+        toggled = !toggled;
+        return toggled;
     }
 }

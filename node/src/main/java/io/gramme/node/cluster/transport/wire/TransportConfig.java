@@ -25,9 +25,9 @@ public record TransportConfig(
     }
 
     /** Returns a copy that allows at most this many inbound connections. */
-    public TransportConfig withConnections(int most) {
+    public TransportConfig withConnections(int max) {
         return new TransportConfig(
-                linkInFlight, batchBytes, largeBytes, assemblyBytes, Math.min(connections, most), times);
+                linkInFlight, batchBytes, largeBytes, assemblyBytes, Math.min(connections, max), times);
     }
 
     /**

@@ -46,9 +46,9 @@ public final class WireTransport implements NodeTransport {
         return transports.get(Shards.CONTROL).encrypts();
     }
 
-    /** See {@link ShardTransport#speakUpTo}. For tests of clusters with older releases. */
-    void speakUpTo(int version) {
-        transports.forEach(shard -> shard.speakUpTo(version));
+    /** See {@link ShardTransport#limitVersion}. For tests of clusters with older releases. */
+    void limitVersion(int version) {
+        transports.forEach(shard -> shard.limitVersion(version));
     }
 
     /** Accepts an inbound stream. Call on that shard's event loop. */

@@ -58,12 +58,12 @@ public final class BucketListing {
     private final long stopNanos;
     private final long deadlineNanos;
     private final Deque<Section> open = new ArrayDeque<>();
-    private final List<Listed> taken = new ArrayList<>();
+    private final List<Listed> results = new ArrayList<>();
     private @Nullable ListPosition unopened;
     private int visited;
     private int holes;
     private long valueBytes;
-    private boolean turning;
+    private boolean advancing;
     private boolean over;
 
     private static final class Section {
@@ -101,7 +101,7 @@ public final class BucketListing {
         if (((Selection.OfBucket) request.selection()).strong() && !ring.hasStrongKeys()) {
             onListed.accept(UnavailableFeature.strongKeys(ring));
         } else if (ring.level().allows(FeatureLevel.COLLECTIONS)) {
-            new BucketListing(shard, neighbours, ring, request, onListed).turn();
+            new BucketListing(shard, neighbours, ring, request, onListed).advance();
         } else if (request.from().order() == Order.HASH && request.from().name().length == 0) {
             new HashListing(shard, neighbours, ring, request, onListed)
                     .start(ring.shape().partitions().count());
@@ -112,17 +112,17 @@ public final class BucketListing {
     }
 
     /** Consumes finished sections and starts the next ones. Safe to call reentrantly. */
-    private void turn() {
-        if (turning) {
+    private void advance() {
+        if (advancing) {
             return;
         }
-        turning = true;
+        advancing = true;
         while (!over) {
             Section head = open.peekFirst();
             if (head != null && head.result != null) {
                 take(open.removeFirst(), head.result);
             } else if (unopened != null && open.size() < ahead()) {
-                Section section = new Section(unopened, room());
+                Section section = new Section(unopened, remainingKeys());
                 unopened = following(unopened);
                 open.addLast(section);
                 read(section);
@@ -130,16 +130,16 @@ public final class BucketListing {
                 break;
             }
         }
-        turning = false;
+        advancing = false;
     }
 
-    private int room() {
-        return request.limit() - taken.size();
+    private int remainingKeys() {
+        return request.limit() - results.size();
     }
 
     /** The number of sections that are unlikely to overfill the page, judged by those taken so far. */
     private int ahead() {
-        long fitting = (long) room() * visited / (taken.size() + room() / 4 + 1);
+        long fitting = (long) remainingKeys() * visited / (results.size() + remainingKeys() / 4 + 1);
         return (int) Math.max(1, Math.min(fitting, maxAhead()));
     }
 
@@ -168,7 +168,7 @@ public final class BucketListing {
         boolean items = from.order() == Order.ITEMS;
         NameRange names = items ? NameRange.ofItems(selection.bucket(), selection.prefix()) : selection.keys();
         long maxBytes = ListResult.MAX_VALUE_BYTES * MAX_AHEAD_WITH_VALUES / maxAhead();
-        RangeQuery query = new RangeQuery(partition, from.restOf(names), part(section, from), true, maxBytes);
+        RangeQuery query = new RangeQuery(partition, from.remainderOf(names), part(section, from), true, maxBytes);
         neighbours.readRange(query, result -> {
             if (result instanceof RangeResult.Page page) {
                 byte[] position = page.next();
@@ -200,26 +200,26 @@ public final class BucketListing {
 
     private void onRead(Section section, ListResult result) {
         section.result = result;
-        turn();
+        advance();
     }
 
     private void take(Section section, ListResult result) {
         ListPosition next = null;
         if (result instanceof Page page) {
-            if (page.keys().size() > room() && section.limit > room()) {
+            if (page.keys().size() > remainingKeys() && section.limit > remainingKeys()) {
                 // The sections before this one have used some of the room that it was read for.
-                Section again = new Section(section.from, room());
+                Section again = new Section(section.from, remainingKeys());
                 open.addFirst(again);
                 read(again);
                 return;
             }
-            taken.addAll(page.keys());
+            results.addAll(page.keys());
             valueBytes += page.keys().stream().mapToLong(Listed::valueBytes).sum();
             holes += page.unread();
             next = page.next();
         } else if (request.clearing() != null) {
             over = true;
-            onListed.accept(visited == 0 ? result : new Page(taken, section.from, holes, ring.epoch()));
+            onListed.accept(visited == 0 ? result : new Page(results, section.from, holes, ring.epoch()));
             return;
         } else {
             holes++;
@@ -232,14 +232,14 @@ public final class BucketListing {
     }
 
     private boolean isSpent() {
-        return room() <= 0 || valueBytes >= ListResult.MAX_VALUE_BYTES || shard.nowNanos() - stopNanos >= 0;
+        return remainingKeys() <= 0 || valueBytes >= ListResult.MAX_VALUE_BYTES || shard.nowNanos() - stopNanos >= 0;
     }
 
     private void finish(@Nullable ListPosition next) {
         over = true;
         onListed.accept(
-                holes >= visited && taken.isEmpty()
+                holes >= visited && results.isEmpty()
                         ? HashListing.unreadable(ring)
-                        : new Page(taken, next, holes, ring.epoch()));
+                        : new Page(results, next, holes, ring.epoch()));
     }
 }

@@ -69,7 +69,7 @@ final class HashListing {
     private final long stopNanos;
     private final long deadlineNanos;
     private final Deque<PartitionListing> open = new ArrayDeque<>();
-    private final List<@Nullable Listed> taken = new ArrayList<>();
+    private final List<@Nullable Listed> results = new ArrayList<>();
     private final Deque<Integer> unread = new ArrayDeque<>();
     private int nextPartition;
     private int endPartition;
@@ -80,7 +80,7 @@ final class HashListing {
     private int visited;
     private @Nullable Long next;
     private boolean walked;
-    private boolean turning;
+    private boolean advancing;
     private boolean over;
 
     HashListing(Shard shard, OtherShards neighbours, Ring ring, ListRequest request, Consumer<ListResult> onListed) {
@@ -89,7 +89,7 @@ final class HashListing {
         this.request = request;
         this.onListed = onListed;
         this.selection = (Selection.OfBucket) request.selection();
-        this.names = request.from().restOf(NameRange.ofKeys(selection.bucket(), selection.prefix()));
+        this.names = request.from().remainderOf(NameRange.ofKeys(selection.bucket(), selection.prefix()));
         this.view = shard.ports.views().current();
         this.ring = ring;
         this.bucket = shard.ports.buckets().settings(selection.bucket());
@@ -102,20 +102,20 @@ final class HashListing {
     /** @param end the partition before which to stop */
     void start(int end) {
         endPartition = end;
-        turn();
+        advance();
     }
 
     /** Consumes finished scans and starts the next ones. Safe to call reentrantly. */
-    private void turn() {
-        if (turning || over) {
+    private void advance() {
+        if (advancing || over) {
             return;
         }
-        turning = true;
+        advancing = true;
         boolean moved = true;
         while (moved && !over) {
             moved = walk();
         }
-        turning = false;
+        advancing = false;
         if (!over && walked && reading == 0 && unread.isEmpty()) {
             finish();
         }
@@ -160,7 +160,7 @@ final class HashListing {
                     : ownersNeeded(partition);
             PartitionListing listing = new PartitionListing(partition, owners, needed, from);
             open.addLast(listing);
-            askRound(listing);
+            startRound(listing);
         }
     }
 
@@ -169,9 +169,9 @@ final class HashListing {
         return new ScanQuorum(request, bucket, shard.settings).owners(route);
     }
 
-    private void askRound(PartitionListing listing) {
+    private void startRound(PartitionListing listing) {
         rounds++;
-        int limit = Math.max(1, request.limit() - taken.size());
+        int limit = Math.max(1, request.limit() - results.size());
         Scan scan = new Scan(listing.partition(), listing.from(), limit, selection.bucket(), selection.prefix());
         int round = listing.round();
         for (int owner : listing.owners()) {
@@ -182,16 +182,16 @@ final class HashListing {
                     } else {
                         listing.onPage(owner, round, page);
                     }
-                    turn();
+                    advance();
                 });
             } else {
-                ask(listing, owner, round, scan);
+                sendScan(listing, owner, round, scan);
             }
         }
     }
 
-    private void ask(PartitionListing listing, int owner, int round, Scan scan) {
-        shard.ask(ring, owner, scan, budgetMillis(), new Shard.OnAnswer() {
+    private void sendScan(PartitionListing listing, int owner, int round, Scan scan) {
+        shard.send(ring, owner, scan, budgetMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 try {
@@ -203,13 +203,13 @@ final class HashListing {
                 } catch (MalformedRecordException malformed) {
                     listing.onFailure(owner, round);
                 }
-                turn();
+                advance();
             }
 
             @Override
             public void onFailure(PeerFailure failure) {
                 listing.onFailure(owner, round);
-                turn();
+                advance();
             }
         });
     }
@@ -226,15 +226,15 @@ final class HashListing {
                 continue;
             }
             long hash = candidate.key().hash();
-            if (taken.size() >= request.limit() && hash != last) {
+            if (results.size() >= request.limit() && hash != last) {
                 stop(hash);
                 return;
             }
             last = hash;
             if (candidate.kind() == Kind.CHECK || request.detail() != Detail.NAMES) {
-                unread.add(taken.size());
+                unread.add(results.size());
             }
-            taken.add(new Listed(candidate.key(), null, 0));
+            results.add(new Listed(candidate.key(), null, 0));
         }
         holes += merged.hole() ? 1 : 0;
         if (merged.complete()) {
@@ -244,7 +244,7 @@ final class HashListing {
         } else {
             stopWhenSpent(merged.next());
             if (!walked) {
-                askRound(head);
+                startRound(head);
             }
         }
     }
@@ -260,7 +260,7 @@ final class HashListing {
     }
 
     private void stopWhenSpent(@Nullable Long at) {
-        boolean spent = taken.size() >= request.limit() || rounds >= MAX_ROUNDS || shard.nowNanos() - stopNanos >= 0;
+        boolean spent = results.size() >= request.limit() || rounds >= MAX_ROUNDS || shard.nowNanos() - stopNanos >= 0;
         if (spent && at != null) {
             stop(at);
         }
@@ -278,7 +278,7 @@ final class HashListing {
         }
         while (reading < READS && !unread.isEmpty()) {
             int at = unread.removeFirst();
-            Listed listed = taken.get(at);
+            Listed listed = results.get(at);
             long left = (deadlineNanos - shard.nowNanos()) / 1_000_000;
             if (listed == null || left <= 0) {
                 lose(at);
@@ -298,7 +298,7 @@ final class HashListing {
             neighbours.coordinator().execute(read.withRegions(RegionQuorum.LOCAL), result -> {
                 reading--;
                 onRead(at, result);
-                turn();
+                advance();
             });
         }
     }
@@ -307,14 +307,14 @@ final class HashListing {
     private void cutAtUnread() {
         while (!unread.isEmpty()) {
             int at = unread.removeFirst();
-            Listed listed = taken.get(at);
-            Listed before = at == 0 ? null : taken.get(at - 1);
+            Listed listed = results.get(at);
+            Listed before = at == 0 ? null : results.get(at - 1);
             boolean parts = listed != null
                     && before != null
                     && before.key().hash() == listed.key().hash();
             if (listed != null && !parts) {
                 unread.clear();
-                taken.subList(at, taken.size()).clear();
+                results.subList(at, results.size()).clear();
                 stop(listed.key().hash());
                 return;
             }
@@ -323,26 +323,26 @@ final class HashListing {
     }
 
     private void onRead(int at, ReadResult result) {
-        Listed listed = taken.get(at);
+        Listed listed = results.get(at);
         if (result instanceof RequestFailure || listed == null) {
             lose(at);
         } else {
             Listed read = Listed.ofRead(listed.key(), result, request);
-            taken.set(at, read);
+            results.set(at, read);
             valueBytes += read == null ? 0 : read.valueBytes();
         }
     }
 
     /** Omits a key whose existence could not be determined. */
     private void lose(int at) {
-        taken.set(at, null);
+        results.set(at, null);
         holes++;
     }
 
     private void finish() {
         over = true;
         List<Listed> keys = new ArrayList<>();
-        for (Listed listed : taken) {
+        for (Listed listed : results) {
             if (listed != null) {
                 keys.add(listed);
             }

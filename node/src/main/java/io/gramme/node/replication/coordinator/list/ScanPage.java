@@ -21,7 +21,7 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
     private static final int VERSION = 1;
     private static final int COMPLETE = 1;
     private static final int HOLE = 2;
-    private static final int SMALLEST_ENTRY = 12;
+    private static final int MIN_ENTRY_BYTES = 12;
 
     public ScanPage {
         entries = List.copyOf(entries);
@@ -64,7 +64,7 @@ public record ScanPage(List<Entry> entries, long next, boolean complete, boolean
         }
         long next = source.fixed64();
         List<Entry> entries = new ArrayList<>();
-        for (int left = source.count(SMALLEST_ENTRY - 1); left > 0; left--) {
+        for (int left = source.count(MIN_ENTRY_BYTES - 1); left > 0; left--) {
             ValueBytes name = source.slice((int) source.varint(Key.MAX_KEY_BYTES));
             if (name.length() == 0) {
                 throw new MalformedRecordException("empty key");

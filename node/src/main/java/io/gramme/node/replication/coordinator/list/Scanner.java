@@ -123,7 +123,7 @@ public final class Scanner {
             examined++;
             if (same > MAX_SAME_HASH) {
                 hole = true;
-            } else if (isWanted(key)) {
+            } else if (isSelected(key)) {
                 Header header = cursor.header();
                 boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0;
                 // Reported as expired, so that a read decides whether the bucket's settings expose a value.
@@ -135,7 +135,7 @@ public final class Scanner {
             return true;
         }
 
-        private boolean isWanted(Key key) {
+        private boolean isSelected(Key key) {
             byte[] prefix = scan.prefix();
             return key.isPlain()
                     && Arrays.equals(key.bucket(), scan.bucket())

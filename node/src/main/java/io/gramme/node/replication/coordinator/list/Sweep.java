@@ -80,13 +80,13 @@ public final class Sweep {
         new Sweep(ports, request.forClear(options), onResult).nextPage();
     }
 
-    private int leftMillis() {
+    private int remainingMillis() {
         return (int) Math.max(1, (deadlineNanos - ports.clock().monotonicNanos()) / 1_000_000);
     }
 
     private void nextPage() {
         int limit = deleting == null ? COUNT_PAGE : (int) Math.min(CLEAR_PAGE, request.limit() - keys - items);
-        ports.coordinator().list(request.part(position, limit, leftMillis()), this::onListed);
+        ports.coordinator().list(request.part(position, limit, remainingMillis()), this::onListed);
     }
 
     private void onListed(ListResult result) {
@@ -189,14 +189,14 @@ public final class Sweep {
             CausalContext seen =
                     Invariants.present(listed.view(), "a clear lists values").context();
             Mutation delete = new Mutation.Delete(ports.clock().wallMillis(), force);
-            int budgetMillis = leftMillis();
+            int budgetMillis = remainingMillis();
             WriteRequest write = new WriteRequest(
                     listed.key(), delete, force ? null : seen, null, options, budgetMillis, request.requestId());
             inFlight++;
             ports.coordinator().execute(write, result -> {
                 // A delete that times out could not be counted, so none starts without twice the time that this one
                 // took.
-                late |= leftMillis() < 2 * (budgetMillis - leftMillis());
+                late |= remainingMillis() < 2 * (budgetMillis - remainingMillis());
                 if (!(result instanceof RequestFailure failed)) {
                     add(listed);
                 } else if (failed.reason() == Reason.CONFLICT && !force) {

@@ -26,12 +26,12 @@ public record ConsistencyLevel(int count, int owners, boolean sloppy, boolean ma
     /** Returns the level for one replica set. Allocates nothing if the level is unchanged. */
     public ConsistencyLevel in(ReplicaSet replicas) {
         int size = replicas.size();
-        int ownersThere = Math.min(owners, size);
+        int regionOwners = Math.min(owners, size);
         int fitting = majority ? size / 2 + 1 : Math.min(count, size);
-        int countThere = Math.max(fitting, Math.max(ownersThere, minimum));
-        return countThere == count && ownersThere == owners
+        int regionCount = Math.max(fitting, Math.max(regionOwners, minimum));
+        return regionCount == count && regionOwners == owners
                 ? this
-                : new ConsistencyLevel(countThere, ownersThere, sloppy, majority, minimum);
+                : new ConsistencyLevel(regionCount, regionOwners, sloppy, majority, minimum);
     }
 
     /** This level, with at least one owner among the replicas. */

@@ -13,20 +13,20 @@ public final class FallbackOrder {
     private int[] @Nullable [] byPartition = new int[0][];
 
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots; a different instance is checked again
-    public int[] of(Ring asked, int partition) {
-        if (ring != asked) {
-            byPartition = kept(ring, asked);
-            ring = asked;
+    public int[] of(Ring current, int partition) {
+        if (ring != current) {
+            byPartition = carryOver(ring, current);
+            ring = current;
         }
         int[] order = byPartition[partition];
         if (order == null) {
-            order = asked.fallbacks(partition);
+            order = current.fallbacks(partition);
             byPartition[partition] = order;
         }
         return order;
     }
 
-    private int[] @Nullable [] kept(@Nullable Ring before, Ring next) {
+    private int[] @Nullable [] carryOver(@Nullable Ring before, Ring next) {
         int[] @Nullable [] kept = new int[next.shape().partitions().count()][];
         if (before != null
                 && before.shape().equals(next.shape())

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failure the reason that the quorum was missed, or {@code null} if it was reached
  * @param needed responses or acknowledgements required
- * @param got responses or acknowledgements counted
+ * @param received responses or acknowledgements counted
  * @param outcome whether a write may have taken effect; undefined on success
  */
-public record QuorumResult(@Nullable Reason failure, int needed, int got, Outcome outcome) {
-    public static QuorumResult reached(int needed, int got) {
-        return new QuorumResult(null, needed, got, Outcome.NONE);
+public record QuorumResult(@Nullable Reason failure, int needed, int received, Outcome outcome) {
+    public static QuorumResult reached(int needed, int received) {
+        return new QuorumResult(null, needed, received, Outcome.NONE);
     }
 }

@@ -66,7 +66,7 @@ public final class QuorumTracker<R extends QuorumTracker.Replica> {
     }
 
     /** Registers a contacted node. Call once per node. */
-    public void ask(R replica) {
+    public void add(R replica) {
         replicas.add(replica);
     }
 

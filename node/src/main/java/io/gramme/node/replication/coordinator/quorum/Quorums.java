@@ -76,26 +76,26 @@ public final class Quorums {
      * this replica set. At least one owner must acknowledge, because the sender takes the record to be on an owner.
      */
     public static ConsistencyLevel relayedWrite(
-            NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        return writeLevel(new Named(asked.count(), asked.owners()), bucket, settings, route)
+            NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        return writeLevel(new Named(requested.count(), requested.owners()), bucket, settings, route)
                 .withAnOwner();
     }
 
     /** Returns the level of a read from another region, lowered like that of {@link #relayedWrite}. */
     public static ConsistencyLevel relayedRead(
-            NamedQuorum asked, BucketSettings bucket, CoordinatorSettings settings, Route route) {
-        return readLevel(new Named(asked.count(), asked.owners()), bucket, settings, route);
+            NamedQuorum requested, BucketSettings bucket, CoordinatorSettings settings, Route route) {
+        return readLevel(new Named(requested.count(), requested.owners()), bucket, settings, route);
     }
 
-    private static @Nullable Integer atMost(@Nullable Integer value, int most) {
-        return value == null ? null : Integer.valueOf(Math.min(value, most));
+    private static @Nullable Integer cap(@Nullable Integer value, int max) {
+        return value == null ? null : Integer.valueOf(Math.min(value, max));
     }
 
     /** Returns the owners that must respond for a partition of a listing. The caller rejects an excessive value. */
     public static int listing(
             @Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Ring ring, int partition) {
         int row = ring.current(partition).size();
-        Integer named = first(r, atMost(bucket.r(), row));
+        Integer named = first(r, cap(bucket.r(), row));
         int byDefault = isMajority(settings.r(), ring, partition) ? row / 2 + 1 : Math.min(settings.r(), row);
         return Math.max(1, named != null ? named : byDefault);
     }
@@ -103,7 +103,7 @@ public final class Quorums {
     /** Like {@link #listing}, for a scan of names. Only owners respond to it, so PR can only raise the number. */
     public static int names(@Nullable Integer r, BucketSettings bucket, CoordinatorSettings settings, Route route) {
         int row = route.preferences().current().size();
-        Integer pr = atMost(bucket.pr(), row);
+        Integer pr = cap(bucket.pr(), row);
         return Math.max(
                 listing(r, bucket, settings, route.ring(), route.partition()),
                 pr != null ? pr : Math.min(settings.pr(), row));
@@ -155,19 +155,20 @@ public final class Quorums {
                     : "p" + name + "=" + owners + ", allowed 0.." + replicas;
             return refused(Reason.INVALID_PARAMETER, 0, 0, range, route);
         }
-        int most = Math.max(count == null ? 0 : count, owners == null ? 0 : owners);
-        if (most > row) {
+        int max = Math.max(count == null ? 0 : count, owners == null ? 0 : owners);
+        if (max > row) {
             String detail =
-                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + most + " were requested";
-            return refused(Reason.NOT_ENOUGH_REPLICAS, most, row, detail, route);
+                    "the partition has " + row + " owners, fewer than N=" + replicas + "; " + max + " were requested";
+            return refused(Reason.NOT_ENOUGH_REPLICAS, max, row, detail, route);
         }
         return new Result(
-                new ConsistencyLevel(level.count(), level.owners(), level.sloppy(), level.majority(), most), null);
+                new ConsistencyLevel(level.count(), level.owners(), level.sloppy(), level.majority(), max), null);
     }
 
-    private static Result refused(Reason reason, int needed, int got, String detail, Route route) {
+    private static Result refused(Reason reason, int needed, int received, String detail, Route route) {
         return new Result(
                 null,
-                new RequestFailure(reason, needed, got, List.of(), Outcome.NONE, detail, null, null, 0, route.epoch()));
+                new RequestFailure(
+                        reason, needed, received, List.of(), Outcome.NONE, detail, null, null, 0, route.epoch()));
     }
 }

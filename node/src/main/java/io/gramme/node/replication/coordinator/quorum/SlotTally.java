@@ -23,11 +23,11 @@ public final class SlotTally {
     private int owners;
     private boolean hasFallbacks;
 
-    /** @param answerers the expected number of responding nodes */
-    public SlotTally(ReplicaSet row, int answerers) {
+    /** @param responders the expected number of responding nodes */
+    public SlotTally(ReplicaSet row, int responders) {
         this.row = row;
-        this.nodes = new int[answerers];
-        this.slotsOfNode = new int[answerers];
+        this.nodes = new int[responders];
+        this.slotsOfNode = new int[responders];
         this.takenBy = new int[row.size()];
         Arrays.fill(takenBy, -1);
     }
@@ -48,9 +48,9 @@ public final class SlotTally {
     public void owner(int node) {
         int slot = row.slotOf(node);
         if (slot >= 0) {
-            int place = place(node);
-            if ((slotsOfNode[place] & (1 << slot)) == 0) {
-                slotsOfNode[place] |= 1 << slot;
+            int index = indexOf(node);
+            if ((slotsOfNode[index] & (1 << slot)) == 0) {
+                slotsOfNode[index] |= 1 << slot;
                 owners++;
                 recount();
             }
@@ -60,11 +60,11 @@ public final class SlotTally {
     /** Counts a fallback's response on behalf of owners. Owners outside the replica set are ignored. */
     public void fallback(int node, int[] forOwners) {
         hasFallbacks = true;
-        int place = place(node);
+        int index = indexOf(node);
         for (int owner : forOwners) {
             int slot = row.slotOf(owner);
             if (slot >= 0) {
-                slotsOfNode[place] |= 1 << slot;
+                slotsOfNode[index] |= 1 << slot;
             }
         }
         recount();
@@ -80,7 +80,7 @@ public final class SlotTally {
         return owners;
     }
 
-    private int place(int node) {
+    private int indexOf(int node) {
         for (int i = 0; i < known; i++) {
             if (nodes[i] == node) {
                 return i;
@@ -101,19 +101,19 @@ public final class SlotTally {
         }
         Arrays.fill(takenBy, -1);
         count = 0;
-        for (int place = 0; place < known; place++) {
-            if (augment(place, new boolean[row.size()])) {
+        for (int index = 0; index < known; index++) {
+            if (augment(index, new boolean[row.size()])) {
                 count++;
             }
         }
     }
 
-    private boolean augment(int place, boolean[] visited) {
+    private boolean augment(int index, boolean[] visited) {
         for (int slot = 0; slot < row.size(); slot++) {
-            if ((slotsOfNode[place] & (1 << slot)) != 0 && !visited[slot]) {
+            if ((slotsOfNode[index] & (1 << slot)) != 0 && !visited[slot]) {
                 visited[slot] = true;
                 if (takenBy[slot] < 0 || augment(takenBy[slot], visited)) {
-                    takenBy[slot] = place;
+                    takenBy[slot] = index;
                     return true;
                 }
             }

@@ -33,7 +33,7 @@ record NamePage(List<Entry> entries, byte[] position) {
     private static final int VERSION = 1;
     private static final int VISIBLE = 1;
     private static final int RECORD = 2;
-    private static final int SMALLEST_ENTRY = 11;
+    private static final int MIN_ENTRY_BYTES = 11;
 
     /**
      * A scanned key.
@@ -80,7 +80,7 @@ record NamePage(List<Entry> entries, byte[] position) {
         List<Entry> entries = new ArrayList<>();
         KeyNames.Decoder decoder = new KeyNames.Decoder();
         byte[] last = null;
-        for (int left = source.count(SMALLEST_ENTRY); left > 0; left--) {
+        for (int left = source.count(MIN_ENTRY_BYTES); left > 0; left--) {
             byte[] name = name(source, range);
             require(range.contains(name) && (last == null || range.compare(last, name) < 0), "is out of order");
             require(isName(decoder, name), "has an invalid name");

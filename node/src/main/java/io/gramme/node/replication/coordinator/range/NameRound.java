@@ -90,7 +90,7 @@ final class NameRound {
         pending.addAll(plan.owners.subList(0, asked));
         // The first owner is this node if possible. It scans last, while the others already work.
         for (int place = plan.needed - 1; place >= 0 && !over; place--) {
-            ask(plan.owners.get(place), plan.records && place == 0);
+            query(plan.owners.get(place), plan.records && place == 0);
         }
     }
 
@@ -105,30 +105,30 @@ final class NameRound {
             listener.onNotIndexed();
         }
         while (!over && nowNanos - hedgeNanos >= 0 && asked < plan.owners.size()) {
-            askAnother();
+            queryAnother();
         }
     }
 
-    private void askAnother() {
+    private void queryAnother() {
         int owner = plan.owners.get(asked++);
         pending.add(owner);
-        ask(owner, plan.records && !hasRecords);
+        query(owner, plan.records && !hasRecords);
     }
 
-    private void ask(int owner, boolean records) {
+    private void query(int owner, boolean records) {
         Route route = plan.route;
         NameRange range = plan.range;
         ScanNames scan = new ScanNames(
                 route.partition(), route.rows(), range.from(), range.to(), range.reverse(), plan.limit, records);
-        Answer answer = new Answer(
+        Answer result = new Answer(
                 owner,
                 records,
-                plan.phases.ask(Phases.ReplicaAction.READ, route.view().name(owner), shard.nowNanos()));
+                plan.phases.startRequest(Phases.ReplicaAction.READ, route.view().name(owner), shard.nowNanos()));
         if (owner == route.preferences().self()) {
-            local.scan(scan, answer::onResult);
+            local.scan(scan, result::onResult);
         } else {
             long leftMillis = (plan.deadlineNanos - shard.nowNanos()) / 1_000_000;
-            shard.ask(route, owner, scan, Math.min(leftMillis, shard.settings.replicaMillis()), answer);
+            shard.send(route, owner, scan, Math.min(leftMillis, shard.settings.replicaMillis()), result);
         }
     }
 
@@ -160,7 +160,7 @@ final class NameRound {
 
         void onResult(NameScanner.Result result) {
             if (result instanceof NameScanner.Scan scan) {
-                timing.answered(shard.nowNanos());
+                timing.replied(shard.nowNanos());
                 hasRecords |= records;
                 onPage(owner, scan.page());
             } else {
@@ -206,7 +206,7 @@ final class NameRound {
             return;
         }
         if (asked < plan.owners.size()) {
-            askAnother();
+            queryAnother();
         } else if (notIndexed) {
             // Even if R may still be reached, the remaining owners may be slow, and the walk by hash can use this one.
             over = true;
@@ -223,9 +223,9 @@ final class NameRound {
         }
     }
 
-    private void miss(Reason reason, int got) {
+    private void miss(Reason reason, int received) {
         over = true;
-        QuorumResult result = new QuorumResult(reason, plan.needed, got, Outcome.NONE);
+        QuorumResult result = new QuorumResult(reason, plan.needed, received, Outcome.NONE);
         listener.onMissed(result, Failures.of(result, failed, plan.route));
     }
 }

@@ -45,7 +45,7 @@ public final class NameScanner {
                 .transport()
                 .handle(
                         ScanNames.class,
-                        (scan, responder) -> whenCached(
+                        (scan, responder) -> afterPrefetch(
                                 scan,
                                 () -> replicas.servePartition(
                                         scan.partition(), scan.rows(), responder, () -> reply(scan))));
@@ -61,14 +61,14 @@ public final class NameScanner {
 
     /** Scans for this node's coordinator. The callback may run within the call, and never runs after a shutdown. */
     void scan(ScanNames scan, Consumer<Result> onResult) {
-        whenCached(scan, () -> onResult.accept(scanNow(scan)));
+        afterPrefetch(scan, () -> onResult.accept(scanNow(scan)));
     }
 
     private static NameRange rangeOf(ScanNames scan) {
         return new NameRange(scan.from(), scan.to(), scan.reverse());
     }
 
-    private void whenCached(ScanNames scan, Runnable task) {
+    private void afterPrefetch(ScanNames scan, Runnable task) {
         shard.prefetcher().whenAllCached(() -> keysAhead(scan), task);
     }
 

@@ -57,10 +57,10 @@ public final class OwnerComparison {
      * @param agreed the keys that have the same value on all owners
      * @param versions by owner, its records of the keys on which the owners differ
      * @param failed the owners that could not be compared
-     * @param rest the part of the range that remains
+     * @param remainder the part of the range that remains
      */
     public record Result(
-            List<Listed> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange rest) {}
+            List<Listed> agreed, Map<Integer, List<Notice>> versions, Set<Integer> failed, NameRange remainder) {}
 
     /** Requires that the shard knows a ring and has opened its store. */
     public OwnerComparison(Shard shard, int partition, NameRange range, Consumer<Result> onResult) {
@@ -111,7 +111,7 @@ public final class OwnerComparison {
                                             ? Optional.of(done.page())
                                             : Optional.empty()));
         } else {
-            ask(owner, scan, reply -> onPage.accept(Optional.ofNullable(pageOf(reply))));
+            send(owner, scan, reply -> onPage.accept(Optional.ofNullable(pageOf(reply))));
         }
     }
 
@@ -123,9 +123,9 @@ public final class OwnerComparison {
         }
     }
 
-    private void fetchNext(List<Integer> owners, Iterator<NameMerge.Candidate> differing, NameRange rest) {
+    private void fetchNext(List<Integer> owners, Iterator<NameMerge.Candidate> differing, NameRange remainder) {
         if (!failed.isEmpty() || !differing.hasNext()) {
-            onResult.accept(new Result(agreed, versions, failed, failed.isEmpty() ? rest : range));
+            onResult.accept(new Result(agreed, versions, failed, failed.isEmpty() ? remainder : range));
             return;
         }
         Key key = decoder.key(differing.next().name());
@@ -137,12 +137,12 @@ public final class OwnerComparison {
                     }
                     onEnd.accept(fetched);
                 }),
-                all -> fetchNext(owners, differing, rest));
+                all -> fetchNext(owners, differing, remainder));
     }
 
     private void fetch(int owner, Key key, Consumer<Boolean> onEnd) {
         if (owner != route.preferences().self()) {
-            ask(
+            send(
                     owner,
                     new ReplicaRead(route.partition(), route.rows(), ReadMode.FULL, key),
                     reply -> onEnd.accept(take(owner, key, reply)));
@@ -178,8 +178,8 @@ public final class OwnerComparison {
         return Invariants.present(shard.store(), "the store must be open").records();
     }
 
-    private void ask(int owner, Request request, Consumer<@Nullable Reply> onReply) {
-        shard.ask(route, owner, request, shard.settings.replicaMillis(), new Shard.OnAnswer() {
+    private void send(int owner, Request request, Consumer<@Nullable Reply> onReply) {
+        shard.send(route, owner, request, shard.settings.replicaMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
                 onReply.accept(reply);

@@ -65,11 +65,11 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final ScanQuorum quorum;
     private final long stopNanos;
     private final long deadlineNanos;
-    private final List<Listed> taken = new ArrayList<>();
+    private final List<Listed> results = new ArrayList<>();
     private final Deque<Slot> slots = new ArrayDeque<>();
     private final KeyNames.Decoder decoder = new KeyNames.Decoder();
     private Iterator<Candidate> candidates = List.<Candidate>of().iterator();
-    private NameRange rest;
+    private NameRange remainder;
     private List<Integer> preferred = List.of();
     private @Nullable RegionRounds round;
     private RegionQuorum regions = RegionQuorum.LOCAL;
@@ -114,7 +114,7 @@ public final class RangeOperation implements RequestTimer.Timed {
         this.request = query.request();
         this.onResult = onResult;
         this.quorum = ScanQuorum.of(shard, request);
-        this.rest = query.range();
+        this.remainder = query.range();
         long now = shard.nowNanos();
         this.stopNanos = now + request.budgetMillis() * 500_000L;
         this.deadlineNanos = now + request.budgetMillis() * 1_000_000L;
@@ -122,7 +122,7 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     /** Must be called only once the shard knows a ring. */
     public void start() {
-        if (rest.isEmpty()) {
+        if (remainder.isEmpty()) {
             finish(null);
         } else {
             shard.timer.add(this);
@@ -145,7 +145,7 @@ public final class RangeOperation implements RequestTimer.Timed {
             end(new RangeResult.Failed(closed));
             return;
         }
-        int limit = Math.max(request.limit() - taken.size(), 1 << Math.min(rounds++, MAX_GROWTH));
+        int limit = Math.max(request.limit() - results.size(), 1 << Math.min(rounds++, MAX_GROWTH));
         needed = isStrong() ? route.preferences().current().size() / 2 + 1 : quorum.owners(route);
         regions = quorum.regions(route.ring());
         List<NameRound.Plan> others = new ArrayList<>();
@@ -153,10 +153,11 @@ public final class RangeOperation implements RequestTimer.Timed {
                 ? new RegionGoal(List.of(), 0)
                 : RegionGoal.ofWrite(route.ring().regions(), regions);
         for (Region region : goal.counted()) {
-            Route there = routeIn(region, route);
-            int owners =
-                    Math.min(quorum.owners(there), there.preferences().current().size());
-            others.add(plan(there, owners, limit, false));
+            Route regionRoute = routeIn(region, route);
+            int owners = Math.min(
+                    quorum.owners(regionRoute),
+                    regionRoute.preferences().current().size());
+            others.add(plan(regionRoute, owners, limit, false));
         }
         NameRound.Plan local = plan(route, needed, limit, request.detail() == Detail.VALUES);
         round = new RegionRounds(parts, local, others, goal.needed(), new RoundListener());
@@ -165,7 +166,7 @@ public final class RangeOperation implements RequestTimer.Timed {
 
     private NameRound.Plan plan(Route route, int owners, int limit, boolean records) {
         return new NameRound.Plan(
-                route, ownersInOrder(route), owners, rest, limit, records, deadlineNanos, request.phases());
+                route, ownersInOrder(route), owners, remainder, limit, records, deadlineNanos, request.phases());
     }
 
     private Route routeIn(Region region, Route local) {
@@ -212,10 +213,10 @@ public final class RangeOperation implements RequestTimer.Timed {
     private final class RoundListener implements NameRound.Listener {
         @Override
         public void onPages(List<NamePage> pages, List<Integer> responders) {
-            NameMerge merge = NameMerge.of(rest, pages);
+            NameMerge merge = NameMerge.of(remainder, pages);
             round = null;
             preferred = responders;
-            rest = rest.rest(merge.position());
+            remainder = remainder.rest(merge.position());
             candidates = merge.candidates().iterator();
             advance();
         }
@@ -312,13 +313,13 @@ public final class RangeOperation implements RequestTimer.Timed {
         }
         unread += slot.failure == null ? 0 : 1;
         if (slot.listed != null) {
-            taken.add(slot.listed);
+            results.add(slot.listed);
             valueBytes += slot.listed.valueBytes();
         }
-        boolean full = taken.size() >= request.limit() || valueBytes >= query.maxValueBytes();
+        boolean full = results.size() >= request.limit() || valueBytes >= query.maxValueBytes();
         if (full || (slot.isRead && isLate())) {
-            boolean last = slots.isEmpty() && !candidates.hasNext() && rest.isEmpty();
-            finish(last ? null : rest.after(slot.name));
+            boolean last = slots.isEmpty() && !candidates.hasNext() && remainder.isEmpty();
+            finish(last ? null : remainder.after(slot.name));
         }
     }
 
@@ -327,10 +328,10 @@ public final class RangeOperation implements RequestTimer.Timed {
     }
 
     private void endRound() {
-        if (rest.isEmpty()) {
+        if (remainder.isEmpty()) {
             finish(null);
         } else if (rounds >= MAX_ROUNDS || isLate()) {
-            finish(rest.start());
+            finish(remainder.start());
         } else {
             // A round may complete without waiting for anything, so let the loop serve others first.
             shard.ports.timers().schedule(0, this::startRound);
@@ -338,7 +339,7 @@ public final class RangeOperation implements RequestTimer.Timed {
     }
 
     private void finish(byte @Nullable [] next) {
-        end(new RangeResult.Page(taken, next, unread));
+        end(new RangeResult.Page(results, next, unread));
     }
 
     private void end(RangeResult result) {

@@ -103,7 +103,7 @@ final class RegionRounds {
             return new RequestFailure(
                     failure.reason(),
                     failure.needed(),
-                    failure.got(),
+                    failure.received(),
                     failure.failed().stream()
                             .map(node -> new FailedNode(node.node(), node.reason(), region))
                             .toList(),

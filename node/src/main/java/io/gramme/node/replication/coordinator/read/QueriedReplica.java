@@ -22,7 +22,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
     /** Whether its response has been counted. */
     boolean voted;
     /** The owners that its hint is for (all owners until it responds); empty for an owner. */
-    int[] keptFor;
+    int[] hintedFor;
     /** Its record, if known: either the one it sent or the one that matches its digest. */
     @Nullable
     KeyRecord record;
@@ -52,11 +52,11 @@ final class QueriedReplica implements QuorumTracker.Replica {
         FAILED
     }
 
-    private QueriedReplica(int node, boolean owner, boolean full, int[] keptFor) {
+    private QueriedReplica(int node, boolean owner, boolean full, int[] hintedFor) {
         this.node = node;
         this.owner = owner;
         this.full = full;
-        this.keptFor = keptFor;
+        this.hintedFor = hintedFor;
     }
 
     static QueriedReplica owner(int node, boolean full) {
@@ -98,7 +98,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
         return node;
     }
 
-    void gaveNoVote(String reason) {
+    void markNoVote(String reason) {
         failure = reason;
     }
 
@@ -130,14 +130,14 @@ final class QueriedReplica implements QuorumTracker.Replica {
     }
 
     /** Whether it was sent a repair that is older than the given record. */
-    boolean wasSentLessThan(KeyRecord merged) {
+    boolean wasSentOlderThan(KeyRecord merged) {
         KeyRecord last = sent;
         return last != null && !last.sameVersions(merged);
     }
 
     /** Allows another repair if the completed one is older than the given record. */
-    void forgetLessThan(KeyRecord merged) {
-        if (repair == Written.YES && wasSentLessThan(merged)) {
+    void resetRepairIfOlder(KeyRecord merged) {
+        if (repair == Written.YES && wasSentOlderThan(merged)) {
             repair = Written.NO;
         }
     }
@@ -147,7 +147,7 @@ final class QueriedReplica implements QuorumTracker.Replica {
         if (owner) {
             tally.owner(node);
         } else {
-            tally.fallback(node, keptFor);
+            tally.fallback(node, hintedFor);
         }
     }
 }

@@ -56,7 +56,7 @@ public final class ReadCore {
      * @param readAfter a context that the merged record must cover, or {@code null}
      * @param digests whether digests can be compared; if not, every node is queried for the full record
      * @param durable an owner responds only once its record is fsynced, and a repair counts only if it is
-     * @param impatient once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
+     * @param failFast once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
      *     them, because the caller can ask other regions
      * @param included a record from other regions that joins the result and its read repair, or {@code null}
      */
@@ -65,7 +65,7 @@ public final class ReadCore {
             @Nullable CausalContext readAfter,
             boolean digests,
             boolean durable,
-            boolean impatient,
+            boolean failFast,
             @Nullable KeyRecord included) {
         public static final Options PLAIN = new Options(false, null, true);
         public static final Options DURABLE = new Options(true, null, true, true, false, null);
@@ -74,16 +74,16 @@ public final class ReadCore {
             this(consistent, readAfter, digests, false, false, null);
         }
 
-        public Options impatiently() {
+        public Options withFailFast() {
             return new Options(consistent, readAfter, digests, durable, true, included);
         }
 
         public Options including(@Nullable KeyRecord record) {
-            return record == null ? this : new Options(consistent, readAfter, digests, durable, impatient, record);
+            return record == null ? this : new Options(consistent, readAfter, digests, durable, failFast, record);
         }
 
         Options withoutDigests() {
-            return new Options(consistent, readAfter, false, false, impatient, included);
+            return new Options(consistent, readAfter, false, false, failFast, included);
         }
     }
 
@@ -130,25 +130,25 @@ public final class ReadCore {
                 continue;
             }
             if (preferences.isUsable(owner)) {
-                boolean wanted = full || owner == preferences.self() || !options.digests();
-                full &= !wanted;
-                votes.ask(QueriedReplica.owner(owner, wanted));
-                effects.add(new Ask(owner, wanted));
+                boolean fullRecord = full || owner == preferences.self() || !options.digests();
+                full &= !fullRecord;
+                votes.add(QueriedReplica.owner(owner, fullRecord));
+                effects.add(new Ask(owner, fullRecord));
             } else {
-                askFallback(effects);
+                queryFallback(effects);
             }
         }
         return effects;
     }
 
-    /** @param keptFor the owners that a fallback's hint is for; empty for an owner */
-    List<ReadEffect> onRecord(int node, int[] keptFor, KeyRecord record) {
+    /** @param hintedFor the owners that a fallback's hint is for; empty for an owner */
+    List<ReadEffect> onRecord(int node, int[] hintedFor, KeyRecord record) {
         QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
         replica.state = State.RECORD;
-        replica.keptFor = keptFor;
+        replica.hintedFor = hintedFor;
         replica.record = record;
         merged = merged == null ? record : KeyRecord.merge(merged, record);
         vote(replica);
@@ -156,13 +156,13 @@ public final class ReadCore {
     }
 
     /** Like {@link #onRecord}, for a node that sent only a digest. */
-    List<ReadEffect> onDigest(int node, int[] keptFor, long hash, long hlc) {
+    List<ReadEffect> onDigest(int node, int[] hintedFor, long hash, long hlc) {
         QueriedReplica replica = pending(node);
         if (replica == null) {
             return List.of();
         }
         replica.state = State.DIGEST;
-        replica.keptFor = keptFor;
+        replica.hintedFor = hintedFor;
         replica.digest = hash;
         replica.hlc = hlc;
         return decide();
@@ -178,7 +178,7 @@ public final class ReadCore {
         if (replica.owner) {
             vote(replica);
         } else {
-            replica.gaveNoVote("holds no hint");
+            replica.markNoVote("holds no hint");
         }
         return decide();
     }
@@ -190,10 +190,10 @@ public final class ReadCore {
             return List.of();
         }
         replica.state = State.FAILED;
-        replica.gaveNoVote(reason);
+        replica.markNoVote(reason);
         List<ReadEffect> effects = new ArrayList<>(2);
         if (phase == Phase.ASKING && level.sloppy()) {
-            askFallback(effects);
+            queryFallback(effects);
         }
         effects.addAll(decide());
         return effects;
@@ -205,8 +205,8 @@ public final class ReadCore {
         if (replica == null || replica.repair != Written.PENDING) {
             return List.of();
         }
-        KeyRecord wanted = phase == Phase.WRITING_BACK ? writtenBack : merged;
-        if (held && wanted != null && replica.wasSentLessThan(wanted)) {
+        KeyRecord expected = phase == Phase.WRITING_BACK ? writtenBack : merged;
+        if (held && expected != null && replica.wasSentOlderThan(expected)) {
             replica.repair = Written.NO; // another replica has since returned newer versions
         } else {
             replica.repair = held ? Written.YES : Written.FAILED;
@@ -220,7 +220,7 @@ public final class ReadCore {
     /** Queries the spare owners because the response is late. */
     List<ReadEffect> onHedge() {
         List<ReadEffect> effects = new ArrayList<>(1);
-        askSpares(effects);
+        querySpares(effects);
         return effects;
     }
 
@@ -228,10 +228,10 @@ public final class ReadCore {
     List<ReadEffect> onSlow() {
         List<ReadEffect> effects = new ArrayList<>(1);
         slow = true;
-        askSpares(effects);
+        querySpares(effects);
         if (phase == Phase.ASKING && level.sloppy()) {
             for (int missing = level.count() - votes.count(); missing > 0; missing--) {
-                askFallback(effects);
+                queryFallback(effects);
             }
         }
         effects.addAll(decide());
@@ -242,9 +242,9 @@ public final class ReadCore {
     List<ReadEffect> onDeadline() {
         List<ReadEffect> effects = new ArrayList<>(1);
         if (phase != Phase.ANSWERED) {
-            int got = phase == Phase.WRITING_BACK ? written.count() : votes.count();
+            int received = phase == Phase.WRITING_BACK ? written.count() : votes.count();
             boolean stale = phase == Phase.ASKING && votes.isReached() && !isCovered();
-            fail(stale ? Reason.STALE : Reason.QUORUM_TIMEOUT, got, effects);
+            fail(stale ? Reason.STALE : Reason.QUORUM_TIMEOUT, received, effects);
         }
         return effects;
     }
@@ -254,19 +254,19 @@ public final class ReadCore {
         return replica != null && replica.state == State.PENDING ? replica : null;
     }
 
-    private boolean askFallback(List<ReadEffect> effects) {
+    private boolean queryFallback(List<ReadEffect> effects) {
         int fallback = votes.takeFallback();
         if (fallback >= 0) {
-            votes.ask(QueriedReplica.fallback(fallback, preferences.owners()));
+            votes.add(QueriedReplica.fallback(fallback, preferences.owners()));
             effects.add(new Ask(fallback, true));
         }
         return fallback >= 0;
     }
 
-    private void askSpares(List<ReadEffect> effects) {
+    private void querySpares(List<ReadEffect> effects) {
         for (; spareSlots != 0 && phase != Phase.ANSWERED; spareSlots &= spareSlots - 1) {
             int owner = preferences.current().owner(Integer.numberOfTrailingZeros(spareSlots));
-            votes.ask(QueriedReplica.owner(owner, !options.digests()));
+            votes.add(QueriedReplica.owner(owner, !options.digests()));
             effects.add(new Ask(owner, !options.digests()));
         }
     }
@@ -293,7 +293,7 @@ public final class ReadCore {
         List<ReadEffect> effects = new ArrayList<>(2);
         matchDigests();
         if (spareSlots != 0 && needsSpares()) {
-            askSpares(effects);
+            querySpares(effects);
         }
         if (phase == Phase.ASKING) {
             decideVotes(effects);
@@ -343,14 +343,14 @@ public final class ReadCore {
                 phase = Phase.WRITING_BACK;
                 writtenBack = record;
             } else {
-                answer(effects);
+                respond(effects);
             }
             return;
         }
         if (fetchUnknown(effects) || votes.isReachable()) {
             if (!anyInState(State.PENDING)) {
                 lastResort(effects);
-            } else if (slow && options.impatient() && votes.isReached()) {
+            } else if (slow && options.failFast() && votes.isReached()) {
                 fail(Reason.STALE, votes.count(), effects);
             }
             return;
@@ -363,7 +363,7 @@ public final class ReadCore {
 
     /** Tries a remaining fallback, or fails, after all responses have arrived and are insufficient. */
     private void lastResort(List<ReadEffect> effects) {
-        if (askFallback(effects)) {
+        if (queryFallback(effects)) {
             return;
         }
         if (votes.isReached()) {
@@ -398,12 +398,12 @@ public final class ReadCore {
     }
 
     private boolean isCovered() {
-        CausalContext wanted = options.readAfter();
-        if (wanted == null || wanted.isEmpty()) {
+        CausalContext readAfter = options.readAfter();
+        if (readAfter == null || readAfter.isEmpty()) {
             return true;
         }
         KeyRecord known = merged;
-        return known != null && known.context().covers(wanted);
+        return known != null && known.context().covers(readAfter);
     }
 
     /**
@@ -420,25 +420,25 @@ public final class ReadCore {
         }
         writtenBack = record;
         SlotTally best = written.copy();
-        boolean mayCome = false;
+        boolean anyPending = false;
         for (QueriedReplica replica : votes.replicas()) {
-            replica.forgetLessThan(record);
+            replica.resetRepairIfOlder(record);
             if (!replica.owner || replica.state == State.FAILED || replica.repair == Written.FAILED) {
                 continue;
             }
             if (replica.holds(record)) {
                 written.owner(replica.node());
             } else if (replica.state == State.PENDING || replica.repair == Written.PENDING) {
-                mayCome = true;
+                anyPending = true;
             } else if (replica.repair == Written.NO) {
                 effects.add(replica.repairWith(record));
-                mayCome = true;
+                anyPending = true;
             }
             best.owner(replica.node());
         }
         if (written.count() >= level.count()) {
-            answer(effects);
-        } else if (!mayCome || (slow && best.count() < level.count())) {
+            respond(effects);
+        } else if (!anyPending || (slow && best.count() < level.count())) {
             fail(Reason.QUORUM_FAILED, written.count(), effects);
         }
     }
@@ -453,23 +453,23 @@ public final class ReadCore {
             return; // Only purged versions remain; the purge, not read repair, removes them from owners.
         }
         for (QueriedReplica replica : votes.replicas()) {
-            replica.forgetLessThan(record);
-            boolean spoke = replica.state == State.RECORD || replica.state == State.DIGEST;
-            boolean behind = replica.state == State.ABSENT || (spoke && !replica.holds(record));
+            replica.resetRepairIfOlder(record);
+            boolean hasRecord = replica.state == State.RECORD || replica.state == State.DIGEST;
+            boolean behind = replica.state == State.ABSENT || (hasRecord && !replica.holds(record));
             if (replica.owner && behind && replica.repair == Written.NO) {
                 effects.add(replica.repairWith(record));
             }
         }
     }
 
-    private void answer(List<ReadEffect> effects) {
+    private void respond(List<ReadEffect> effects) {
         phase = Phase.ANSWERED;
         KeyRecord record = writtenBack == null ? merged : writtenBack;
         effects.add(new Answer(QuorumResult.reached(level.count(), votes.count()), record));
     }
 
-    private void fail(Reason reason, int got, List<ReadEffect> effects) {
-        fail(new QuorumResult(reason, level.count(), got, Outcome.NONE), effects);
+    private void fail(Reason reason, int received, List<ReadEffect> effects) {
+        fail(new QuorumResult(reason, level.count(), received, Outcome.NONE), effects);
     }
 
     private void fail(QuorumResult result, List<ReadEffect> effects) {
@@ -482,7 +482,7 @@ public final class ReadCore {
         return votes.isSettled();
     }
 
-    boolean isAnswered() {
+    boolean hasResponded() {
         return phase == Phase.ANSWERED;
     }
 

@@ -64,9 +64,9 @@ public final class ReadOperation implements RequestTimer.Timed {
     private final Query query;
     private boolean slow;
     /** The version hash of the local record if this node is an owner, otherwise 0. */
-    private long ownHash;
+    private long localHash;
 
-    private @Nullable KeyRecord own;
+    private @Nullable KeyRecord localRecord;
 
     private boolean restarted;
     private boolean awaitsRing;
@@ -102,7 +102,9 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Returns a record's version hash, using the value from the index for the local copy. */
     @SuppressWarnings("ReferenceEquality") // the cached hash belongs to that instance only
     private long hashOf(ShardStore store, KeyRecord record) {
-        return record == own && ownHash != 0 ? ownHash : store.records().versionHash(record);
+        return record == localRecord && localHash != 0
+                ? localHash
+                : store.records().versionHash(record);
     }
 
     private Phases.PendingReplicaRequest asked(int node) {
@@ -112,8 +114,8 @@ public final class ReadOperation implements RequestTimer.Timed {
         return asked(owner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
     }
 
-    private Phases.PendingReplicaRequest asked(ReplicaAction deed, int node) {
-        return query.phases().ask(deed, route.view().name(node), shard.nowNanos());
+    private Phases.PendingReplicaRequest asked(ReplicaAction action, int node) {
+        return query.phases().startRequest(action, route.view().name(node), shard.nowNanos());
     }
 
     /** Starts a read that queries all owners. */
@@ -130,18 +132,18 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         shard.timer.add(this);
         List<ReadEffect> effects = core.start(spareSlots);
-        ReadEffect own = null;
+        ReadEffect localRecord = null;
         for (ReadEffect effect : effects) {
             if (effect instanceof Ask ask && ask.node() == route.preferences().self()) {
-                own = effect;
+                localRecord = effect;
             }
         }
         // Read the local copy first, so that replicas with the same versions can respond with a digest.
-        if (own != null) {
-            apply(own);
+        if (localRecord != null) {
+            apply(localRecord);
         }
         for (ReadEffect effect : effects) {
-            if (effect != own) {
+            if (effect != localRecord) {
                 apply(effect);
             }
         }
@@ -154,7 +156,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         for (int i = 0; i < effects.size(); i++) {
             apply(effects.get(i));
         }
-        if (mayRepair && core.isAnswered() && core.isSettled()) {
+        if (mayRepair && core.hasResponded() && core.isSettled()) {
             mayRepair = false;
             shard.endRepair(key);
         }
@@ -162,33 +164,33 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     private void apply(ReadEffect effect) {
         if (effect instanceof Ask ask) {
-            ask(ask);
+            query(ask);
         } else if (effect instanceof Repair repair) {
             repair(repair);
         } else if (effect instanceof Answer answer) {
-            answer(answer);
+            respond(answer);
         }
     }
 
-    private void ask(Ask ask) {
+    private void query(Ask ask) {
         if (ask.node() == route.preferences().self()) {
-            askSelf();
+            readLocally();
             return;
         }
-        ReadMode mode = ask.full() ? ReadMode.FULL : ownHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
-        ReplicaRead read = new ReplicaRead(route.partition(), route.rows(), mode, ownHash, key);
-        Phases.PendingReplicaRequest asked = asked(ask.node());
-        Request request = query.options().durable() ? new DurableRead(read) : Shard.traced(route, asked, read);
-        shard.ask(route, ask.node(), request, budgetMillis(), new Shard.OnAnswer() {
+        ReadMode mode = ask.full() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
+        ReplicaRead read = new ReplicaRead(route.partition(), route.rows(), mode, localHash, key);
+        Phases.PendingReplicaRequest timing = asked(ask.node());
+        Request request = query.options().durable() ? new DurableRead(read) : Shard.traced(route, timing, read);
+        shard.send(route, ask.node(), request, budgetMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {
-                asked.answered(shard.nowNanos());
+                timing.replied(shard.nowNanos());
                 apply(replied(ask.node(), reply));
             }
 
             @Override
             public void onFailure(PeerFailure failure) {
-                asked.failed(shard.nowNanos(), failure.reason());
+                timing.failed(shard.nowNanos(), failure.reason());
                 if (failure.kind() != PeerFailure.Kind.STALE_RING || !awaitRing()) {
                     apply(core.onError(ask.node(), failure.reason()));
                 }
@@ -198,21 +200,21 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     /** Waits for the newer ring that a replica reported, then restarts the read unless it has completed. */
     private boolean awaitRing() {
-        if (!awaitsRing && !core.isAnswered()) {
+        if (!awaitsRing && !core.hasResponded()) {
             awaitsRing = shard.awaitRing(route.epoch(), this::restart);
         }
-        return awaitsRing && !core.isAnswered();
+        return awaitsRing && !core.hasResponded();
     }
 
     private void restart() {
         long left = (deadlineNanos - shard.nowNanos()) / 1_000_000;
         Route next = shard.route(key);
-        if (!core.isAnswered() && left > 0 && next != null) {
+        if (!core.hasResponded() && left > 0 && next != null) {
             restarted = true;
-            Query rest = new Query(key, query.level(), query.options(), (int) left, query.phases());
+            Query retry = new Query(key, query.level(), query.options(), (int) left, query.phases());
             RequestFailure closed = ServingCheck.refusalToContinue(next.ring());
             if (closed == null) {
-                new ReadOperation(shard, next, rest, onRead).start();
+                new ReadOperation(shard, next, retry, onRead).start();
             } else {
                 onRead.accept(new QuorumRead.Missed(closed));
             }
@@ -221,45 +223,45 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     private long budgetMillis() {
         long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        return core.isAnswered() ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
+        return core.hasResponded() ? shard.settings.replicaMillis() : Math.min(left, shard.settings.replicaMillis());
     }
 
     private List<ReadEffect> replied(int node, Reply reply) {
         if (reply instanceof ReadRecord record) {
             try {
-                return core.onRecord(node, record.keptFor(), RecordCodec.decode(record.record()));
+                return core.onRecord(node, record.hintedFor(), RecordCodec.decode(record.record()));
             } catch (MalformedRecordException malformed) {
                 return core.onError(node, "sent no record");
             }
         } else if (reply instanceof ReadDigest digest) {
-            return core.onDigest(node, digest.keptFor(), digest.versionHash(), digest.hlc());
+            return core.onDigest(node, digest.hintedFor(), digest.versionHash(), digest.hlc());
         } else if (reply instanceof ReadAbsent) {
             return core.onAbsent(node);
         }
         return core.onError(node, "not repaired yet, or cannot read its copy");
     }
 
-    private void askSelf() {
+    private void readLocally() {
         int self = route.preferences().self();
         ShardStore store = shard.store();
         if (store == null) {
             apply(core.onError(self, "not a ring member"));
             return;
         }
-        Phases.PendingReplicaRequest asked = asked(self);
+        Phases.PendingReplicaRequest timing = asked(self);
         LocalCopy.Vote vote = shard.localCopy(store, route, key, 0).vote();
         if (vote instanceof LocalCopy.NoVote none) {
-            asked.failed(shard.nowNanos(), none.reason());
+            timing.failed(shard.nowNanos(), none.reason());
         } else {
-            asked.answered(shard.nowNanos());
+            timing.replied(shard.nowNanos());
         }
         if (vote instanceof LocalCopy.Holds holds) {
-            ownHash = holds.versionHash();
-            own = holds.record();
+            localHash = holds.versionHash();
+            localRecord = holds.record();
             if (query.options().durable()) {
-                store.records().whenDurable(key, () -> apply(core.onRecord(self, holds.keptFor(), holds.record())));
+                store.records().whenDurable(key, () -> apply(core.onRecord(self, holds.hintedFor(), holds.record())));
             } else {
-                apply(core.onRecord(self, holds.keptFor(), holds.record()));
+                apply(core.onRecord(self, holds.hintedFor(), holds.record()));
             }
         } else if (vote instanceof LocalCopy.NoVote none) {
             apply(core.onError(self, none.reason()));
@@ -272,7 +274,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (!consistent && !admitRepair()) {
             apply(core.onRepaired(repair.node(), false));
         } else if (repair.node() == route.preferences().self()) {
-            repairSelf(repair);
+            repairLocally(repair);
         } else {
             ReplicaWrite write = new ReplicaWrite(
                     route.partition(),
@@ -283,18 +285,18 @@ public final class ReadOperation implements RequestTimer.Timed {
                     false,
                     key,
                     encoded(repair.merged()));
-            Phases.PendingReplicaRequest asked = asked(ReplicaAction.REPAIR, repair.node());
-            shard.ask(route, repair.node(), Shard.traced(route, asked, write), budgetMillis(), new Shard.OnAnswer() {
+            Phases.PendingReplicaRequest timing = asked(ReplicaAction.REPAIR, repair.node());
+            shard.send(route, repair.node(), Shard.traced(route, timing, write), budgetMillis(), new Shard.OnAnswer() {
                 @Override
                 public void onReply(Reply reply) {
-                    asked.answered(shard.nowNanos());
+                    timing.replied(shard.nowNanos());
                     boolean held = reply instanceof WriteAck ack && ack.status().isStored() && counts(ack.durable());
                     repaired(repair.node(), held);
                 }
 
                 @Override
                 public void onFailure(PeerFailure failure) {
-                    asked.failed(shard.nowNanos(), failure.reason());
+                    timing.failed(shard.nowNanos(), failure.reason());
                     repaired(repair.node(), false);
                 }
             });
@@ -313,7 +315,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         return mayRepair;
     }
 
-    private void repairSelf(Repair repair) {
+    private void repairLocally(Repair repair) {
         ShardStore store = shard.store();
         if (store == null) {
             repaired(repair.node(), false);
@@ -356,7 +358,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         return bytes;
     }
 
-    private void answer(Answer answer) {
+    private void respond(Answer answer) {
         QuorumResult result = answer.result();
         if (result.failure() == null) {
             onRead.accept(new QuorumRead.Merged(answer.merged(), core.achieved(route.epoch())));
@@ -367,7 +369,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     private void miss(QuorumResult result, QuorumRead.@Nullable Merged uncovered) {
-        if (uncovered == null || !query.options().impatient()) {
+        if (uncovered == null || !query.options().failFast()) {
             shard.ports.metrics().quorumMissed(Operation.GET, Failures.missOf(result));
         }
         onRead.accept(new QuorumRead.Missed(Failures.missed(result, core.replicas(), route), uncovered));
@@ -378,16 +380,16 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (restarted) {
             return false;
         }
-        if (!core.isAnswered() && nowNanos - hedgeNanos >= 0) {
+        if (!core.hasResponded() && nowNanos - hedgeNanos >= 0) {
             apply(core.onHedge());
         }
         if (!slow && nowNanos - slowNanos >= 0) {
             slow = true;
             apply(core.onSlow());
         }
-        if (!core.isAnswered() && nowNanos - deadlineNanos >= 0) {
+        if (!core.hasResponded() && nowNanos - deadlineNanos >= 0) {
             apply(core.onDeadline());
         }
-        return !core.isAnswered() || !(core.isSettled() || awaitsRing);
+        return !core.hasResponded() || !(core.isSettled() || awaitsRing);
     }
 }

@@ -74,15 +74,13 @@ public final class SpareOwners {
     private int busiest(PreferenceList preferences, int excludedSlots) {
         ReplicaSet owners = preferences.current();
         int busiest = 0;
-        int most = -1;
+        int max = -1;
         for (int i = 0; i < owners.size(); i++) {
             int slot = ((sequence >>> 16) + i) % owners.size();
             int owner = owners.owner(slot);
-            if ((excludedSlots & (1 << slot)) == 0
-                    && owner != preferences.self()
-                    && inFlight.applyAsInt(owner) > most) {
+            if ((excludedSlots & (1 << slot)) == 0 && owner != preferences.self() && inFlight.applyAsInt(owner) > max) {
                 busiest = slot;
-                most = inFlight.applyAsInt(owner);
+                max = inFlight.applyAsInt(owner);
             }
         }
         return busiest;

@@ -48,7 +48,7 @@ public final class VersionSearch {
     private final Route route;
     private final Ring ring;
     private final Key key;
-    private final CausalContext wanted;
+    private final CausalContext required;
     private final long deadlineNanos;
     private final Consumer<Result> onResult;
 
@@ -65,12 +65,12 @@ public final class VersionSearch {
     public record Undecided() implements Result {}
 
     public VersionSearch(
-            Shard shard, Route route, Key key, CausalContext wanted, long deadlineNanos, Consumer<Result> onResult) {
+            Shard shard, Route route, Key key, CausalContext required, long deadlineNanos, Consumer<Result> onResult) {
         this.shard = shard;
         this.route = route;
         this.ring = route.ring();
         this.key = key;
-        this.wanted = wanted;
+        this.required = required;
         this.deadlineNanos = deadlineNanos;
         this.onResult = onResult;
     }
@@ -82,7 +82,7 @@ public final class VersionSearch {
             onResult.accept(new Undecided());
             return;
         }
-        askAll(members, new HoldingsRequest(route.partition(), ring.epoch()), replies -> {
+        sendAll(members, new HoldingsRequest(route.partition(), ring.epoch()), replies -> {
             if (replies.stream().allMatch(reply -> reply instanceof HoldingsReport report && report.isClean())) {
                 readOwners();
             } else {
@@ -102,9 +102,9 @@ public final class VersionSearch {
                 owners(),
                 (owner, answer) -> {
                     if (owner == route.preferences().self()) {
-                        answer.accept(ownContext());
+                        answer.accept(localContext());
                     } else {
-                        ask(owner, read, reply -> answer.accept(reply.flatMap(VersionSearch::contextOf)));
+                        send(owner, read, reply -> answer.accept(reply.flatMap(VersionSearch::contextOf)));
                     }
                 },
                 contexts -> {
@@ -118,7 +118,7 @@ public final class VersionSearch {
                 });
     }
 
-    private Optional<CausalContext> ownContext() {
+    private Optional<CausalContext> localContext() {
         ShardStore store = shard.store();
         LocalCopy.Vote vote = store == null
                 ? null
@@ -144,7 +144,7 @@ public final class VersionSearch {
     }
 
     private void onOwnersRead(CausalContext current) {
-        if (current.covers(wanted) || current.hlc() >= wanted.hlc()) {
+        if (current.covers(required) || current.hlc() >= required.hlc()) {
             onResult.accept(new Superseded(current));
         } else if (current.isEmpty()) {
             checkHorizons();
@@ -154,8 +154,8 @@ public final class VersionSearch {
     }
 
     private void checkHorizons() {
-        PurgeCheckItem item = new PurgeCheckItem(key, 0, wanted.hlc(), new byte[0]);
-        askAll(owners(), new PurgeCheckRequest(route.partition(), ring.epoch(), List.of(item)), replies -> {
+        PurgeCheckItem item = new PurgeCheckItem(key, 0, required.hlc(), new byte[0]);
+        sendAll(owners(), new PurgeCheckRequest(route.partition(), ring.epoch(), List.of(item)), replies -> {
             if (replies.contains(new PurgeCheckReply(List.of(PurgeCheckResult.BEHIND_HORIZON)))) {
                 onResult.accept(new Superseded(CausalContext.EMPTY));
             } else if (replies.stream().allMatch(new PurgeCheckReply(List.of(PurgeCheckResult.NEW))::equals)) {
@@ -167,8 +167,8 @@ public final class VersionSearch {
     }
 
     /** Continues only if all nodes reply. */
-    private void askAll(List<Integer> nodes, Request request, Consumer<List<Reply>> onReplies) {
-        Gather.<Integer, Optional<Reply>>each(nodes, (node, answer) -> ask(node, request, answer), replies -> {
+    private void sendAll(List<Integer> nodes, Request request, Consumer<List<Reply>> onReplies) {
+        Gather.<Integer, Optional<Reply>>each(nodes, (node, answer) -> send(node, request, answer), replies -> {
             if (replies.stream().allMatch(Optional::isPresent)) {
                 onReplies.accept(replies.stream().map(Optional::orElseThrow).toList());
             } else {
@@ -177,14 +177,14 @@ public final class VersionSearch {
         });
     }
 
-    private void ask(int node, Request request, Consumer<Optional<Reply>> onReply) {
+    private void send(int node, Request request, Consumer<Optional<Reply>> onReply) {
         long leftMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
         if (leftMillis <= 0) {
             onReply.accept(Optional.empty());
         } else if (node == route.view().selfIndex()) {
             onReply.accept(Optional.ofNullable(shard.purgeRequests().execute(request)));
         } else {
-            shard.ask(ring, node, request, Math.min(leftMillis, shard.settings.replicaMillis()), new Shard.OnAnswer() {
+            shard.send(ring, node, request, Math.min(leftMillis, shard.settings.replicaMillis()), new Shard.OnAnswer() {
                 @Override
                 public void onReply(Reply reply) {
                     onReply.accept(Optional.of(reply));

@@ -102,7 +102,7 @@ final class GatewayCall implements RequestTimer.Timed {
             tried.set(node);
             Attempt attempt = new Attempt(node, ring.epoch());
             attempts.add(attempt);
-            shard.ask(ring, node, exchange.request(ReplicaSetVersion.of(ring, target.partition)), leftMillis, attempt);
+            shard.send(ring, node, exchange.request(ReplicaSetVersion.of(ring, target.partition)), leftMillis, attempt);
         } else if (outdated == null && attempts.stream().allMatch(attempt -> attempt.failure != null)) {
             end(State.FAILED);
         }
@@ -155,7 +155,7 @@ final class GatewayCall implements RequestTimer.Timed {
             this.node = node;
             this.ring = ring;
             this.dialNanos = relays.gateways.dialNanos(node);
-            this.asked = client == null ? null : client.phases.ask(client.action, nameOf(node), sentNanos);
+            this.asked = client == null ? null : client.phases.startRequest(client.action, nameOf(node), sentNanos);
         }
 
         /**
@@ -163,39 +163,39 @@ final class GatewayCall implements RequestTimer.Timed {
          * copies would only add to the queue. A waiting client keeps half of its time for the next gateway.
          */
         boolean isSilent(long nowNanos) {
-            long patience = relays.gateways.patienceNanos(node, target.bytes);
+            long timeoutNanos = relays.gateways.timeoutNanos(node, target.bytes);
             Client client = target.client;
             if (client != null) {
                 long half = (client.deadlineNanos - sentNanos) / 2;
-                return nowNanos - sentNanos >= Math.max(patience, Math.min(patience + dialNanos, half));
+                return nowNanos - sentNanos >= Math.max(timeoutNanos, Math.min(timeoutNanos + dialNanos, half));
             }
-            return nowNanos - sentNanos >= patience + dialNanos
-                    && nowNanos - relays.gateways.answeredNanos(node) >= patience;
+            return nowNanos - sentNanos >= timeoutNanos + dialNanos
+                    && nowNanos - relays.gateways.lastReplyNanos(node) >= timeoutNanos;
         }
 
         @Override
         public void onReply(Reply reply) {
-            relays.gateways.onAnswered(node, dialNanos == 0 ? shard.nowNanos() - sentNanos : -1);
+            relays.gateways.onReply(node, dialNanos == 0 ? shard.nowNanos() - sentNanos : -1);
             if (isPending() && !exchange.accept(reply)) {
                 ambiguous = true;
                 fail("quorum failed");
                 return;
             }
             if (asked != null) {
-                asked.answered(shard.nowNanos());
+                asked.replied(shard.nowNanos());
             }
             end(State.ANSWERED);
         }
 
         @Override
-        public void onFailure(PeerFailure why) {
-            ambiguous = why.kind() == PeerFailure.Kind.AMBIGUOUS;
-            if (why.kind() == PeerFailure.Kind.STALE_RING) {
+        public void onFailure(PeerFailure reason) {
+            ambiguous = reason.kind() == PeerFailure.Kind.AMBIGUOUS;
+            if (reason.kind() == PeerFailure.Kind.STALE_RING) {
                 staleRing = true;
                 followed = true;
                 outdated = ring;
             }
-            fail(why.reason());
+            fail(reason.reason());
         }
 
         private void fail(String reason) {
@@ -235,7 +235,7 @@ final class GatewayCall implements RequestTimer.Timed {
         return state == State.PENDING;
     }
 
-    boolean isAnswered() {
+    boolean hasReply() {
         return state == State.ANSWERED;
     }
 

@@ -34,11 +34,11 @@ final class GatewayChoice {
     private static final class Peer {
         long roundTripNanos = FIRST_ROUND_TRIP_NANOS;
         boolean measured;
-        long answeredNanos;
+        long lastReplyNanos;
         long silentUntilNanos;
 
         Peer(long nowNanos) {
-            answeredNanos = nowNanos - COLD_NANOS;
+            lastReplyNanos = nowNanos - COLD_NANOS;
             silentUntilNanos = nowNanos;
         }
     }
@@ -87,28 +87,28 @@ final class GatewayChoice {
     }
 
     /** Two round trips and 250 ms, plus the time to transmit the record. */
-    long patienceNanos(int node, int bytes) {
+    long timeoutNanos(int node, int bytes) {
         return 2 * peer(node).roundTripNanos + SLACK_NANOS + bytes * BYTE_NANOS;
     }
 
     /** The additional time that a request needs if it has to open a connection first; otherwise 0. */
     long dialNanos(int node) {
         Peer peer = peer(node);
-        return shard.nowNanos() - peer.answeredNanos < COLD_NANOS
+        return shard.nowNanos() - peer.lastReplyNanos < COLD_NANOS
                 ? 0
                 : DIAL_ROUND_TRIPS * Math.max(peer.roundTripNanos, FIRST_ROUND_TRIP_NANOS);
     }
 
     /** The time of the node's last response to any request. */
-    long answeredNanos(int node) {
-        return peer(node).answeredNanos;
+    long lastReplyNanos(int node) {
+        return peer(node).lastReplyNanos;
     }
 
     /** @param tookNanos the request's duration, or a negative number if that is not a sample of the round trip */
-    void onAnswered(int node, long tookNanos) {
+    void onReply(int node, long tookNanos) {
         Peer peer = peer(node);
-        peer.answeredNanos = shard.nowNanos();
-        peer.silentUntilNanos = peer.answeredNanos;
+        peer.lastReplyNanos = shard.nowNanos();
+        peer.silentUntilNanos = peer.lastReplyNanos;
         if (tookNanos >= 0) {
             peer.roundTripNanos += (tookNanos - peer.roundTripNanos) / (peer.measured ? 8 : 1);
             peer.measured = true;

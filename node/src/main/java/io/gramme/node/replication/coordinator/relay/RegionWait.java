@@ -80,9 +80,9 @@ final class RegionWait implements RequestTimer.Timed {
         if (then == null) {
             return;
         }
-        boolean hopeless = goal.count(is(GatewayCall::isPending)) == 0
-                || !goal.isMetBy(is(call -> call.isAnswered() || call.isPending()));
-        if (late || hopeless || (isReached() && sufficient.getAsBoolean())) {
+        boolean cannotSucceed = goal.count(is(GatewayCall::isPending)) == 0
+                || !goal.isMetBy(is(call -> call.hasReply() || call.isPending()));
+        if (late || cannotSucceed || (isReached() && sufficient.getAsBoolean())) {
             onEnd = null;
             then.run();
         }
@@ -106,7 +106,7 @@ final class RegionWait implements RequestTimer.Timed {
 
     /** Whether enough regions have reached their quorums. */
     boolean isReached() {
-        return goal.isMetBy(is(GatewayCall::isAnswered));
+        return goal.isMetBy(is(GatewayCall::hasReply));
     }
 
     /** Whether enough regions may have reached their quorums, although too few have reported it. */
@@ -118,7 +118,7 @@ final class RegionWait implements RequestTimer.Timed {
         Regions regions = route.ring().regions();
         List<String> reached = new ArrayList<>(List.of(regions.local().name()));
         for (Region region : regions.others()) {
-            if (is(GatewayCall::isAnswered).test(region.id())) {
+            if (is(GatewayCall::hasReply).test(region.id())) {
                 reached.add(region.name());
             }
         }
@@ -131,8 +131,8 @@ final class RegionWait implements RequestTimer.Timed {
      * @param consequence the end of the description
      */
     RequestFailure missed(Operation operation, Outcome outcome, String consequence) {
-        int got = 1 + goal.count(is(GatewayCall::isAnswered));
-        String detail = "only " + got + " of " + (goal.needed() + 1) + " regions reached their quorum"
+        int received = 1 + goal.count(is(GatewayCall::hasReply));
+        String detail = "only " + received + " of " + (goal.needed() + 1) + " regions reached their quorum"
                 + (late ? " in time" : "") + " (missing: " + missing() + ")" + consequence;
         return failure(operation, late ? Reason.QUORUM_TIMEOUT : Reason.QUORUM_FAILED, outcome, detail);
     }
@@ -147,7 +147,7 @@ final class RegionWait implements RequestTimer.Timed {
 
     private String missing() {
         return goal.counted().stream()
-                .filter(region -> !is(GatewayCall::isAnswered).test(region.id()))
+                .filter(region -> !is(GatewayCall::hasReply).test(region.id()))
                 .map(Region::name)
                 .collect(Collectors.joining(", "));
     }
@@ -156,14 +156,16 @@ final class RegionWait implements RequestTimer.Timed {
         List<FailedNode> failed = new ArrayList<>();
         for (Region region : goal.counted()) {
             GatewayCall call = calls.get(region.id());
-            if (call != null && !call.isAnswered()) {
+            if (call != null && !call.hasReply()) {
                 failed.addAll(call.failures());
             }
         }
         int needed = reason == Reason.STALE ? 0 : goal.needed() + 1;
-        int got = reason == Reason.STALE ? 0 : 1 + goal.count(is(GatewayCall::isAnswered));
-        shard.ports.metrics().quorumMissed(operation, Failures.missOf(new QuorumResult(reason, needed, got, outcome)));
+        int received = reason == Reason.STALE ? 0 : 1 + goal.count(is(GatewayCall::hasReply));
+        shard.ports
+                .metrics()
+                .quorumMissed(operation, Failures.missOf(new QuorumResult(reason, needed, received, outcome)));
         int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
-        return new RequestFailure(reason, needed, got, failed, outcome, detail, null, null, retry, route.epoch());
+        return new RequestFailure(reason, needed, received, failed, outcome, detail, null, null, retry, route.epoch());
     }
 }

@@ -10,7 +10,7 @@ public interface RelayLog {
 
     /**
      * Reports a new relay, in the event loop task that applies its record to this node's copy. That copy is a hint if
-     * this node does not own the partition. Exactly one of {@link Entry#answered} and {@link Entry#missed} follows
+     * this node does not own the partition. Exactly one of {@link Entry#replied} and {@link Entry#missed} follows
      * within a bounded time, possibly in the same task.
      *
      * @param region the id of the receiving region
@@ -28,10 +28,10 @@ public interface RelayLog {
         default void transmitted(int bytes) {}
 
         /** The region has stored the record on W replicas, at least one of them an owner. */
-        default void answered() {}
+        default void replied() {}
 
         /** The relay has ended without an acknowledgement, so the region may lack the record. */
-        default void missed(Miss why) {}
+        default void missed(Miss reason) {}
     }
 
     /** The reason that a relay was not acknowledged. */

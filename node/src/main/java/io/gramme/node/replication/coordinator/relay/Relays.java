@@ -149,8 +149,8 @@ public final class Relays {
         public void onEnd(GatewayCall call) {
             charge(account, -(Invariants.present(parcel, "a relay ends once").wire.length + OVERHEAD_BYTES));
             parcel = null;
-            if (call.isAnswered()) {
-                entry.answered();
+            if (call.hasReply()) {
+                entry.replied();
             } else {
                 entry.missed(!fits ? Miss.DROPPED : call.wasSent() ? Miss.FAILED : Miss.UNREACHABLE);
             }

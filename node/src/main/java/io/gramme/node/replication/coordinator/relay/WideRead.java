@@ -61,7 +61,7 @@ public final class WideRead {
     private final RegionGoal goal;
     private final long deadlineNanos;
     private final Consumer<QuorumRead> onRead;
-    private final List<Question> questions = new ArrayList<>(0);
+    private final List<Question> regionReads = new ArrayList<>(0);
 
     private @Nullable KeyRecord local;
     private @Nullable KeyRecord merged;
@@ -91,7 +91,7 @@ public final class WideRead {
         ReadOperation.Query query = new ReadOperation.Query(
                 request.key(),
                 level,
-                goal.counted().isEmpty() ? options : options.impatiently(),
+                goal.counted().isEmpty() ? options : options.withFailFast(),
                 request.budgetMillis(),
                 request.phases());
         new ReadOperation(shard, route, query, this::onLocal).start(spareSlots);
@@ -108,21 +108,21 @@ public final class WideRead {
         } else {
             RequestFailure refusal = relays.admit(request.phases(), route);
             if (refusal == null) {
-                askRegions(read);
+                queryRegions(read);
             } else {
                 onRead.accept(new QuorumRead.Missed(refusal));
             }
         }
     }
 
-    private void askRegions(QuorumRead.Merged read) {
+    private void queryRegions(QuorumRead.Merged read) {
         KeyRecord known = read.merged();
         local = known;
         merged = known;
         ShardStore store = shard.store();
         long hash = known == null || store == null ? 0 : store.records().versionHash(known);
-        CausalContext wanted = request.readAfter();
-        byte[] readAfter = wanted == null || isCovered() ? NO_CONTEXT : encode(wanted);
+        CausalContext required = request.readAfter();
+        byte[] readAfter = required == null || isCovered() ? NO_CONTEXT : encode(required);
         // A short timeout of the client must not make a gateway appear to have failed.
         long now = shard.nowNanos();
         long end = now + Math.max(deadlineNanos - now, shard.settings.replicaMillis() * 1_000_000L);
@@ -131,10 +131,10 @@ public final class WideRead {
         for (Region region : goal.counted()) {
             GatewayCall.Target target =
                     new GatewayCall.Target(region, route.partition(), bytes, end, client(ReplicaAction.RELAY_READ));
-            Question question = new Question(target, wait, hash, readAfter);
-            questions.add(question);
-            wait.add(question.call);
-            question.call.start();
+            Question regionRead = new Question(target, wait, hash, readAfter);
+            regionReads.add(regionRead);
+            wait.add(regionRead.call);
+            regionRead.call.start();
         }
         wait.await(this::isCovered, () -> onRegions(wait, read.achieved()));
     }
@@ -150,11 +150,11 @@ public final class WideRead {
     }
 
     private boolean isCovered() {
-        CausalContext wanted = request.readAfter();
+        CausalContext required = request.readAfter();
         KeyRecord known = merged;
-        return wanted == null
-                || wanted.isEmpty()
-                || (known != null && known.context().covers(wanted));
+        return required == null
+                || required.isEmpty()
+                || (known != null && known.context().covers(required));
     }
 
     /** The read from one other region. */
@@ -232,7 +232,7 @@ public final class WideRead {
         } else if (!wait.isReached()) {
             onRead.accept(new QuorumRead.Missed(wait.missed(Operation.GET, Outcome.NONE, "")));
         } else {
-            boolean complete = questions.stream().allMatch(question -> question.call.isAnswered());
+            boolean complete = regionReads.stream().allMatch(regionRead -> regionRead.call.hasReply());
             onRead.accept(new QuorumRead.Missed(wait.stale(), complete ? result : null));
         }
     }
@@ -265,17 +265,17 @@ public final class WideRead {
     private void writeBack(KeyRecord record, AchievedQuorum achieved) {
         RegionWait wait = new RegionWait(shard, route, goal, deadlineNanos);
         byte[] wire = null;
-        for (Question question : questions) {
-            if (question.record != null && question.record.sameVersions(record)) {
-                wait.add(question.call);
+        for (Question regionRead : regionReads) {
+            if (regionRead.record != null && regionRead.record.sameVersions(record)) {
+                wait.add(regionRead.call);
             } else if (goal.needed() > 0) {
                 wire = wire != null ? wire : RecordCodec.encode(record);
                 // The default R of a region with another N is its own majority.
                 int owners =
-                        level.in(question.region.current(route.partition())).count();
+                        level.in(regionRead.region.current(route.partition())).count();
                 Relays.Parcel parcel =
                         new Relays.Parcel(route.partition(), request.key(), wire, new NamedQuorum(owners, owners));
-                wait.add(relays.writeBack(question.region, parcel, client(ReplicaAction.RELAY), wait::decide));
+                wait.add(relays.writeBack(regionRead.region, parcel, client(ReplicaAction.RELAY), wait::decide));
             }
         }
         wait.await(

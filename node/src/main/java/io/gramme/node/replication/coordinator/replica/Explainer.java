@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Explainer {
     /** Maximum nodes queried for one key: the owners, then fallbacks in preference order. */
-    static final int MAX_ASKED = 64;
+    static final int MAX_QUERIED = 64;
 
     private final Shard shard;
     private IntToLongFunction lastRepair = partition -> 0;
@@ -74,15 +74,15 @@ public final class Explainer {
     }
 
     private void onExplain(Explain explain, Responder responder) {
-        KeyReplicaState account = account(explain.partition(), explain.key());
-        if (account == null) {
+        KeyReplicaState state = replicaState(explain.partition(), explain.key());
+        if (state == null) {
             responder.refuse(new Refusal.NotServed(Refusal.Reason.NOT_READY));
         } else {
-            responder.reply(new Explained(KeyReplicaStateCodec.encode(account)));
+            responder.reply(new Explained(KeyReplicaStateCodec.encode(state)));
         }
     }
 
-    private @Nullable KeyReplicaState account(int partition, Key key) {
+    private @Nullable KeyReplicaState replicaState(int partition, Key key) {
         ShardStore store = shard.store();
         if (store == null) {
             return null;
@@ -202,8 +202,8 @@ public final class Explainer {
         private final Route route;
         private final Key key;
         private final Consumer<@Nullable Explanation> onExplained;
-        private final List<@Nullable Replica> answers = new ArrayList<>();
-        private int left;
+        private final List<@Nullable Replica> replies = new ArrayList<>();
+        private int pending;
         private int notAsked;
 
         ExplainQuery(Route route, Key key, Consumer<@Nullable Explanation> onExplained) {
@@ -214,14 +214,14 @@ public final class Explainer {
 
         void start(int budgetMillis) {
             int[] candidates = candidates();
-            int[] nodes = Arrays.copyOf(candidates, Math.min(candidates.length, MAX_ASKED));
+            int[] nodes = Arrays.copyOf(candidates, Math.min(candidates.length, MAX_QUERIED));
             notAsked = candidates.length - nodes.length;
-            left = nodes.length;
+            pending = nodes.length;
             for (int i = 0; i < nodes.length; i++) {
-                answers.add(null);
+                replies.add(null);
             }
             for (int i = 0; i < nodes.length; i++) {
-                ask(i, nodes[i], budgetMillis);
+                query(i, nodes[i], budgetMillis);
             }
         }
 
@@ -240,26 +240,26 @@ public final class Explainer {
             return IntStream.concat(owners, fallbacks).distinct().toArray();
         }
 
-        private void ask(int at, int node, int budgetMillis) {
+        private void query(int at, int node, int budgetMillis) {
             if (node == route.preferences().self()) {
-                answer(at, node, account(route.partition(), key), "not ready");
+                addReplica(at, node, replicaState(route.partition(), key), "not ready");
                 return;
             }
             if (!route.ring().isLocal(node)
                     && route.view().peer(node).liveness().isGone()) {
                 // A link that is cut drops packets, so the request would only time out.
-                answer(at, node, null, "unreachable");
+                addReplica(at, node, null, "unreachable");
                 return;
             }
-            shard.ask(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
+            shard.send(route, node, new Explain(route.partition(), key), budgetMillis, new Shard.OnAnswer() {
                 @Override
                 public void onReply(Reply reply) {
-                    answer(at, node, decoded(reply), "sent no key state");
+                    addReplica(at, node, decoded(reply), "sent no key state");
                 }
 
                 @Override
                 public void onFailure(PeerFailure failure) {
-                    answer(at, node, null, failure.reason());
+                    addReplica(at, node, null, failure.reason());
                 }
             });
         }
@@ -277,16 +277,16 @@ public final class Explainer {
             return Invariants.present(route.ring().regions().byId(member.region()), "a member has a region");
         }
 
-        private void answer(int at, int node, @Nullable KeyReplicaState account, String failure) {
+        private void addReplica(int at, int node, @Nullable KeyReplicaState state, String failure) {
             Region region = regionOf(node);
             Role role = region.current(route.partition()).contains(node)
                     ? Role.OWNER
                     : region.target(route.partition()).contains(node) ? Role.TARGET : Role.FALLBACK;
             String regionName = route.ring().regions().isSeveral() ? region.name() : "";
-            answers.set(at, new Replica(node, regionName, role, account, account == null ? failure : ""));
-            if (--left == 0) {
+            replies.set(at, new Replica(node, regionName, role, state, state == null ? failure : ""));
+            if (--pending == 0) {
                 List<Replica> all = new ArrayList<>();
-                answers.forEach(all::add);
+                replies.forEach(all::add);
                 onExplained.accept(new Explanation(route.epoch(), route.partition(), all, notAsked));
             }
         }

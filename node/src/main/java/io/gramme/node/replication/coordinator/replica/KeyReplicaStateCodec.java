@@ -24,8 +24,8 @@ public final class KeyReplicaStateCodec {
     private static final int VERSION = 2;
     private static final int MAX_TEXT = 1024;
     private static final int MAX_INDEX = 4095;
-    private static final int SMALLEST_COPY = 14;
-    private static final int SMALLEST_VERSION = 10;
+    private static final int MIN_COPY_BYTES = 14;
+    private static final int MIN_VERSION_BYTES = 10;
     private static final int DURABLE = 1;
     private static final int LWW = 2;
     private static final int STRONG = 4;
@@ -109,7 +109,7 @@ public final class KeyReplicaStateCodec {
             unreadable.add(source.text(MAX_TEXT));
         }
         List<Copy> copies = new ArrayList<>();
-        for (int left = source.count(SMALLEST_COPY); left > 0; left--) {
+        for (int left = source.count(MIN_COPY_BYTES); left > 0; left--) {
             copies.add(readCopy(source));
         }
         source.end();
@@ -129,7 +129,7 @@ public final class KeyReplicaStateCodec {
             keptFor.add((int) source.varint(MAX_INDEX));
         }
         List<Version> versions = new ArrayList<>();
-        for (int left = source.count(SMALLEST_VERSION); left > 0; left--) {
+        for (int left = source.count(MIN_VERSION_BYTES); left > 0; left--) {
             versions.add(readVersion(source));
         }
         SiblingsMode mode = (flags & LWW) != 0 ? SiblingsMode.LWW : SiblingsMode.KEEP;

@@ -92,8 +92,9 @@ public final class ReplicaService {
         if (request instanceof ReplicaWrite write) {
             onWrite(write, span == null ? responder : new TracedReplica(shard, span, nameOf(write), responder));
         } else if (request instanceof ReplicaRead read) {
-            ReplicaAction deed = isMine(read.partition(), false) ? ReplicaAction.READ : ReplicaAction.READ_HINT;
-            onRead(read, span == null ? responder : new TracedReplica(shard, span, deed.text(), responder));
+            ReplicaAction action =
+                    ownsPartition(read.partition(), false) ? ReplicaAction.READ : ReplicaAction.READ_HINT;
+            onRead(read, span == null ? responder : new TracedReplica(shard, span, action.text(), responder));
         }
     }
 
@@ -128,7 +129,7 @@ public final class ReplicaService {
             responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retry));
         } else {
             if (rows.ring().isAfter(ring.epoch())) {
-                shard.ports.views().wantRing(rows.ring(), responder.from());
+                shard.ports.views().requestRing(rows.ring(), responder.from());
             }
             return true;
         }
@@ -171,7 +172,7 @@ public final class ReplicaService {
             return;
         }
         parked.add(waiting);
-        shard.ports.views().wantRing(waiting.epoch, waiting.responder.from());
+        shard.ports.views().requestRing(waiting.epoch, waiting.responder.from());
     }
 
     private void reply(Responder responder, Reply reply) {
@@ -211,17 +212,17 @@ public final class ReplicaService {
                 ? shard.hintCopy(
                         store,
                         write.key(),
-                        new HintStore.Obligation(write.partition(), write.keptFor(), write.needed()))
+                        new HintStore.Obligation(write.partition(), write.hintedFor(), write.needed()))
                 : shard.ownedCopy(store, write.partition(), write.key());
-        if (write.isHint() ? !copy.isWritable() : !isMine(write.partition(), true)) {
+        if (write.isHint() ? !copy.isWritable() : !ownsPartition(write.partition(), true)) {
             refuse(
                     responder,
                     new Refusal.StaleRing(epoch(), deltas.since(write.rows().ring())));
         } else if (!copy.isWritable()) {
             refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
         } else if (write.targetMissed()) {
-            store.misses().note(write.partition(), noted -> {
-                if (noted) {
+            store.misses().note(write.partition(), recorded -> {
+                if (recorded) {
                     receive(copy, write, record, responder);
                 } else {
                     reply(responder, new WriteAck(WriteStatus.MARK_REFUSED, false));
@@ -232,13 +233,13 @@ public final class ReplicaService {
         }
     }
 
-    private boolean isMine(int partition, boolean targetsToo) {
+    private boolean ownsPartition(int partition, boolean includeTargets) {
         ClusterView view = shard.ports.views().current();
         Ring ring = view.ring();
         if (ring == null) {
             return false;
         }
-        return targetsToo
+        return includeTargets
                 ? ring.isOwnerOrTarget(partition, view.selfIndex())
                 : ring.isOwner(partition, view.selfIndex());
     }
@@ -323,7 +324,7 @@ public final class ReplicaService {
 
     /** An untrusted record or hint is reported as unreadable, so that it does not count. */
     private Reply vote(ShardStore store, ReplicaRead read) {
-        boolean owner = isMine(read.partition(), false);
+        boolean owner = ownsPartition(read.partition(), false);
         if (!shard.trust().allows(read.partition(), ReplicaUse.SERVE_RECORD)) {
             return new ReadUnreadable(!owner);
         }

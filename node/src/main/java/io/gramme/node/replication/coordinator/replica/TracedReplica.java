@@ -20,7 +20,7 @@ final class TracedReplica implements Responder {
     private final OpenSpan span;
     private final String name;
     private final Responder responder;
-    private final long begunNanos;
+    private final long startNanos;
 
     /** @param name the span name */
     TracedReplica(Shard shard, OpenSpan span, String name, Responder responder) {
@@ -28,7 +28,7 @@ final class TracedReplica implements Responder {
         this.span = span;
         this.name = name;
         this.responder = responder;
-        this.begunNanos = shard.nowNanos();
+        this.startNanos = shard.nowNanos();
     }
 
     @Override
@@ -70,7 +70,7 @@ final class TracedReplica implements Responder {
     }
 
     private void end(@Nullable String failure) {
-        long queuedMicros = (begunNanos - responder.arrivedNanos()) / 1_000;
+        long queuedMicros = (startNanos - responder.arrivedNanos()) / 1_000;
         span.end(
                 name, responder.arrivedNanos(), shard.nowNanos(), Map.of("gramme.queue.micros", queuedMicros), failure);
     }

@@ -29,17 +29,17 @@ final class Admission {
         if (!shard.ports.gate().enter(Kind.CLIENT)) {
             return null;
         }
-        long began = shard.nowNanos();
-        request.phases().begun(began);
+        long startNanos = shard.nowNanos();
+        request.phases().started(startNanos);
         return result -> {
             long now = shard.nowNanos();
             request.phases().reached(now);
             if (request.phases().crossesRegions()) {
                 shard.ports.gate().leave(Kind.CROSS_REGION);
-                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), now - began);
+                shard.ports.metrics().finishedAcrossRegions(request.operation(), kindOf(result), now - startNanos);
             } else {
                 shard.ports.gate().leave(Kind.CLIENT);
-                shard.ports.metrics().finished(request.operation(), kindOf(result), now - began);
+                shard.ports.metrics().finished(request.operation(), kindOf(result), now - startNanos);
             }
             onResult.accept(result);
         };

@@ -27,7 +27,7 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
             onResult.accept(UnavailableFeature.collections(route.ring()));
             return;
         }
-        NameRange rest = request.list().from().restOf(request.selection().range());
+        NameRange rest = request.list().from().remainderOf(request.selection().range());
         RangeQuery query = new RangeQuery(route.partition(), rest, request.list(), false, ListResult.MAX_VALUE_BYTES);
         new RangeOperation(parts, query, result -> onResult.accept(resultOf(request, route, result))).start();
     }
@@ -45,7 +45,7 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
         parts.shard()
                 .ports
                 .recent()
-                .asked(request.key(), false, bytes, request.phases().begunNanos());
+                .asked(request.key(), false, bytes, request.phases().startedNanos());
         byte[] position = page.next();
         ListPosition next = position == null
                 ? null

@@ -56,7 +56,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Consumer<QuorumRead> onRead = outcome -> {
             if (Quorums.readRegions(request, bucket) != RegionQuorum.LOCAL && hasOutdatedRegions(route, outcome)) {
-                startAgain(request, newestRoute(route.partition()), deadlineNanos, onResult);
+                restart(request, newestRoute(route.partition()), deadlineNanos, onResult);
                 return;
             }
             if (outcome instanceof QuorumRead.Missed missed && missed.uncovered() != null) {
@@ -67,7 +67,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
             long bytes = result instanceof ReadResult.Found found ? bytes(found) : 0;
             shard.ports
                     .recent()
-                    .asked(request.key(), false, bytes, request.phases().begunNanos());
+                    .asked(request.key(), false, bytes, request.phases().startedNanos());
             onResult.accept(result);
         };
         if (route.ring().regions().isSeveral()) {
@@ -85,10 +85,10 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
     private void searchVersions(
             ReadRequest request, RequestFailure stale, long deadlineNanos, Consumer<ReadResult> onResult) {
         Route route = Invariants.present(shard.route(request.key()), "a ring is never forgotten");
-        CausalContext wanted = Invariants.present(request.readAfter(), "only a session's read can be stale");
+        CausalContext required = Invariants.present(request.readAfter(), "only a session's read can be stale");
         Consumer<VersionSearch.Result> onSearched = result -> {
             if (result instanceof VersionSearch.Superseded superseded) {
-                startAgain(
+                restart(
                         request.withReadAfter(superseded.current()),
                         newestRoute(route.partition()),
                         deadlineNanos,
@@ -100,7 +100,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 onResult.accept(stale);
             }
         };
-        new VersionSearch(shard, route, request.key(), wanted, deadlineNanos, onSearched).start();
+        new VersionSearch(shard, route, request.key(), required, deadlineNanos, onSearched).start();
     }
 
     /** Whether the local quorum was read under a newer ring, in which a region was added or changed its state. */
@@ -115,7 +115,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         return Invariants.present(shard.route(partition), "a ring is never forgotten");
     }
 
-    private void startAgain(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
+    private void restart(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
         RequestFailure closed = ServingCheck.refusal(route.ring());
         if (closed == null) {
             start(

@@ -135,7 +135,7 @@ final class RelayService {
             ReadOperation.Query query = new ReadOperation.Query(
                     read.key(),
                     Quorums.relayedRead(read.quorum(), bucket, shard.settings, route),
-                    new ReadCore.Options(read.consistent(), readAfter, true).impatiently(),
+                    new ReadCore.Options(read.consistent(), readAfter, true).withFailFast(),
                     budgetMillis(responder),
                     new Phases());
             new ReadOperation(shard, route, query, outcome -> {

@@ -185,7 +185,7 @@ public final class ShardCoordinator {
     }
 
     /** The number of requests in flight, including those that continue after responding. */
-    public int underWay() {
+    public int inFlight() {
         return shard.timer.size();
     }
 
@@ -217,7 +217,7 @@ public final class ShardCoordinator {
             shard.prefetcher().whenCached(request.key(), Part.RECORD, 0, this::onCached);
         }
 
-        private int leftMillis(long nowNanos) {
+        private int remainingMillis(long nowNanos) {
             return (int) (request.budgetMillis() - (nowNanos - queuedNanos) / 1_000_000);
         }
 
@@ -225,13 +225,13 @@ public final class ShardCoordinator {
             long now = shard.nowNanos();
             if (onTick(now)) {
                 over = true;
-                start(request.withBudget(leftMillis(now)), finish);
+                start(request.withBudget(remainingMillis(now)), finish);
             }
         }
 
         @Override
         public boolean onTick(long nowNanos) {
-            if (!over && leftMillis(nowNanos) <= 0) {
+            if (!over && remainingMillis(nowNanos) <= 0) {
                 over = true;
                 String detail = "the timeout of " + request.budgetMillis()
                         + " ms expired while the coordinator read the key from its disk; retry, and check that disk";
@@ -294,7 +294,7 @@ public final class ShardCoordinator {
 
     /** Serves a traced request, even if tracing is disabled on this node. */
     private void onTraced(Traced traced, Responder responder) {
-        OpenSpan span = shard.ports.tracer().goOn(traced.caller());
+        OpenSpan span = shard.ports.tracer().continueTrace(traced.caller());
         if (traced.request() instanceof Forward forward) {
             writes.onForward(forward, span, responder);
         } else {

@@ -54,14 +54,14 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     @Override
     public void start(WriteRequest request, Route route, Consumer<WriteResult> onResult) {
         long bytes = request.mutation().content().value().length();
-        shard.ports.recent().asked(request.key(), true, bytes, request.phases().begunNanos());
+        shard.ports.recent().asked(request.key(), true, bytes, request.phases().startedNanos());
         ShardStore store = shard.store();
-        RequestFailure unfit = request.mutation() instanceof Mutation.Patch ? unfitForPatch(request, route) : null;
-        if (unfit == null) {
-            unfit = local.admit(request, route);
+        RequestFailure refusal = request.mutation() instanceof Mutation.Patch ? patchRefusal(request, route) : null;
+        if (refusal == null) {
+            refusal = local.admit(request, route);
         }
-        if (unfit != null) {
-            onResult.accept(unfit);
+        if (refusal != null) {
+            onResult.accept(refusal);
         } else if (store != null
                 && route.preferences().selfIsOwner()
                 && shard.mayIssueDots(route)
@@ -75,7 +75,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     }
 
     /** Only the node that receives a patch checks this, because the bucket's setting may reach the owners later. */
-    private @Nullable RequestFailure unfitForPatch(WriteRequest request, Route route) {
+    private @Nullable RequestFailure patchRefusal(WriteRequest request, Route route) {
         BucketSettings.Siblings siblings =
                 shard.ports.buckets().settings(request.key().bucket()).siblings();
         if (siblings == BucketSettings.Siblings.MERGE) {
@@ -155,7 +155,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     /** Records a slow forwarded write here, because the forwarding node cannot see why it was slow. */
     private void remember(WriteRequest request, Route route, NodeId from) {
         long now = shard.nowNanos();
-        if (shard.ports.recent().isSlow(now - request.phases().givenNanos(), now)) {
+        if (shard.ports.recent().isSlow(now - request.phases().dispatchedNanos(), now)) {
             Key key = request.key();
             OpenSpan span = request.phases().span();
             shard.ports

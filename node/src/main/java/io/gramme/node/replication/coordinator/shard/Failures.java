@@ -24,9 +24,10 @@ public final class Failures {
     private Failures() {}
 
     /** A missed quorum, with the failure of each contacted node. */
-    public static RequestFailure missed(QuorumResult result, List<? extends QuorumTracker.Replica> asked, Route route) {
+    public static RequestFailure missed(
+            QuorumResult result, List<? extends QuorumTracker.Replica> contacted, Route route) {
         List<FailedNode> failed = new ArrayList<>();
-        for (QuorumTracker.Replica replica : asked) {
+        for (QuorumTracker.Replica replica : contacted) {
             String reason = replica.isPending() ? "no response yet" : replica.failure();
             if (!reason.isEmpty()) {
                 failed.add(new FailedNode(route.view().name(replica.node()), reason));
@@ -39,11 +40,13 @@ public final class Failures {
     public static RequestFailure of(QuorumResult result, List<FailedNode> failed, Route route) {
         Reason reason = result.failure() == null ? Reason.QUORUM_FAILED : result.failure();
         String detail = switch (reason) {
-            case NOT_ENOUGH_REPLICAS -> "only " + result.got() + " of " + result.needed() + " replicas can be reached";
-            case PRIMARIES_UNAVAILABLE -> "only " + result.got() + " of " + result.needed() + " owners responded";
-            case QUORUM_TIMEOUT -> "only " + result.got() + " of " + result.needed() + " replicas responded in time";
+            case NOT_ENOUGH_REPLICAS ->
+                "only " + result.received() + " of " + result.needed() + " replicas can be reached";
+            case PRIMARIES_UNAVAILABLE -> "only " + result.received() + " of " + result.needed() + " owners responded";
+            case QUORUM_TIMEOUT ->
+                "only " + result.received() + " of " + result.needed() + " replicas responded in time";
             case STALE -> "no reachable replica has the versions that the read must include";
-            default -> "only " + result.got() + " of " + result.needed() + " replicas responded";
+            default -> "only " + result.received() + " of " + result.needed() + " replicas responded";
         };
         return of(result, detail, failed, route);
     }
@@ -69,7 +72,16 @@ public final class Failures {
         int retry = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
         List<FailedNode> all = withUnreachable(failed, route);
         return new RequestFailure(
-                reason, result.needed(), result.got(), all, result.outcome(), detail, null, null, retry, route.epoch());
+                reason,
+                result.needed(),
+                result.received(),
+                all,
+                result.outcome(),
+                detail,
+                null,
+                null,
+                retry,
+                route.epoch());
     }
 
     /** Lists each node once with its last failure, unreachable owners first. */

@@ -55,22 +55,23 @@ final class HintCopy implements LocalCopy {
     /** Hints have their own size limit, regardless of the kind of write. */
     @Override
     public Room reserve(Storage.WriteKind kind, int bytes) {
-        HintStore.Room room = hints.reserve(bytes);
-        if (room instanceof HintStore.Reserved reserved) {
+        HintStore.Room outcome = hints.reserve(bytes);
+        if (outcome instanceof HintStore.Reserved reserved) {
             return new Room(reserved.reservation(), null);
         }
-        return new Room(null, room instanceof HintStore.NoRoom none ? Refusal.of(none.reason()) : Refusal.HINTS_FULL);
+        return new Room(
+                null, outcome instanceof HintStore.NoRoom none ? Refusal.of(none.reason()) : Refusal.HINTS_FULL);
     }
 
     @Override
-    public void release(Reservation room) {
-        hints.release(room);
+    public void release(Reservation reservation) {
+        hints.release(reservation);
     }
 
     @Override
-    public byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable) {
+    public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         shard.ports.metrics().coordinatedByFallback();
-        hints.store(room, key, coordinated, obligation, onDurable);
+        hints.store(reservation, key, coordinated, obligation, onDurable);
         return RecordCodec.encode(coordinated.record());
     }
 

@@ -35,13 +35,13 @@ public interface HintStore {
     Room reserve(int recordBytes);
 
     /** Releases an unused reservation. */
-    void release(Reservation room);
+    void release(Reservation reservation);
 
     /**
      * Stores a write coordinated as a fallback, with its actor marker, and consumes the reservation. It replaces the
      * record that {@link #lookup} returned in the same event loop task.
      */
-    void store(Reservation room, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable);
+    void store(Reservation reservation, Key key, StoredRecord coordinated, Obligation obligation, OnDurable onDurable);
 
     /**
      * The owners to which a hint must be delivered.

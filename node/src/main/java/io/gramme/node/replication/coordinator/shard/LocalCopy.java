@@ -29,14 +29,14 @@ public interface LocalCopy {
     Room reserve(Storage.WriteKind kind, int bytes);
 
     /** Releases an unused reservation. */
-    void release(Reservation room);
+    void release(Reservation reservation);
 
     /**
      * Stores a write built on the {@link #lookup} of the same event loop task, and consumes the reservation.
      *
      * @return the encoded record to send to the other replicas
      */
-    byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable);
+    byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable);
 
     /**
      * Merges a record into the copy.
@@ -116,10 +116,10 @@ public interface LocalCopy {
     /**
      * The node has a record.
      *
-     * @param keptFor the owners that a hint is for; empty for an owner
+     * @param hintedFor the owners that a hint is for; empty for an owner
      * @param versionHash the hash used to compare an owner's stored copy with others, or 0 if there is none
      */
-    record Holds(int[] keptFor, KeyRecord record, long versionHash) implements Vote {}
+    record Holds(int[] hintedFor, KeyRecord record, long versionHash) implements Vote {}
 
     /** The node has no record of the key. */
     record Absent() implements Vote {

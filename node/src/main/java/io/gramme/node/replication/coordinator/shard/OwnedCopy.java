@@ -92,14 +92,14 @@ final class OwnedCopy implements LocalCopy {
     }
 
     @Override
-    public void release(Reservation room) {
-        store.records().storage().release(room);
+    public void release(Reservation reservation) {
+        store.records().storage().release(reservation);
     }
 
     @Override
-    public byte[] store(Reservation room, StoredRecord coordinated, OnDurable onDurable) {
+    public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         Storage.Entry entry = store.records().entryOf(coordinated);
-        store.records().store(room, Cause.CLIENT, key, entry, onDurable);
+        store.records().store(reservation, Cause.CLIENT, key, entry, onDurable);
         return wireOf(entry);
     }
 

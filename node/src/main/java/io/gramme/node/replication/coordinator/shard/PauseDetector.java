@@ -18,8 +18,8 @@ public final class PauseDetector {
 
     private final Clock clock;
     private final Timers timers;
-    private long turnedMillis;
-    private long turnedWallMillis;
+    private long lastCheckMillis;
+    private long lastCheckWallMillis;
     private long awakeMillis;
     private int pauses;
     private long pausedMillis;
@@ -27,34 +27,34 @@ public final class PauseDetector {
     PauseDetector(Clock clock, Timers timers) {
         this.clock = clock;
         this.timers = timers;
-        turnedMillis = clock.monotonicMillis();
-        turnedWallMillis = clock.ownWallMillis();
+        lastCheckMillis = clock.monotonicMillis();
+        lastCheckWallMillis = clock.localWallMillis();
         timers.schedule(BEAT_MILLIS, this::beat);
     }
 
     private void beat() {
-        look();
+        check();
         timers.schedule(BEAT_MILLIS, this::beat);
     }
 
     /** A suspend may show only on the wall clock. A forward clock step looks the same, and costs an extra read. */
-    private void look() {
+    private void check() {
         long now = clock.monotonicMillis();
-        long wall = clock.ownWallMillis();
-        if (now - turnedMillis > PAUSE_MILLIS || wall - turnedWallMillis > PAUSE_MILLIS) {
-            long length = Math.max(now - turnedMillis, wall - turnedWallMillis);
-            pausedMillis = turnedMillis - awakeMillis < WAKING_MILLIS ? Math.max(pausedMillis, length) : length;
+        long wall = clock.localWallMillis();
+        if (now - lastCheckMillis > PAUSE_MILLIS || wall - lastCheckWallMillis > PAUSE_MILLIS) {
+            long length = Math.max(now - lastCheckMillis, wall - lastCheckWallMillis);
+            pausedMillis = lastCheckMillis - awakeMillis < WAKING_MILLIS ? Math.max(pausedMillis, length) : length;
             pauses++;
             awakeMillis = now;
         }
-        turnedMillis = now;
-        turnedWallMillis = wall;
+        lastCheckMillis = now;
+        lastCheckWallMillis = wall;
     }
 
     /** Returns the number (from 1) of the pause that just ended, or 0 if there was no recent pause. */
     public int latest() {
-        look();
-        return pauses > 0 && turnedMillis - awakeMillis < WAKING_MILLIS ? pauses : 0;
+        check();
+        return pauses > 0 && lastCheckMillis - awakeMillis < WAKING_MILLIS ? pauses : 0;
     }
 
     /** Returns how long a request that is picked up now may have waited in a pause, or 0 if there was no recent pause. */

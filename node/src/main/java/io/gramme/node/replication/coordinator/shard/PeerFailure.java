@@ -42,8 +42,8 @@ public record PeerFailure(Kind kind, String reason) {
     }
 
     public static PeerFailure of(Refusal refusal) {
-        return refusal instanceof Refusal.NotServed why
-                ? new PeerFailure(Kind.NOT_EXECUTED, why.reason().text())
+        return refusal instanceof Refusal.NotServed reason
+                ? new PeerFailure(Kind.NOT_EXECUTED, reason.reason().text())
                 : STALE_RING;
     }
 }

@@ -27,7 +27,7 @@ final class RecentFailures {
     }
 
     /** Whether the last attempt failed less than a second ago. */
-    boolean failedLately(int node, long nowNanos) {
+    boolean failedRecently(int node, long nowNanos) {
         return node < failedAt.length && failedAt[node] != NEVER && nowNanos - failedAt[node] < MEMORY_NANOS;
     }
 }

@@ -180,7 +180,7 @@ public final class Shard {
      * failure detector alone therefore never causes a request to be rejected.
      */
     public boolean isUsable(int node) {
-        return ports.views().current().peer(node).reachable() || !failures.failedLately(node, nowNanos());
+        return ports.views().current().peer(node).reachable() || !failures.failedRecently(node, nowNanos());
     }
 
     /** Whether a fallback may coordinate writes of the key. */
@@ -230,7 +230,7 @@ public final class Shard {
     /** Whether this node may issue timestamps, because its clock is not far ahead of its peers. */
     public boolean mayStamp() {
         return HybridClock.mayStamp(
-                ports.clock().ownWallMillis(), ports.peersMillis().getAsLong());
+                ports.clock().localWallMillis(), ports.peersMillis().getAsLong());
     }
 
     /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */
@@ -246,8 +246,8 @@ public final class Shard {
     }
 
     /** Attaches the trace context to a request, if it is traced and all members support tracing. */
-    public static Request traced(Route route, Phases.PendingReplicaRequest asked, Request request) {
-        OpenSpan span = asked.span();
+    public static Request traced(Route route, Phases.PendingReplicaRequest timing, Request request) {
+        OpenSpan span = timing.span();
         return span == null
                         || !MessageRegistry.maySend(Traced.class, route.ring().level())
                 ? request
@@ -255,15 +255,15 @@ public final class Shard {
     }
 
     /** Sends a request to a member of the route's ring. */
-    public void ask(Route route, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
-        ask(route.ring(), node, request, budgetMillis, onAnswer);
+    public void send(Route route, int node, Request request, long budgetMillis, OnAnswer onReply) {
+        send(route.ring(), node, request, budgetMillis, onReply);
     }
 
     /** Sends a request to a member of the given ring. */
-    public void ask(Ring ring, int node, Request request, long budgetMillis, OnAnswer onAnswer) {
+    public void send(Ring ring, int node, Request request, long budgetMillis, OnAnswer onReply) {
         Member member = ring.member(node);
         if (member == null) {
-            onAnswer.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
+            onReply.onFailure(new PeerFailure(PeerFailure.Kind.NOT_EXECUTED, "no member"));
             return;
         }
         if (node >= outstanding.length) {
@@ -271,16 +271,16 @@ public final class Shard {
         }
         outstanding[node]++;
         int budget = (int) Math.max(1, Math.min(budgetMillis, WireLimits.MAX_BUDGET_MILLIS));
-        ports.transport().request(member.id(), request, budget, new Answering(member, onAnswer));
+        ports.transport().request(member.id(), request, budget, new Answering(member, onReply));
     }
 
     private final class Answering implements Transport.OnOutcome {
         private final Member member;
-        private final OnAnswer onAnswer;
+        private final OnAnswer onReply;
 
-        Answering(Member member, OnAnswer onAnswer) {
+        Answering(Member member, OnAnswer onReply) {
             this.member = member;
-            this.onAnswer = onAnswer;
+            this.onReply = onReply;
         }
 
         @Override
@@ -288,9 +288,9 @@ public final class Shard {
             outstanding[member.index()]--;
             observe(outcome);
             if (outcome instanceof Reply reply) {
-                onAnswer.onReply(reply);
+                onReply.onReply(reply);
             } else {
-                onAnswer.onFailure(PeerFailure.of((Failure) outcome));
+                onReply.onFailure(PeerFailure.of((Failure) outcome));
             }
         }
 

@@ -41,7 +41,7 @@ public record ShardStore(
     public void traceFsync(@Nullable OpenSpan span) {
         Storage.Fsync fsync = span == null ? null : records.storage().fsync();
         if (span != null && fsync != null) {
-            span.step().end("fsync", fsync.beganNanos(), fsync.endedNanos(), Map.of(), null);
+            span.step().end("fsync", fsync.startNanos(), fsync.endNanos(), Map.of(), null);
         }
     }
 }

@@ -16,11 +16,11 @@ public interface TargetMisses {
     /**
      * Records a missed write before the write is stored.
      *
-     * @param onNoted called on this event loop with {@code true} once the mark is durable, or with {@code false} if
+     * @param onRecorded called on this event loop with {@code true} once the mark is durable, or with {@code false} if
      *     this node has sealed the partition and rejects such writes
      */
-    void note(int partition, Consumer<Boolean> onNoted);
+    void note(int partition, Consumer<Boolean> onRecorded);
 
     /** Records nothing; for use when no partition moves. */
-    TargetMisses NONE = (partition, onNoted) -> onNoted.accept(true);
+    TargetMisses NONE = (partition, onRecorded) -> onRecorded.accept(true);
 }

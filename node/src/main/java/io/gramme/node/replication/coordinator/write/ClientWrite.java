@@ -40,7 +40,7 @@ record ClientWrite(
 
     /** Returns this write after a read from other regions. Its start time is reset, so that its replicas do not seem slow. */
     ClientWrite after(@Nullable KeyRecord read) {
-        WriteRequest rest = request.withBudget((int) Math.max(1, leftMillis()));
+        WriteRequest rest = request.withBudget((int) Math.max(1, remainingMillis()));
         return new ClientWrite(shard, relays, store, rest, bucket, shard.nowNanos(), read, onResult, onLocalEnd);
     }
 
@@ -68,7 +68,7 @@ record ClientWrite(
     }
 
     /** The client's remaining time; may be negative. */
-    long leftMillis() {
+    long remainingMillis() {
         return (deadlineNanos() - shard.nowNanos()) / 1_000_000;
     }
 }

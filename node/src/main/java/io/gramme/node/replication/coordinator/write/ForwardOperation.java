@@ -69,11 +69,11 @@ public final class ForwardOperation {
     private final List<FailedNode> failed = new ArrayList<>();
     private int next;
     private int pending;
-    private boolean doubtful;
+    private boolean mayBeApplied;
     /** Whether a candidate reported a full disk. */
     private boolean full;
 
-    private boolean selfRefused;
+    private boolean refusedLocally;
     private boolean done;
 
     public ForwardOperation(LocalWrites local, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
@@ -86,11 +86,11 @@ public final class ForwardOperation {
         this.shard = local.shard;
         this.route = route;
         this.request = request;
-        RequestId given = request.id();
+        RequestId clientId = request.id();
         Mutation.Patch patch = request.mutation() instanceof Mutation.Patch one ? one : null;
-        this.mayRepeat = patch == null || (given != null && !patch.sequenced());
-        this.id = given != null || patch != null
-                ? given
+        this.mayRepeat = patch == null || (clientId != null && !patch.sequenced());
+        this.id = clientId != null || patch != null
+                ? clientId
                 : new RequestId(
                         shard.ports.randomness().nextLong(),
                         shard.ports.randomness().nextLong());
@@ -111,7 +111,7 @@ public final class ForwardOperation {
                     && failure.outcome() == Outcome.NONE) {
                 ForwardOperation elsewhere = new ForwardOperation(local, route, request, deadlineNanos, onResult);
                 elsewhere.refused(route.preferences().self(), failure);
-                elsewhere.selfRefused = true;
+                elsewhere.refusedLocally = true;
                 elsewhere.start();
             } else {
                 onResult.accept(result);
@@ -146,13 +146,13 @@ public final class ForwardOperation {
         List<Integer> outOfReach = new ArrayList<>();
         for (int slot = 0; slot < preferences.current().size(); slot++) {
             int owner = preferences.current().owner(slot);
-            if ((owner != preferences.self() || (conditional && !selfRefused)) && preferences.isUsable(owner)) {
+            if ((owner != preferences.self() || (conditional && !refusedLocally)) && preferences.isUsable(owner)) {
                 (isInReach(owner) ? candidates : outOfReach).add(owner);
             }
         }
-        Comparator<Integer> fittest =
-                Comparator.comparing(this::isSuspectOrDead).thenComparing(this::saysItIsFull);
-        candidates.sort(conditional ? fittest : fittest.thenComparingInt(shard::outstanding));
+        Comparator<Integer> preference =
+                Comparator.comparing(this::isSuspectOrDead).thenComparing(this::reportsDiskFull);
+        candidates.sort(conditional ? preference : preference.thenComparingInt(shard::outstanding));
         for (int fallback : shard.isSloppy(request.key()) && !document ? preferences.fallbacks() : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isInReach(fallback) ? candidates : outOfReach).add(fallback);
@@ -171,7 +171,7 @@ public final class ForwardOperation {
         return !isInReach(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
     }
 
-    private boolean saysItIsFull(int node) {
+    private boolean reportsDiskFull(int node) {
         return route.view().peer(node).conditions().contains(Condition.DISK_FULL);
     }
 
@@ -180,7 +180,7 @@ public final class ForwardOperation {
             return;
         }
         long left = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
-        if (next == candidates.size() || left <= 0 || (doubtful && !mayRepeat)) {
+        if (next == candidates.size() || left <= 0 || (mayBeApplied && !mayRepeat)) {
             if (pending == 0 || left <= 0) {
                 finish(exhausted(left <= 0));
             }
@@ -188,31 +188,31 @@ public final class ForwardOperation {
         }
         int node = candidates.get(next++);
         if (node == route.preferences().self()) {
-            coordinateHere((int) left);
+            coordinateLocally((int) left);
         } else {
-            ask(node, left);
+            forward(node, left);
         }
     }
 
-    private void ask(int node, long leftMillis) {
+    private void forward(int node, long leftMillis) {
         byte[] bytes = ForwardCodec.encode(forOtherMembers(), id);
         shard.ports.metrics().forwarded();
-        Asked asked = new Asked(node);
+        Asked attempt = new Asked(node);
         pending++;
         long budget =
                 request.phases().crossesRegions() ? leftMillis : Math.min(leftMillis, shard.settings.replicaMillis());
         Forward forward = new Forward(route.partition(), bytes);
-        shard.ask(route, node, Shard.traced(route, asked.asked, forward), budget, asked);
+        shard.send(route, node, Shard.traced(route, attempt.asked, forward), budget, attempt);
         if (next < candidates.size() && mayRepeat) {
-            long patience = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
-            asked.patience = shard.ports.timers().schedule(patience, asked::onPatience);
+            long timeoutMillis = leftMillis / (isSuspectOrDead(node) ? SUSPECT_SHARE : ALIVE_SHARE);
+            attempt.timeout = shard.ports.timers().schedule(timeoutMillis, attempt::onTimeout);
         }
     }
 
     /** Marks the next attempt as a repeat if another one may have been applied. */
     private WriteRequest.Options nextOptions() {
         WriteRequest.Options options = request.options();
-        boolean repeats = doubtful || PatchRetries.mayBeDuplicate(request, shard);
+        boolean repeats = mayBeApplied || PatchRetries.mayBeDuplicate(request, shard);
         return repeats && options.attempt() == Attempt.FIRST ? options.withAttempt(Attempt.REPEAT) : options;
     }
 
@@ -229,38 +229,38 @@ public final class ForwardOperation {
     private final class Asked implements Shard.OnAnswer {
         private final int node;
         private final Phases.PendingReplicaRequest asked;
-        private @Nullable Timer patience;
+        private @Nullable Timer timeout;
         private boolean followed;
 
         Asked(int node) {
             this.node = node;
             this.asked = request.phases()
-                    .ask(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
+                    .startRequest(Phases.ReplicaAction.FORWARD, route.view().name(node), shard.nowNanos());
         }
 
-        void onPatience() {
-            doubtful = true;
+        void onTimeout() {
+            mayBeApplied = true;
             follow("slow");
         }
 
         @Override
         public void onReply(Reply reply) {
-            asked.answered(shard.nowNanos());
-            answered();
+            asked.replied(shard.nowNanos());
+            onResponded();
             onForwarded(reply);
         }
 
         @Override
         public void onFailure(PeerFailure failure) {
             asked.failed(shard.nowNanos(), failure.reason());
-            answered();
-            doubtful |= failure.kind() == PeerFailure.Kind.AMBIGUOUS;
+            onResponded();
+            mayBeApplied |= failure.kind() == PeerFailure.Kind.AMBIGUOUS;
             follow(failure.reason());
         }
 
-        private void answered() {
+        private void onResponded() {
             pending--;
-            Timer running = patience;
+            Timer running = timeout;
             if (running != null) {
                 running.cancel();
             }
@@ -272,8 +272,8 @@ public final class ForwardOperation {
                         reply instanceof Forwarded forwarded ? ForwardedCodec.decode(forwarded.body()) : null;
                 if (result instanceof RequestFailure failure && failure.concernsOtherRegions()) {
                     // Another coordinator would fare no better, and its time would run out before it could report why.
-                    finish(doubtful ? failure.withOutcome(Outcome.UNKNOWN) : failure);
-                } else if (result instanceof RequestFailure failure && (followed || mayPassOn(failure))) {
+                    finish(mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure);
+                } else if (result instanceof RequestFailure failure && (followed || mayTryAnother(failure))) {
                     full |= failure.reason() == Reason.DISK_FULL;
                     follow(failure.detail());
                 } else if (result != null) {
@@ -287,7 +287,7 @@ public final class ForwardOperation {
         }
 
         private void onNoResult() {
-            doubtful = true;
+            mayBeApplied = true;
             follow("sent no result");
         }
 
@@ -302,7 +302,7 @@ public final class ForwardOperation {
         }
     }
 
-    private void coordinateHere(int budgetMillis) {
+    private void coordinateLocally(int budgetMillis) {
         ShardStore store = shard.store();
         if (store == null || !shard.mayIssueDots(route)) {
             tryNext();
@@ -320,7 +320,7 @@ public final class ForwardOperation {
         pending++;
         local.start(store, route, named, result -> {
             pending--;
-            if (result instanceof RequestFailure failure && mayPassOn(failure)) {
+            if (result instanceof RequestFailure failure && mayTryAnother(failure)) {
                 refused(route.preferences().self(), failure);
                 tryNext();
             } else {
@@ -330,7 +330,7 @@ public final class ForwardOperation {
     }
 
     /** Whether the node applied nothing for a local reason, so that another node may succeed. */
-    private static boolean mayPassOn(RequestFailure failure) {
+    private static boolean mayTryAnother(RequestFailure failure) {
         return failure.outcome() == Outcome.NONE
                 && switch (failure.reason()) {
                     case OVERLOADED, STARTING, DRAINING, DISK_FULL -> true;
@@ -344,7 +344,7 @@ public final class ForwardOperation {
             return;
         }
         done = true;
-        if (doubtful && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
+        if (mayBeApplied && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
             onResult.accept(exhausted(false));
         } else {
             onResult.accept(result);
@@ -352,7 +352,7 @@ public final class ForwardOperation {
     }
 
     private RequestFailure exhausted(boolean late) {
-        boolean unknown = doubtful;
+        boolean unknown = mayBeApplied;
         if (!unknown && !late && route.preferences().self() >= 0 && !shard.mayStamp()) {
             failed.add(new FailedNode(route.view().name(route.preferences().self()), "its clock is far ahead"));
             return Failures.clockAhead(failed, route);

@@ -36,7 +36,7 @@ public final class ForwardedCodec {
     private static final int FAILED = 2;
     private static final int MAX_TEXT = 1024;
     private static final int MAX_COUNT = 4096;
-    private static final int SMALLEST_SIBLING = 6;
+    private static final int MIN_SIBLING_BYTES = 6;
 
     private ForwardedCodec() {}
 
@@ -85,7 +85,7 @@ public final class ForwardedCodec {
         sink.raw(FAILED);
         sink.text(onWire(failure.reason().text()));
         sink.varint(failure.needed());
-        sink.varint(failure.got());
+        sink.varint(failure.received());
         sink.varint(failure.failed().size());
         for (FailedNode node : failure.failed()) {
             sink.text(node.node());
@@ -153,7 +153,7 @@ public final class ForwardedCodec {
     /** Decodes the client-visible part of each sibling. Request tags and aliases are not transmitted. */
     private static List<Sibling> readSiblings(ByteSource source) throws MalformedRecordException {
         List<Sibling> siblings = new ArrayList<>();
-        for (int left = source.count(SMALLEST_SIBLING); left > 0; left--) {
+        for (int left = source.count(MIN_SIBLING_BYTES); left > 0; left--) {
             Dot dot = ContextCodec.readDot(0, source);
             long hlc = source.varint(Long.MAX_VALUE);
             siblings.add(new Sibling(dot, hlc, ContentCodec.read(false, hlc, source), null, List.of()));
@@ -177,7 +177,7 @@ public final class ForwardedCodec {
     private static RequestFailure readFailure(boolean withRegions, ByteSource source) throws MalformedRecordException {
         Reason reason = constant(Reason.values(), Reason::text, source);
         int needed = (int) source.varint(MAX_COUNT);
-        int got = (int) source.varint(MAX_COUNT);
+        int received = (int) source.varint(MAX_COUNT);
         List<FailedNode> failed = new ArrayList<>();
         for (int left = source.count(2); left > 0; left--) {
             failed.add(new FailedNode(
@@ -191,7 +191,7 @@ public final class ForwardedCodec {
         String etag = source.text(MAX_TEXT);
         int retry = (int) source.varint(Integer.MAX_VALUE);
         return new RequestFailure(
-                reason, needed, got, failed, outcome, detail, context, emptyAsNull(etag), retry, epoch(source));
+                reason, needed, received, failed, outcome, detail, context, emptyAsNull(etag), retry, epoch(source));
     }
 
     /** Converts an API name to its wire form, for example quorum-failed to QUORUM_FAILED. */

@@ -52,15 +52,15 @@ final class FullReads {
 
     private @Nullable Long failedNanos;
 
-    /** @param beganMillis the wall-clock time at which the read began */
-    private record Completed(ShardStore store, Epoch epoch, long beganMillis) {}
+    /** @param startMillis the wall-clock time at which the read began */
+    private record Completed(ShardStore store, Epoch epoch, long startMillis) {}
 
     FullReads(Shard shard) {
         this.shard = shard;
     }
 
     /** Whether a commit should first read all owners itself, which it does only if they are in one region. */
-    boolean isWantedBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
+    boolean isNeededBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
         return !route.ring().regions().isSeveral()
                 && (lacksContext || (route.ring().target(route.partition()).isEmpty() && areReceiptsDue(local)))
                 && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
@@ -95,10 +95,10 @@ final class FullReads {
     long takeBackgroundRead(ShardStore store, Route route, Key key, KeyRecord local) {
         Completed read = completed.remove(key);
         if (read != null && read.store == store && read.epoch.equals(route.epoch())) {
-            return read.beganMillis;
+            return read.startMillis;
         }
-        boolean hasRoom = inFlight.size() < MAX_IN_FLIGHT && !inFlight.contains(key);
-        if (hasRoom && canReadAcrossRegions(route) && areReceiptsDue(local)) {
+        boolean hasCapacity = inFlight.size() < MAX_IN_FLIGHT && !inFlight.contains(key);
+        if (hasCapacity && canReadAcrossRegions(route) && areReceiptsDue(local)) {
             readInBackground(store, route, key);
         }
         return 0;
@@ -132,7 +132,7 @@ final class FullReads {
                 new ReplicaRead(route.partition(), ReplicaSetVersion.exactly(ring.epoch()), ReadMode.FULL, key);
         Gather.<Integer, Boolean>each(
                 others,
-                (owner, answer) -> shard.ask(ring, owner, read, budgetMillis, new Shard.OnAnswer() {
+                (owner, answer) -> shard.send(ring, owner, read, budgetMillis, new Shard.OnAnswer() {
                     @Override
                     public void onReply(Reply reply) {
                         answer.accept(absorb(store, read, reply));

@@ -93,7 +93,7 @@ final class PatchCommit {
             return;
         }
         StoredRecord local = copy.lookup();
-        if (local != null && fullReads.isWantedBeforeCommit(route, local.record(), lacksContext(local.record()))) {
+        if (local != null && fullReads.isNeededBeforeCommit(route, local.record(), lacksContext(local.record()))) {
             readAllOwners();
         } else if (local == null || lead.needsRead()) {
             readQuorum(local == null);
@@ -174,7 +174,7 @@ final class PatchCommit {
     }
 
     private long optionalReadMillis() {
-        return Math.min(lead.write.leftMillis() / 4, shard.settings.slowMillis());
+        return Math.min(lead.write.remainingMillis() / 4, shard.settings.slowMillis());
     }
 
     /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
@@ -197,7 +197,7 @@ final class PatchCommit {
             return;
         }
         become(State.READING_ALL_REGIONS);
-        fullReads.readAcrossRegions(store, route, lead.write.key(), lead.write.leftMillis(), complete -> {
+        fullReads.readAcrossRegions(store, route, lead.write.key(), lead.write.remainingMillis(), complete -> {
             if (complete) {
                 onRead(null);
             } else {
@@ -230,13 +230,13 @@ final class PatchCommit {
         RequestFailure failure = preparation.earlyRefusal(core);
         if (failure != null) {
             patches.forEach(
-                    patch -> patch.answer(editor.knows(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+                    patch -> patch.respond(editor.knows(patch.tag) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
             end();
             return;
         }
         List<PendingPatch> contained = new ArrayList<>(patches.size());
         for (PendingPatch patch : patches) {
-            if (!patch.isAnswered() && edit(editor, patch, wall)) {
+            if (!patch.hasResponded() && edit(editor, patch, wall)) {
                 contained.add(patch);
             }
         }
@@ -254,7 +254,7 @@ final class PatchCommit {
     private boolean edit(DocumentEditor editor, PendingPatch patch, long wall) {
         RequestFailure refusal = editor.knows(patch.tag) ? null : checkConditions(editor, patch, wall);
         if (refusal != null) {
-            patch.answer(refusal);
+            patch.respond(refusal);
             return false;
         }
         DocumentEditor.Result result = editor.apply(
@@ -266,7 +266,7 @@ final class PatchCommit {
                 case TOO_LARGE -> Reason.DOCUMENT_TOO_LARGE;
                 case CONFLICT -> Reason.CONFLICT;
             };
-            patch.answer(Failures.refused(reason, refused.detail(), 0, route));
+            patch.respond(Failures.refused(reason, refused.detail(), 0, route));
         } else if (result instanceof DocumentEditor.Repeated repeated) {
             metrics().repeated();
             patch.repeats = true;
@@ -317,7 +317,7 @@ final class PatchCommit {
         LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bound + MARKER_BYTES, Integer.MAX_VALUE));
         Storage.Reservation reservation = room.reservation();
         if (reservation == null) {
-            fail(VersionAssigner.noRoom(
+            fail(VersionAssigner.storageFailure(
                     Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route));
             return;
         }
@@ -341,7 +341,7 @@ final class PatchCommit {
                 request.requestId(),
                 request.phases());
         return lead.write.shared(
-                withBody, result -> contained.forEach(patch -> patch.answer(resultOf(patch, result))), onEnd);
+                withBody, result -> contained.forEach(patch -> patch.respond(resultOf(patch, result))), onEnd);
     }
 
     private static WriteResult resultOf(PendingPatch patch, WriteResult shared) {
@@ -366,7 +366,7 @@ final class PatchCommit {
 
     /** Ends a commit that has stored nothing. */
     private void fail(RequestFailure failure) {
-        patches.forEach(patch -> patch.answer(patch.repeats ? failure.withOutcome(Outcome.UNKNOWN) : failure));
+        patches.forEach(patch -> patch.respond(patch.repeats ? failure.withOutcome(Outcome.UNKNOWN) : failure));
         end();
     }
 

@@ -86,7 +86,7 @@ final class PatchQueues {
         List<PendingPatch> batch = new ArrayList<>();
         List<PendingPatch> left = new ArrayList<>();
         for (PendingPatch patch : Invariants.present(queues.get(key), "patches are waiting")) {
-            if (!patch.isAnswered()) {
+            if (!patch.hasResponded()) {
                 boolean joins =
                         batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
                 (joins ? batch : left).add(patch);

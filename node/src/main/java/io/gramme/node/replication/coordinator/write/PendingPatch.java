@@ -36,7 +36,7 @@ final class PendingPatch implements RequestTimer.Timed {
     /** Whether an earlier attempt applied it. */
     boolean repeats;
 
-    private boolean answered;
+    private boolean responded;
 
     PendingPatch(ClientWrite write, Patch patch, ConsistencyLevel level) {
         this.write = write;
@@ -97,21 +97,21 @@ final class PendingPatch implements RequestTimer.Timed {
         return new DocumentEditor.Edit(patch, request().context(), tag, expiry, maxBytes);
     }
 
-    boolean isAnswered() {
-        return answered;
+    boolean hasResponded() {
+        return responded;
     }
 
-    void answer(WriteResult result) {
-        if (!answered) {
-            answered = true;
+    void respond(WriteResult result) {
+        if (!responded) {
+            responded = true;
             write.onResult().accept(result);
         }
     }
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!answered && nowNanos - write.deadlineNanos() >= 0) {
-            answer(
+        if (!responded && nowNanos - write.deadlineNanos() >= 0) {
+            respond(
                     dot == null
                             ? RequestFailure.of(
                                     Reason.QUORUM_TIMEOUT,
@@ -120,6 +120,6 @@ final class PendingPatch implements RequestTimer.Timed {
                             : RequestFailure.of(
                                     Reason.QUORUM_TIMEOUT, Outcome.UNKNOWN, "too few replicas responded in time"));
         }
-        return !answered;
+        return !responded;
     }
 }

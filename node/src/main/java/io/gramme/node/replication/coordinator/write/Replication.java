@@ -105,7 +105,7 @@ final class Replication implements RequestTimer.Timed {
                 write, stored.record(), fresh.write().dot(), fresh.write().context());
         Replication replication = new Replication(version, level, round);
         replication.wire = round.copy.store(
-                fresh.room(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
+                fresh.reservation(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
         replication.send();
     }
 
@@ -151,7 +151,7 @@ final class Replication implements RequestTimer.Timed {
             timing.failed(shard.nowNanos(), refusal.text());
             apply(round.core.onFailed(self, refusal.text(), false));
         } else if (reached != null) {
-            timing.answered(shard.nowNanos());
+            timing.replied(shard.nowNanos());
             onLocalAck(reached);
         }
     }
@@ -161,7 +161,7 @@ final class Replication implements RequestTimer.Timed {
     private Storage.OnDurable onStored(LocalCopy copy, Phases.PendingReplicaRequest timing) {
         return durability -> {
             write.store().traceFsync(timing.span());
-            timing.answered(shard.nowNanos());
+            timing.replied(shard.nowNanos());
             if (round.copy == copy) {
                 onLocalAck(durability);
             }
@@ -176,7 +176,7 @@ final class Replication implements RequestTimer.Timed {
     }
 
     private Phases.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
-        return write.phases().ask(action, round.route.view().name(node), shard.nowNanos());
+        return write.phases().startRequest(action, round.route.view().name(node), shard.nowNanos());
     }
 
     private void onLocalAck(Durability durability) {
@@ -190,7 +190,7 @@ final class Replication implements RequestTimer.Timed {
             if (effect instanceof SendToOwner send) {
                 send(send.node(), OWNER, false);
             } else if (effect instanceof SendToFallback send) {
-                send(send.node(), send.keptFor(), false);
+                send(send.node(), send.hintedFor(), false);
             } else if (effect instanceof KeepHint hint) {
                 keepHint(hint.owners());
             } else if (effect instanceof SendMarked send) {
@@ -201,20 +201,20 @@ final class Replication implements RequestTimer.Timed {
         }
     }
 
-    private void send(int node, int[] keptFor, boolean marked) {
+    private void send(int node, int[] hintedFor, boolean marked) {
         Round current = round;
         ReplicaWrite message = new ReplicaWrite(
                 current.route.partition(),
                 current.route.rows(),
                 write.kind(),
-                keptFor,
-                keptFor.length == 0 ? 0 : level.count(),
+                hintedFor,
+                hintedFor.length == 0 ? 0 : level.count(),
                 marked,
                 write.key(),
                 wire);
         Phases.PendingReplicaRequest timing =
-                startTiming(keptFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
-        shard.ask(
+                startTiming(hintedFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
+        shard.send(
                 current.route,
                 node,
                 Shard.traced(current.route, timing, message),
@@ -225,7 +225,7 @@ final class Replication implements RequestTimer.Timed {
                         if (reply instanceof WriteAck ack && !ack.status().isStored()) {
                             timing.failed(shard.nowNanos(), ack.status().text());
                         } else {
-                            timing.answered(shard.nowNanos());
+                            timing.replied(shard.nowNanos());
                         }
                         if (isCurrent(current)) {
                             apply(effectsOf(current.core, node, marked, reply));
@@ -280,9 +280,9 @@ final class Replication implements RequestTimer.Timed {
             send(node, OWNER, true);
             return;
         }
-        write.store().misses().note(current.route.partition(), noted -> {
+        write.store().misses().note(current.route.partition(), recorded -> {
             if (isCurrent(current)) {
-                apply(current.core.onMarked(node, noted));
+                apply(current.core.onMarked(node, recorded));
             }
         });
     }
@@ -298,10 +298,10 @@ final class Replication implements RequestTimer.Timed {
 
     /** Waits for the newer ring that a replica reported, then sends the record to that ring's owners. */
     private boolean awaitRing(int node) {
-        if (!awaitsRing && !round.core.isAnswered()) {
+        if (!awaitsRing && !round.core.hasResponded()) {
             awaitsRing = shard.awaitRing(round.route.epoch(), this::reroute);
         }
-        boolean waits = awaitsRing && !round.core.isAnswered();
+        boolean waits = awaitsRing && !round.core.hasResponded();
         if (waits) {
             refusing.add(node);
         }
@@ -317,7 +317,7 @@ final class Replication implements RequestTimer.Timed {
         if (over) {
             return;
         }
-        if (before.core.isAnswered() || next == null) {
+        if (before.core.hasResponded() || next == null) {
             waiting.forEach(node -> apply(before.core.onRefused(node, PeerFailure.STALE_RING.reason())));
             return;
         }
@@ -341,10 +341,10 @@ final class Replication implements RequestTimer.Timed {
             slow = true;
             apply(round.core.onSlow());
         }
-        if (!round.core.isAnswered() && nowNanos - write.deadlineNanos() >= 0) {
+        if (!round.core.hasResponded() && nowNanos - write.deadlineNanos() >= 0) {
             apply(round.core.onDeadline());
         }
-        over = round.core.isAnswered() && (round.core.isSettled() || awaitsRing);
+        over = round.core.hasResponded() && (round.core.isSettled() || awaitsRing);
         if (over && !refusing.isEmpty()) {
             keepHintForRefusing();
         }
@@ -359,7 +359,7 @@ final class Replication implements RequestTimer.Timed {
         int[] owners = round.core.replicas().stream()
                 .filter(replica -> refusing.contains(replica.node()) && !replica.isAcked())
                 .flatMapToInt(
-                        replica -> IntStream.of(replica.isFallback() ? replica.keptFor : new int[] {replica.node()}))
+                        replica -> IntStream.of(replica.isFallback() ? replica.hintedFor : new int[] {replica.node()}))
                 .distinct()
                 .toArray();
         refusing.clear();

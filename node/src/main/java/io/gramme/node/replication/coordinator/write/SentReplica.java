@@ -9,7 +9,7 @@ final class SentReplica implements QuorumTracker.Replica {
 
     private final int node;
     /** The owners that this fallback covers; empty for an owner. */
-    final int[] keptFor;
+    final int[] hintedFor;
 
     /** The state of resending the record with the "target missed" mark. */
     State mark = State.NONE;
@@ -26,9 +26,9 @@ final class SentReplica implements QuorumTracker.Replica {
         FAILED
     }
 
-    private SentReplica(int node, int[] keptFor) {
+    private SentReplica(int node, int[] hintedFor) {
         this.node = node;
-        this.keptFor = keptFor;
+        this.hintedFor = hintedFor;
     }
 
     static SentReplica owner(int node) {
@@ -57,7 +57,7 @@ final class SentReplica implements QuorumTracker.Replica {
     }
 
     boolean isFallback() {
-        return keptFor.length > 0;
+        return hintedFor.length > 0;
     }
 
     boolean isAcked() {
@@ -95,7 +95,7 @@ final class SentReplica implements QuorumTracker.Replica {
     @Override
     public void countIn(SlotTally tally) {
         if (isFallback()) {
-            tally.fallback(node, keptFor);
+            tally.fallback(node, hintedFor);
         } else {
             tally.owner(node);
         }

@@ -60,7 +60,7 @@ final class VersionAssigner {
     sealed interface Assigned {}
 
     /** A new record, with the space reserved for it. */
-    record New(Reservation room, WriteOutcome.Accepted write) implements Assigned {}
+    record New(Reservation reservation, WriteOutcome.Accepted write) implements Assigned {}
 
     /** A retry of a write that the record already contains. */
     record Repeated(WriteOutcome.Known write) implements Assigned {}
@@ -87,9 +87,9 @@ final class VersionAssigner {
         CausalContext context = request.context() != null ? request.context() : quorumContext;
         Write write = apply(local, context == null ? CausalContext.EMPTY : context, wall);
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
-        CausalContext own = request.context();
-        CausalContext given = own == null ? CausalContext.EMPTY : own;
-        WriteOutcome.Known retry = Coordination.retryOf(local, apply(local, given, wall));
+        CausalContext requestContext = request.context();
+        CausalContext clientContext = requestContext == null ? CausalContext.EMPTY : requestContext;
+        WriteOutcome.Known retry = Coordination.retryOf(local, apply(local, clientContext, wall));
         if (retry != null) {
             return new Repeated(retry);
         }
@@ -118,8 +118,8 @@ final class VersionAssigner {
         LocalCopy.Room room = copy.reserve(kind, (int) Math.min(bytes, Integer.MAX_VALUE));
         Reservation reservation = room.reservation();
         return reservation == null
-                ? new Refused(
-                        noRoom(Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route))
+                ? new Refused(storageFailure(
+                        Invariants.present(room.refusal(), "neither reservation nor refusal"), store, route))
                 : issue(reservation, base, write, wall);
     }
 
@@ -136,11 +136,11 @@ final class VersionAssigner {
         if (outcome instanceof WriteOutcome.Known known) {
             return new Repeated(known);
         }
-        WriteOutcome.TooManySiblings crowded = (WriteOutcome.TooManySiblings) outcome;
-        String detail = "the write would leave " + crowded.siblings() + " siblings"
-                + (crowded.recordBytes() > 0 ? " and " + crowded.recordBytes() + " bytes" : "")
+        WriteOutcome.TooManySiblings tooMany = (WriteOutcome.TooManySiblings) outcome;
+        String detail = "the write would leave " + tooMany.siblings() + " siblings"
+                + (tooMany.recordBytes() > 0 ? " and " + tooMany.recordBytes() + " bytes" : "")
                 + "; read, merge and write with the context";
-        return new Refused(Failures.conflict(Reason.TOO_MANY_SIBLINGS, detail, crowded.context(), null, route));
+        return new Refused(Failures.conflict(Reason.TOO_MANY_SIBLINGS, detail, tooMany.context(), null, route));
     }
 
     /** Applies the request's mutation to the current record, and returns the version to add. Stores nothing. */
@@ -158,10 +158,10 @@ final class VersionAssigner {
         return new Write(content, context, tag, Shard.siblingsOf(bucket, local));
     }
 
-    static RequestFailure noRoom(LocalCopy.Refusal refusal, ShardStore store, Route route) {
+    static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {
         return switch (refusal) {
             case DISK_FULL ->
-                Failures.refused(Reason.DISK_FULL, store.records().storage().room(), 0, route);
+                Failures.refused(Reason.DISK_FULL, store.records().storage().describeDiskSpace(), 0, route);
             case HINTS_FULL -> Failures.refused(Reason.DISK_FULL, "no space left for hints", BUSY_MILLIS, route);
             case OVERLOADED ->
                 Failures.refused(Reason.OVERLOADED, "too many writes are waiting for the disk", BUSY_MILLIS, route);

@@ -36,7 +36,7 @@ final class WriteCore {
     private final QuorumTracker<SentReplica> sent;
     private final @Nullable TargetQuorum target;
     private boolean slow;
-    private boolean answered;
+    private boolean responded;
 
     WriteCore(ConsistencyLevel requested, PreferenceList preferences) {
         this.level = requested.in(preferences.current());
@@ -61,15 +61,15 @@ final class WriteCore {
         int[] absent = absentOf(owners);
         if (!preferences.selfIsOwner()) {
             // The hint covers all owners, even those that may still respond, so one that fails already has a fallback.
-            sent.ask(SentReplica.fallback(preferences.self(), owners));
+            sent.add(SentReplica.fallback(preferences.self(), owners));
         }
         for (int owner : owners) {
             if (owner == preferences.self()) {
                 if (preferences.selfIsOwner()) {
-                    sent.ask(SentReplica.owner(owner));
+                    sent.add(SentReplica.owner(owner));
                 }
             } else if (preferences.isUsable(owner)) {
-                sent.ask(SentReplica.owner(owner));
+                sent.add(SentReplica.owner(owner));
                 effects.add(new SendToOwner(owner));
             }
         }
@@ -119,7 +119,7 @@ final class WriteCore {
         SentReplica replica = sent.replica(node);
         if (replica != null && replica.mayCount()) {
             replica.failed(reason, ambiguous);
-            assignFallbacks(replica.isFallback() ? replica.keptFor : new int[] {node}, true, effects);
+            assignFallbacks(replica.isFallback() ? replica.hintedFor : new int[] {node}, true, effects);
             decide(effects);
         }
         return effects;
@@ -136,8 +136,8 @@ final class WriteCore {
     List<WriteEffect> onSlow() {
         List<WriteEffect> effects = new ArrayList<>(2);
         slow = true;
-        if (!answered && level.sloppy() && !sent.isReached()) {
-            for (int i = 0, asked = sent.replicas().size(); i < asked; i++) {
+        if (!responded && level.sloppy() && !sent.isReached()) {
+            for (int i = 0, count = sent.replicas().size(); i < count; i++) {
                 SentReplica replica = sent.replicas().get(i);
                 if (replica.mayCount() && !replica.isFallback() && replica.node() != preferences.self()) {
                     assignFallbacks(new int[] {replica.node()}, false, effects);
@@ -151,8 +151,8 @@ final class WriteCore {
     /** Handles the client's deadline. Later responses still determine which owners need hints. */
     List<WriteEffect> onDeadline() {
         List<WriteEffect> effects = new ArrayList<>(1);
-        if (!answered) {
-            answer(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), sent.count(), Outcome.UNKNOWN), effects);
+        if (!responded) {
+            respond(new QuorumResult(Reason.QUORUM_TIMEOUT, level.count(), sent.count(), Outcome.UNKNOWN), effects);
         }
         return effects;
     }
@@ -176,9 +176,9 @@ final class WriteCore {
             }
             int fallback = sent.takeFallback();
             if (fallback >= 0) {
-                int[] keptFor = {owner};
-                sent.ask(SentReplica.fallback(fallback, keptFor));
-                effects.add(new SendToFallback(fallback, keptFor));
+                int[] hintedFor = {owner};
+                sent.add(SentReplica.fallback(fallback, hintedFor));
+                effects.add(new SendToFallback(fallback, hintedFor));
             } else if (atAnyCost) {
                 left.add(owner);
             }
@@ -191,7 +191,7 @@ final class WriteCore {
     private boolean hasFallback(int owner) {
         for (SentReplica replica : sent.replicas()) {
             boolean other = replica.node() != preferences.self() && !replica.hasFailed();
-            if (other && contains(replica.keptFor, owner)) {
+            if (other && contains(replica.hintedFor, owner)) {
                 return true;
             }
         }
@@ -213,20 +213,20 @@ final class WriteCore {
     }
 
     private void decide(List<WriteEffect> effects) {
-        if (answered) {
+        if (responded) {
             return;
         }
         if (!sent.isReached()) {
             if (isTimeToFail() && !sent.isReachable()) {
-                answer(sent.missed(outcome(sent.best())), effects);
+                respond(sent.missed(outcome(sent.best())), effects);
             }
         } else if (target == null || target.isReached()) {
-            answer(QuorumResult.reached(level.count(), sent.count()), effects);
+            respond(QuorumResult.reached(level.count(), sent.count()), effects);
         } else {
             target.markWhereMissed(effects);
             if (isTimeToFail() && target.isOutOfReach()) {
                 Outcome outcome = outcome(target.bestMarked());
-                answer(new QuorumResult(Reason.QUORUM_FAILED, level.count(), target.marked(), outcome), effects);
+                respond(new QuorumResult(Reason.QUORUM_FAILED, level.count(), target.marked(), outcome), effects);
             }
         }
     }
@@ -241,19 +241,19 @@ final class WriteCore {
 
     /** The outcome is unknown if the nodes that failed ambiguously could have completed the quorum. */
     private Outcome outcome(SlotTally best) {
-        boolean doubtful = false;
+        boolean ambiguous = false;
         for (SentReplica replica : sent.replicas()) {
             if (replica.isAmbiguousFailure()) {
                 replica.countIn(best);
-                doubtful = true;
+                ambiguous = true;
             }
         }
-        boolean unknown = doubtful && best.count() >= level.count() && best.owners() >= level.owners();
+        boolean unknown = ambiguous && best.count() >= level.count() && best.owners() >= level.owners();
         return unknown ? Outcome.UNKNOWN : Outcome.PARTIAL;
     }
 
-    private void answer(QuorumResult result, List<WriteEffect> effects) {
-        answered = true;
+    private void respond(QuorumResult result, List<WriteEffect> effects) {
+        responded = true;
         effects.add(new Answer(result));
     }
 
@@ -262,8 +262,8 @@ final class WriteCore {
         return sent.isSettled();
     }
 
-    boolean isAnswered() {
-        return answered;
+    boolean hasResponded() {
+        return responded;
     }
 
     /** All recipients of the record, including the coordinator, in the order of sending. */

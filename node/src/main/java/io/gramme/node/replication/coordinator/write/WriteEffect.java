@@ -8,7 +8,7 @@ sealed interface WriteEffect {
     record SendToOwner(int node) implements WriteEffect {}
 
     /** Send the record to a fallback, which stores it as a hint for these owners. */
-    record SendToFallback(int node, int[] keptFor) implements WriteEffect {}
+    record SendToFallback(int node, int[] hintedFor) implements WriteEffect {}
 
     /** Store a hint on the coordinator, because no fallback is left. It does not count towards W. */
     record KeepHint(int[] owners) implements WriteEffect {}

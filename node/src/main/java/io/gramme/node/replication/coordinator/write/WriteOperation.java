@@ -154,7 +154,7 @@ final class WriteOperation {
     /** Fetches another owner's copy first, because writing over an unreadable local copy would lose its versions. */
     private void recover(@Nullable KeyRecord quorumRecord, @Nullable CausalContext context) {
         become(State.RECOVERING);
-        preparation.readOwners(1, write.leftMillis(), outcome -> {
+        preparation.readOwners(1, write.remainingMillis(), outcome -> {
             if (outcome instanceof QuorumRead.Merged read) {
                 coordinate(WritePreparation.merge(read.merged(), quorumRecord), context);
             } else {

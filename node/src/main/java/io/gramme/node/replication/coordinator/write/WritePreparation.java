@@ -40,7 +40,7 @@ record WritePreparation(ClientWrite write, Route route) {
             return;
         }
         ReadCore.Options options = new ReadCore.Options(false, covering, true);
-        read(needsOwner ? level.withAnOwner() : level, options, write.leftMillis(), onRead);
+        read(needsOwner ? level.withAnOwner() : level, options, write.remainingMillis(), onRead);
     }
 
     /** Reads the given number of owners, and no fallback. */

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 public record ClusterManifest(String id, String node, long takenMillis, List<Part> parts) {
     private static final String FILE = "CLUSTER";
     private static final int FORMAT = 1;
-    private static final int MOST_PARTS = 4096;
+    private static final int MAX_PARTS = 4096;
 
     /**
      * One member's part.
@@ -94,7 +94,7 @@ public record ClusterManifest(String id, String node, long takenMillis, List<Par
         String node = in.readUTF();
         long takenMillis = in.readLong();
         int count = in.readInt();
-        if (count < 0 || count > MOST_PARTS) {
+        if (count < 0 || count > MAX_PARTS) {
             throw new IOException(directory + "/" + FILE + " lists " + count + " parts");
         }
         List<Part> parts = new ArrayList<>();

@@ -39,7 +39,7 @@ final class Compactor {
         if (context.isHalted()) {
             return;
         }
-        deleteWhatCanGo();
+        deleteUnusedSegments();
         if (surveying) {
             surveyAgain = true;
             return;
@@ -96,7 +96,7 @@ final class Compactor {
         } else {
             context.allowance().lift();
         }
-        if (backlog.needsFlush() && context.manifest().current().leastPosition() >= flushingTo) {
+        if (backlog.needsFlush() && context.manifest().current().minPosition() >= flushingTo) {
             flushTo(choice.committedEnd());
         }
     }
@@ -116,9 +116,9 @@ final class Compactor {
 
     /** Called when compaction is idle. Notifies the requests whose position a durable manifest has reached. */
     private void settled() {
-        long least = context.manifest().current().leastPosition();
+        long minPosition = context.manifest().current().minPosition();
         for (Request request : List.copyOf(requests)) {
-            if (request.shardsDue == 0 && least >= request.position) {
+            if (request.shardsDue == 0 && minPosition >= request.position) {
                 requests.remove(request);
                 List<SegmentCatalog.Segment> sealed = context.segments().sealedBefore(Long.MAX_VALUE);
                 request.listener.onSettled(
@@ -149,9 +149,9 @@ final class Compactor {
         }
     }
 
-    private void deleteWhatCanGo() {
+    private void deleteUnusedSegments() {
         List<SegmentCatalog.Segment> deletable =
-                context.segments().deletable(context.manifest().current().leastPosition());
+                context.segments().deletable(context.manifest().current().minPosition());
         for (SegmentCatalog.Segment segment : deletable) {
             context.segments().remove(segment.number);
             context.allowance().onFreed(segment.bytes - segment.movedBytes);

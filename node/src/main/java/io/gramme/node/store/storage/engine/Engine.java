@@ -124,15 +124,15 @@ public final class Engine {
         if (!files.exists(CLEAN)) {
             return false;
         }
-        boolean sound;
+        boolean clean;
         try {
-            sound = cell(files, CLEAN).read().isPresent();
+            clean = cell(files, CLEAN).read().isPresent();
         } catch (DurableCell.DamagedCell damaged) {
-            sound = false;
+            clean = false;
         }
         files.delete(CLEAN);
         files.forceDirectory("");
-        return sound;
+        return clean;
     }
 
     private ShardCompactor compose(int shard) {
@@ -341,7 +341,7 @@ public final class Engine {
     }
 
     /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
-    public void takeStock() {
+    public void reportSize() {
         StorageSizeCollector.start(context, shards);
     }
 
@@ -395,15 +395,15 @@ public final class Engine {
     /** Counts down on the writer's executor. */
     private static final class Countdown {
         private final Runnable atZero;
-        private int left;
+        private int remaining;
 
         Countdown(int from, Runnable atZero) {
-            this.left = from;
+            this.remaining = from;
             this.atZero = atZero;
         }
 
         void done() {
-            if (--left == 0) {
+            if (--remaining == 0) {
                 atZero.run();
             }
         }
@@ -435,10 +435,10 @@ public final class Engine {
         }
 
         @Override
-        public void onRoom(DiskSpaceState room) {
+        public void onDiskSpace(DiskSpaceState diskSpace) {
             forEachShard((storage, groups) -> {
-                storage.log().onRoom(room);
-                if (room.isFull()) {
+                storage.log().onDiskSpace(diskSpace);
+                if (diskSpace.isFull()) {
                     groups.forEach(GroupMaintenance::onFull);
                 }
             });

@@ -16,8 +16,8 @@ import java.util.Set;
  * event loops submit tasks.
  */
 final class EngineContext {
-    private static final long WHILE_MILLIS = 1_000;
-    private static final long LEAST_FREE_BYTES = 1 << 20;
+    private static final long DELAY_MILLIS = 1_000;
+    private static final long MIN_FREE_BYTES = 1 << 20;
 
     private final EngineSettings settings;
     private final EnginePorts ports;
@@ -27,7 +27,7 @@ final class EngineContext {
     private final MergeQueue merges;
     private final Set<String> reportedPages = new HashSet<>();
     private final StorageMetrics metrics;
-    private final List<Runnable> heldDeletions = new ArrayList<>();
+    private final List<Runnable> deferredDeletions = new ArrayList<>();
     private final Set<String> busySnapshots = new HashSet<>();
     private final WriteAllowance allowance = new WriteAllowance();
     private boolean compactionUrgent;
@@ -47,8 +47,8 @@ final class EngineContext {
         this.segments = segments;
         this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
-        writer.onRoom(ports.events()::onRoom);
-        manifest.whereFull(this::lacksRoom, this::afterAWhile);
+        writer.onDiskSpace(ports.events()::onDiskSpace);
+        manifest.retryWhenFull(this::isDiskFull, this::afterDelay);
     }
 
     EngineSettings settings() {
@@ -153,28 +153,28 @@ final class EngineContext {
     }
 
     /** Whether the disk is almost full, in which case a failed write is retried later. */
-    boolean lacksRoom() {
-        return lackedRoom(Long.MAX_VALUE);
+    boolean isDiskFull() {
+        return wasDiskFull(Long.MAX_VALUE);
     }
 
     /** Whether the disk is almost full now or was with {@code freeBytes} free, before a failed write's cleanup. */
-    boolean lackedRoom(long freeBytes) {
+    boolean wasDiskFull(long freeBytes) {
         try {
             Files.Space space = ports.files().space();
-            return Math.min(freeBytes, space.bytesForNewFiles()) < Math.max(LEAST_FREE_BYTES, space.totalBytes() / 200);
+            return Math.min(freeBytes, space.bytesForNewFiles()) < Math.max(MIN_FREE_BYTES, space.totalBytes() / 200);
         } catch (IOException unknown) {
             return false;
         }
     }
 
     /** Runs a task on the background executor after a second's delay. */
-    void afterAWhile(Runnable task) {
-        ports.writerTimers().schedule(WHILE_MILLIS, () -> ports.background().execute(task));
+    void afterDelay(Runnable task) {
+        ports.writerTimers().schedule(DELAY_MILLIS, () -> ports.background().execute(task));
     }
 
-    void fatal(String what, IOException cause) {
+    void fatal(String description, IOException cause) {
         halted = true;
-        ports.fatal().onFatal(what + "; the node is stopping. Check the disk, then restart the node", cause);
+        ports.fatal().onFatal(description + "; the node is stopping. Check the disk, then restart the node", cause);
     }
 
     /** Stops all further background steps. Background executor only. */
@@ -192,7 +192,7 @@ final class EngineContext {
             GroupTrees.save(ports.files(), group, encoded);
         } catch (IOException fault) {
             // Without the saved trees, the next start recomputes them from the index.
-            if (!lacksRoom()) {
+            if (!isDiskFull()) {
                 fatal("the trees of group " + group + " could not be saved", fault);
             }
         }
@@ -220,11 +220,11 @@ final class EngineContext {
     }
 
     /** Releases a {@link #hold()} and runs the deferred deletions if it was the last. */
-    void unhold() {
+    void releaseHold() {
         holds--;
         if (holds == 0) {
-            List<Runnable> now = List.copyOf(heldDeletions);
-            heldDeletions.clear();
+            List<Runnable> now = List.copyOf(deferredDeletions);
+            deferredDeletions.clear();
             now.forEach(Runnable::run);
         }
     }
@@ -232,7 +232,7 @@ final class EngineContext {
     /** Runs a deletion now or when the last hold ends; background executor only. */
     void whenNotHeld(Runnable deletion) {
         if (holds > 0) {
-            heldDeletions.add(deletion);
+            deferredDeletions.add(deletion);
         } else {
             deletion.run();
         }

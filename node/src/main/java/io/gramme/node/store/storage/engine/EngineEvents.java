@@ -36,5 +36,5 @@ public interface EngineEvents {
     default void onRecovery(RecoveryProgress progress) {}
 
     /** The disk has filled up, or has free space again. */
-    default void onRoom(DiskSpaceState room) {}
+    default void onDiskSpace(DiskSpaceState diskSpace) {}
 }

@@ -28,7 +28,7 @@ public record EngineSettings(
         long flushAgeBytes,
         int stepEntries,
         double liveRatio) {
-    private static final long LEAST_DELTA = 64 << 10;
+    private static final long MIN_DELTA_BYTES = 64 << 10;
 
     public EngineSettings {
         if (shards < 1 || shards > Groups.COUNT || Integer.bitCount(shards) != 1) {
@@ -60,7 +60,7 @@ public record EngineSettings(
      */
     public EngineSettings fitting(long volumeBytes) {
         LogSettings fit = log.fitting(volumeBytes, shards);
-        long delta = Math.min(deltaBytes, Math.max(LEAST_DELTA, volumeBytes / 512));
+        long delta = Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, volumeBytes / 512));
         long age = Math.min(flushAgeBytes, Math.max(4L * fit.segmentBytes(), volumeBytes / 16));
         return new EngineSettings(partitions, treeKey, shards, fit, merge, delta, age, stepEntries, liveRatio);
     }
@@ -71,8 +71,8 @@ public record EngineSettings(
      * their buffers grow by doubling and the network needs the rest.
      */
     public EngineSettings fittingMemory(long heapBytes, long directBytes) {
-        return withFlush(Math.min(deltaBytes, Math.max(LEAST_DELTA, heapBytes / 4 / Groups.COUNT)), flushAgeBytes)
-                .withLog(log.withAtMostOutstanding(directBytes / 4 / shards));
+        return withFlush(Math.min(deltaBytes, Math.max(MIN_DELTA_BYTES, heapBytes / 4 / Groups.COUNT)), flushAgeBytes)
+                .withLog(log.withMaxOutstanding(directBytes / 4 / shards));
     }
 
     /** The size up to which merges run without waiting. The filter of such a merge takes a sixth of a delta's heap. */

@@ -16,7 +16,7 @@ final class GroupMaintenance {
     /** The flush threshold on a full disk. It is low because deleted data is reclaimed only after a flush. */
     private static final long FULL_AGE_BYTES = 4 << 10;
     /** The minimum number of disk checks between such flushes, whose fsyncs compete with client deletes. */
-    private static final int FULL_LOOKS = 5;
+    private static final int FULL_CHECKS = 5;
 
     private final GroupStore group;
     private final ShardLog log;
@@ -24,9 +24,9 @@ final class GroupMaintenance {
     private GroupState installed;
     private int oldestSegment;
     /** The highest log position that the manifest has been asked to reach. */
-    private long wanted;
+    private long targetPosition;
 
-    private int looks = FULL_LOOKS;
+    private int fullChecks = FULL_CHECKS;
     private boolean flushing;
     /** Whether recovery wrote runs that the manifest does not list yet. Only a flush may publish them. */
     private boolean spilled;
@@ -50,8 +50,8 @@ final class GroupMaintenance {
             return;
         }
         boolean old = spilled || age() >= context.settings().flushAgeBytes();
-        boolean leavings = group.hasLetGoBefore(oldestSegment);
-        if (leavings || group.index().deltaBytes() >= context.settings().deltaBytes()) {
+        boolean hasReleased = group.hasReleasedBefore(oldestSegment);
+        if (hasReleased || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
         } else if (old) {
             advanceTo(log.committedEnd());
@@ -60,9 +60,9 @@ final class GroupMaintenance {
 
     /** Called after each check that finds the disk full, which is once a second. */
     void onFull() {
-        looks++;
-        if (looks >= FULL_LOOKS && age() >= FULL_AGE_BYTES) {
-            looks = 0;
+        fullChecks++;
+        if (fullChecks >= FULL_CHECKS && age() >= FULL_AGE_BYTES) {
+            fullChecks = 0;
             advanceTo(log.committedEnd());
         }
     }
@@ -78,7 +78,7 @@ final class GroupMaintenance {
 
     /** Advances the group's manifest position to a committed position, flushing the delta if it is not empty. */
     void advanceTo(long position) {
-        wanted = Math.max(wanted, position);
+        targetPosition = Math.max(targetPosition, position);
         if (flushing || stopped || installed.position() >= position) {
             return;
         }
@@ -126,7 +126,7 @@ final class GroupMaintenance {
      * @param flushed the group's state once the run is installed; {@code null} for a merge
      * @param entries the size of a merge's inputs, by which it is queued
      */
-    private record Built(long beganNanos, @Nullable GroupState flushed, long entries) {}
+    private record Built(long startNanos, @Nullable GroupState flushed, long entries) {}
 
     /** Runs on the background executor. */
     private void step(RunBuild build, Built built, long bytesBefore) {
@@ -146,19 +146,19 @@ final class GroupMaintenance {
                 context.soon(working.bytes() - bytesBefore, next);
             }
         } else if (progress instanceof RunBuild.Done) {
-            context.backgroundMetrics().runBuilt(build.written(), context.nowNanos() - built.beganNanos());
+            context.backgroundMetrics().runBuilt(build.written(), context.nowNanos() - built.startNanos());
             context.onLoop(group.number, () -> onBuilt(build, built.flushed()));
         } else if (progress instanceof RunBuild.InputDamaged found) {
             context.onLoop(group.number, () -> onInputDamaged(build, found.damage()));
-        } else if (progress instanceof RunBuild.DiskFailed failure && context.lackedRoom(failure.freeBytes())) {
-            context.afterAWhile(() -> context.onLoop(group.number, () -> again(build, built)));
+        } else if (progress instanceof RunBuild.DiskFailed failure && context.wasDiskFull(failure.freeBytes())) {
+            context.afterDelay(() -> context.onLoop(group.number, () -> retry(build, built)));
         } else if (progress instanceof RunBuild.DiskFailed failure) {
             context.fatal("an index run of group " + group.number + " could not be written", failure.cause());
         }
     }
 
     /** Retries a build that ran out of disk space. Nothing was replaced, so the work is only delayed. */
-    private void again(RunBuild build, Built built) {
+    private void retry(RunBuild build, Built built) {
         if (stopped) {
             return;
         }
@@ -172,8 +172,8 @@ final class GroupMaintenance {
     }
 
     /** A merge temporarily needs as much free space as the runs that it replaces. */
-    private boolean hasRoomToMerge() {
-        DiskSpaceState room = log.room();
+    private boolean hasSpaceToMerge() {
+        DiskSpaceState room = log.diskSpace();
         return !room.isFull()
                 || room.space().bytesForNewFiles() / 2 > group.index().runBytes();
     }
@@ -210,7 +210,7 @@ final class GroupMaintenance {
         check();
         // Serve a request that arrived during this flush, because no later event may trigger it.
         if (log.committedEnd() > installed.position()) {
-            advanceTo(wanted);
+            advanceTo(targetPosition);
         }
     }
 
@@ -222,7 +222,7 @@ final class GroupMaintenance {
     }
 
     private void mergeIfDue() {
-        if (spilled || damaged || stopped || !hasRoomToMerge()) {
+        if (spilled || damaged || stopped || !hasSpaceToMerge()) {
             return;
         }
         RunBuild.RemovalGate gate = removal -> !context.segments().exists(removal.segment());

@@ -32,7 +32,7 @@ final class GroupStore {
     private final TreeMap<byte[], PendingWrite> pending = new TreeMap<>(IndexKey::compare);
     private final IndexEntryCache hot = new IndexEntryCache();
     private long sequence;
-    private int firstLetGo = Integer.MAX_VALUE;
+    private int firstReleased = Integer.MAX_VALUE;
 
     GroupStore(GroupState state, IndexGroup index, GroupTrees trees, Partitions partitions) {
         this.number = state.group();
@@ -68,7 +68,7 @@ final class GroupStore {
     }
 
     /** Records that a frame with this sequence number exists. */
-    void sawSequence(long seen) {
+    void observeSequence(long seen) {
         sequence = Math.max(sequence, seen);
     }
 
@@ -139,19 +139,19 @@ final class GroupStore {
     }
 
     /** Releases a removal whose key has no older frames, so that its frame need not outlive its segment. */
-    void letGo(byte[] indexKey, IndexEntry removal) {
-        firstLetGo = Math.min(firstLetGo, removal.segment());
+    void releaseRemoval(byte[] indexKey, IndexEntry removal) {
+        firstReleased = Math.min(firstReleased, removal.segment());
         replace(indexKey, IndexLookup.of(removal), IndexEntry.removal(removal.segment(), removal.offset(), 0));
     }
 
     /** Whether the delta has released removals from earlier segments, which a merge can drop after a flush. */
-    boolean hasLetGoBefore(int segment) {
-        return firstLetGo < segment;
+    boolean hasReleasedBefore(int segment) {
+        return firstReleased < segment;
     }
 
     /** Freezes the delta for a flush. */
     RunBuild freeze() {
-        firstLetGo = Integer.MAX_VALUE;
+        firstReleased = Integer.MAX_VALUE;
         return index.freeze();
     }
 

@@ -47,13 +47,13 @@ final class LogReplay {
         this.groups = groups;
         this.rebuilt = rebuilt;
         this.segments = segments;
-        long least = Long.MAX_VALUE;
+        long min = Long.MAX_VALUE;
         for (GroupState state : manifest.groups()) {
             boolean fromStart = rebuilt.contains(state.group());
             positions[state.group()] = fromStart ? LogPosition.START : state.position();
-            least = Math.min(least, positions[state.group()]);
+            min = Math.min(min, positions[state.group()]);
         }
-        this.start = least;
+        this.start = min;
     }
 
     /** The first position that any group needs. */
@@ -74,7 +74,7 @@ final class LogReplay {
             return;
         }
         GroupStore group = groups.get(number);
-        group.sawSequence(frame.sequence());
+        group.observeSequence(frame.sequence());
         byte[] indexKey = IndexKey.of(partitions, frame.space(), frame.key());
         if (!rebuilt.contains(number)) {
             replay(group, indexKey, frame);

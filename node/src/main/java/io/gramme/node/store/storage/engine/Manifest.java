@@ -35,7 +35,7 @@ record Manifest(int partitions, List<GroupState> groups, Map<Integer, Integer> c
     }
 
     /** The log position before which every group's frames are reflected in its sorted runs. */
-    long leastPosition() {
+    long minPosition() {
         return groups.stream().mapToLong(GroupState::position).min().orElse(0);
     }
 

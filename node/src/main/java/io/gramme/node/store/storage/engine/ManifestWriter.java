@@ -21,7 +21,7 @@ final class ManifestWriter {
     private final FatalHandler fatal;
     private final List<Runnable> waiting = new ArrayList<>();
     private Runnable afterWrite = () -> {};
-    private BooleanSupplier lacksRoom = () -> false;
+    private BooleanSupplier isDiskFull = () -> false;
     private Consumer<Runnable> later = task -> {};
     private Manifest manifest;
     private boolean writeQueued;
@@ -40,9 +40,9 @@ final class ManifestWriter {
     }
 
     /** Sets how a full disk is detected and the write retried. The old manifest remains in place meanwhile. */
-    void whereFull(BooleanSupplier full, Consumer<Runnable> afterAWhile) {
-        lacksRoom = full;
-        later = afterAWhile;
+    void retryWhenFull(BooleanSupplier full, Consumer<Runnable> afterDelay) {
+        isDiskFull = full;
+        later = afterDelay;
     }
 
     /** The newest manifest, durable unless a replacement is queued. */
@@ -104,7 +104,7 @@ final class ManifestWriter {
         try {
             cell.write(manifest.encode());
         } catch (IOException fault) {
-            if (lacksRoom.getAsBoolean()) {
+            if (isDiskFull.getAsBoolean()) {
                 waiting.addAll(0, now);
                 writeQueued = true;
                 later.accept(this::write);

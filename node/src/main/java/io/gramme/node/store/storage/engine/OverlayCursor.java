@@ -53,8 +53,8 @@ final class OverlayCursor implements Storage.Cursor {
             }
             int order =
                     waiting == null ? 1 : step == IndexCursor.Step.END ? -1 : IndexKey.compare(waiting, index.key());
-            boolean there = order <= 0 ? takePending(waiting, order == 0) : takeIndexed();
-            if (there) {
+            boolean present = order <= 0 ? takePending(waiting, order == 0) : takeIndexed();
+            if (present) {
                 return true;
             }
         }
@@ -75,7 +75,7 @@ final class OverlayCursor implements Storage.Cursor {
         if (!(shard.header(space, found) instanceof Storage.HeaderFound now)) {
             return false;
         }
-        return stand(indexKey, found, now.header(), now.payloadBytes());
+        return setCurrent(indexKey, found, now.header(), now.payloadBytes());
     }
 
     private boolean takeIndexed() {
@@ -85,16 +85,16 @@ final class OverlayCursor implements Storage.Cursor {
         Key found = IndexKey.key(indexKey);
         if (newer == null) {
             IndexEntry entry = index.entry();
-            return stand(indexKey, found, entry.header(), ShardStorage.payloadBytes(entry, found));
+            return setCurrent(indexKey, found, entry.header(), ShardStorage.payloadBytes(entry, found));
         }
-        return newer.entry != null && stand(indexKey, found, newer.entry.header(), newer.entry.payload().length);
+        return newer.entry != null && setCurrent(indexKey, found, newer.entry.header(), newer.entry.payload().length);
     }
 
-    private boolean stand(byte[] indexKey, Key at, Header itsHeader, int itsBytes) {
+    private boolean setCurrent(byte[] indexKey, Key at, Header newHeader, int newBytes) {
         currentKey = indexKey.clone();
         key = at;
-        header = itsHeader;
-        payloadBytes = itsBytes;
+        header = newHeader;
+        payloadBytes = newBytes;
         return true;
     }
 

@@ -28,7 +28,7 @@ final class PendingWrite implements Ticket {
     }
 
     /** Adds a durability callback, which runs after the writer's own. */
-    void alsoTell(OnDurable other) {
+    void addCallback(OnDurable other) {
         others.add(other);
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * as if a read had found it. Runs on the background executor, throttled by {@link BackgroundThrottle}, one scrub at a time.
  */
 final class Scrub {
-    private static final int PAGES_A_STEP = 64;
+    private static final int PAGES_PER_STEP = 64;
     /** The approximate size of one step's pages. */
     private static final long STEP_BYTES = 256 << 10;
 
@@ -47,7 +47,7 @@ final class Scrub {
     private void nextGroup() {
         GroupStore group = groups.poll();
         if (group == null || context.isHalted()) {
-            context.unhold();
+            context.releaseHold();
             nextSegment();
             return;
         }
@@ -59,7 +59,7 @@ final class Scrub {
     }
 
     private void pages(GroupStore group, RunScrub scrub) {
-        boolean more = !context.isHalted() && scrub.step(PAGES_A_STEP);
+        boolean more = !context.isHalted() && scrub.step(PAGES_PER_STEP);
         if (more) {
             context.later(STEP_BYTES, () -> pages(group, scrub));
             return;

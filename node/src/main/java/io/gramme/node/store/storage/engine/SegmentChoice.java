@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Removals therefore remain a small part of the stored data, and each of their bytes causes at most
- * {@value #REMOVALS_WORTH_A_MOVE} bytes to be moved.
+ * {@value #MAX_MOVE_RATIO} bytes to be moved.
  */
 final class SegmentChoice {
-    private static final int REMOVALS_WORTH_A_MOVE = 16;
+    private static final int MAX_MOVE_RATIO = 16;
     /** The approximate size of a removal in the log and the index together. */
     private static final long REMOVAL_BYTES = 100;
     /** Waiting removals must amount to at least half a segment to justify a move. */
-    private static final int LEAST_PART = 2;
+    private static final int MIN_SEGMENT_DIVISOR = 2;
     /** Keeps the backlog's limits from overflowing if regular flushes are disabled. */
     private static final long MAX_UNIT = Long.MAX_VALUE / 4;
 
@@ -43,7 +43,7 @@ final class SegmentChoice {
     SegmentChoice(EngineContext context) {
         this.context = context;
         this.flushed =
-                context.segments().sealedBefore(context.manifest().current().leastPosition());
+                context.segments().sealedBefore(context.manifest().current().minPosition());
     }
 
     /**
@@ -93,7 +93,7 @@ final class SegmentChoice {
 
     /** Measures the space that compaction has yet to free. Damaged segments do not count, as it cannot free them. */
     CompactionBacklog backlog() {
-        int firstUnflushed = LogPosition.segment(context.manifest().current().leastPosition());
+        int firstUnflushed = LogPosition.segment(context.manifest().current().minPosition());
         long bytes = 0;
         long unflushed = 0;
         long liveBytes = 0;
@@ -120,11 +120,11 @@ final class SegmentChoice {
         if (oldest != null && !oldest.removalsReleased && removalsIn(oldest.number) > 0) {
             return new Chosen(oldest, Work.RELEASE_REMOVALS, committedEnd);
         }
-        SegmentCatalog.Segment deadest = deadest(flushed);
-        if (deadest == null && oldest != null && manyRemovalsWait(oldest)) {
-            deadest = oldest;
+        SegmentCatalog.Segment candidate = bestCandidate(flushed);
+        if (candidate == null && oldest != null && hasRemovalBacklog(oldest)) {
+            candidate = oldest;
         }
-        return deadest == null ? null : new Chosen(deadest, Work.RELOCATE, committedEnd);
+        return candidate == null ? null : new Chosen(candidate, Work.RELOCATE, committedEnd);
     }
 
     /** The oldest segment, if it is sealed, undamaged and not yet relocated. */
@@ -147,7 +147,7 @@ final class SegmentChoice {
      * The undamaged segment with the lowest live ratio below the threshold. Unless compaction is urgent, removals are not
      * copied while they may be about to be released.
      */
-    private SegmentCatalog.@Nullable Segment deadest(List<SegmentCatalog.Segment> sealed) {
+    private SegmentCatalog.@Nullable Segment bestCandidate(List<SegmentCatalog.Segment> sealed) {
         SegmentCatalog.Segment best = null;
         boolean sparesRemovals = awaitsOldest() && !context.isCompactionUrgent();
         double bestRatio = context.settings().liveRatio();
@@ -168,7 +168,7 @@ final class SegmentChoice {
                 .sum();
     }
 
-    private boolean manyRemovalsWait(SegmentCatalog.Segment oldest) {
+    private boolean hasRemovalBacklog(SegmentCatalog.Segment oldest) {
         long waiting = removals.stream()
                 .mapToLong(run -> run.in(
                         each -> each > oldest.number && context.segments().exists(each)))
@@ -177,6 +177,6 @@ final class SegmentChoice {
                 .mapToLong(segment -> segment.bytes)
                 .sum();
         long bytes = waiting * REMOVAL_BYTES;
-        return bytes >= context.settings().log().segmentBytes() / LEAST_PART && bytes >= log / REMOVALS_WORTH_A_MOVE;
+        return bytes >= context.settings().log().segmentBytes() / MIN_SEGMENT_DIVISOR && bytes >= log / MAX_MOVE_RATIO;
     }
 }

@@ -97,7 +97,7 @@ final class ShardCompactor {
     private final class Chunk implements Ticket {
         private final boolean fromOldest;
         private final MoveListener reply;
-        private int underWay;
+        private int inFlight;
         private boolean allSent;
         private boolean complete = true;
 
@@ -123,14 +123,14 @@ final class ShardCompactor {
             } else if (log.hasUncommitted()) {
                 afterCommit.add(() -> run(deferred));
             } else {
-                context.afterAWhile(() -> onLoop(() -> run(deferred)));
+                context.afterDelay(() -> onLoop(() -> run(deferred)));
             }
         }
 
         /** Returns {@code false} if the frame is live but cannot be copied now. */
         private boolean tryMove(ShardLog log, Frame frame) {
             Partitions partitions = storage.partitions();
-            GroupStore group = own(partitions.of(frame.key().hash()));
+            GroupStore group = ownedGroup(partitions.of(frame.key().hash()));
             if (group == null) {
                 return true;
             }
@@ -146,15 +146,15 @@ final class ShardCompactor {
                 return true;
             }
             // Wait for a newer write of this key: a copy appended after a removal would outlive that removal.
-            boolean newerUnderWay = group.pending(indexKey) != null;
-            if (newerUnderWay || log.refusal(WriteKind.RELIEF, 0) != null) {
+            boolean newerInFlight = group.pending(indexKey) != null;
+            if (newerInFlight || log.refusal(WriteKind.RELIEF, 0) != null) {
                 return false;
             }
             take(log, group, indexKey, entry, frame);
             return true;
         }
 
-        private @Nullable GroupStore own(int partition) {
+        private @Nullable GroupStore ownedGroup(int partition) {
             int number = Groups.ofPartition(partition);
             for (GroupStore group : groups) {
                 if (group.number == number) {
@@ -167,11 +167,11 @@ final class ShardCompactor {
         private void take(ShardLog log, GroupStore group, byte[] indexKey, IndexEntry entry, Frame frame) {
             if (entry.removed() && fromOldest) {
                 if (entry.length() > 0) {
-                    group.letGo(indexKey, entry);
+                    group.releaseRemoval(indexKey, entry);
                 }
                 return;
             }
-            underWay++;
+            inFlight++;
             storage.metrics().compacted(0, frame.frameBytes());
             log.reserve(frame.frameBytes());
             Ticket moved = (position, durability) -> {
@@ -183,15 +183,15 @@ final class ShardCompactor {
 
         @Override
         public void onCommitted(long position, Durability durability) {
-            underWay--;
-            if (allSent && underWay == 0) {
+            inFlight--;
+            if (allSent && inFlight == 0) {
                 // Reply in a separate task, after the log has counted the whole batch as committed.
                 onLoop(this::replyIfDone);
             }
         }
 
         private void replyIfDone() {
-            if (allSent && underWay == 0) {
+            if (allSent && inFlight == 0) {
                 long until = storage.log().committedEnd();
                 boolean all = complete;
                 context.background().execute(() -> reply.onMoved(until, all));

@@ -18,7 +18,7 @@ final class ShardNames implements Names {
         this.maintenance = maintenance;
         this.context = context;
         // Such a group does not update its names, so it must be marked for a rebuild before its next flush.
-        shard.ownGroups().forEach(this::reportDamage);
+        shard.ownedGroups().forEach(this::reportDamage);
     }
 
     private void reportDamage(GroupStore group) {
@@ -52,20 +52,20 @@ final class ShardNames implements Names {
     }
 
     @Override
-    public Fill fill(int mostEntries) {
+    public Fill fill(int maxEntries) {
         int examined = 0;
         // Lists work without names, so the fill must not take the space that clients' writes need.
-        boolean hasRoom = !shard.log().room().isNearlyFull();
-        for (GroupStore group : shard.ownGroups()) {
-            if (hasRoom && needsFill(group) && examined < mostEntries && !isBehindWithFlushes(group)) {
-                examined += group.names().fill(mostEntries - examined);
+        boolean hasSpace = !shard.log().diskSpace().isNearlyFull();
+        for (GroupStore group : shard.ownedGroups()) {
+            if (hasSpace && needsFill(group) && examined < maxEntries && !isBehindWithFlushes(group)) {
+                examined += group.names().fill(maxEntries - examined);
                 reportDamage(group);
             }
         }
         if (examined > 0) {
             maintenance.forEach(GroupMaintenance::check);
         }
-        return new Fill(examined, shard.ownGroups().stream().noneMatch(this::needsFill));
+        return new Fill(examined, shard.ownedGroups().stream().noneMatch(this::needsFill));
     }
 
     private boolean needsFill(GroupStore group) {

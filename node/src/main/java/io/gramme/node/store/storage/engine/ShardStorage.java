@@ -33,7 +33,7 @@ final class ShardStorage implements Storage, Trees {
     private final Partitions partitions;
     private final ShardLog log;
     private final SegmentReads reads;
-    private final List<GroupStore> own;
+    private final List<GroupStore> owned;
     private final @Nullable GroupStore[] groups = new GroupStore[Groups.COUNT];
     private final DamageListener damaged;
     private final Clock clock;
@@ -51,7 +51,11 @@ final class ShardStorage implements Storage, Trees {
 
     /** The shard's components: its side of the log, its segment reader and its groups, and what all shards share. */
     record Parts(
-            ShardLog log, SegmentReads reads, List<GroupStore> own, DamageListener damaged, WriteAllowance allowance) {}
+            ShardLog log,
+            SegmentReads reads,
+            List<GroupStore> owned,
+            DamageListener damaged,
+            WriteAllowance allowance) {}
 
     /** A single-use reservation of payload bytes. */
     private static final class Room implements Reservation {
@@ -75,8 +79,8 @@ final class ShardStorage implements Storage, Trees {
         this.log = parts.log();
         this.reads = parts.reads();
         this.damaged = parts.damaged();
-        this.own = parts.own();
-        own.forEach(group -> groups[group.number] = group);
+        this.owned = parts.owned();
+        owned.forEach(group -> groups[group.number] = group);
     }
 
     ShardLog log() {
@@ -88,8 +92,8 @@ final class ShardStorage implements Storage, Trees {
     }
 
     /** This shard's groups. */
-    List<GroupStore> ownGroups() {
-        return own;
+    List<GroupStore> ownedGroups() {
+        return owned;
     }
 
     /** The metrics for work on this shard's loop. */
@@ -212,9 +216,9 @@ final class ShardStorage implements Storage, Trees {
         if (pending != null) {
             return pending.entry == null ? Absent.ABSENT : new Found(pending.entry);
         }
-        long began = clock.monotonicNanos();
+        long startNanos = clock.monotonicNanos();
         ReadOutcome outcome = readStored(group, indexKey, space, key, into);
-        long nanos = clock.monotonicNanos() - began;
+        long nanos = clock.monotonicNanos() - startNanos;
         metrics.read(nanos);
         prefetcher.onRead(nanos);
         return outcome;
@@ -281,8 +285,8 @@ final class ShardStorage implements Storage, Trees {
     }
 
     @Override
-    public String room() {
-        return "the disk is full: " + log.room().text();
+    public String describeDiskSpace() {
+        return "the disk is full: " + log.diskSpace().text();
     }
 
     private void count(RefusalReason refusal) {
@@ -299,28 +303,28 @@ final class ShardStorage implements Storage, Trees {
     }
 
     private static int use(Reservation reservation, int payloadBytes) {
-        Room room = (Room) reservation;
-        Invariants.check(!room.used, "a reservation was used twice");
+        Room grant = (Room) reservation;
+        Invariants.check(!grant.used, "a reservation was used twice");
         Invariants.check(
-                payloadBytes <= room.payloadBytes,
+                payloadBytes <= grant.payloadBytes,
                 "%s bytes exceed the reservation of %s",
                 payloadBytes,
-                room.payloadBytes);
-        room.used = true;
-        return room.payloadBytes;
+                grant.payloadBytes);
+        grant.used = true;
+        return grant.payloadBytes;
     }
 
     @Override
     public void write(Reservation reservation, Space space, Key key, Entry entry, OnDurable onDurable) {
         int payloadBytes = entry.payload().length;
-        int room = use(reservation, payloadBytes);
+        int reservedBytes = use(reservation, payloadBytes);
         Header header = entry.header();
         Invariants.check((header.flags() & ~Byte.MAX_VALUE) == 0, "header flags %s", header.flags());
         GroupStore group = group(key);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
         PendingWrite write = new PendingWrite(group, IndexKey.of(partitions, space, key), entry, frameBytes, onDurable);
         group.begin(write);
-        log.put(group.nextSequence(), space, key, entry, new ShardLog.Grant(room, write));
+        log.put(group.nextSequence(), space, key, entry, new ShardLog.Grant(reservedBytes, write));
     }
 
     @Override
@@ -329,7 +333,7 @@ final class ShardStorage implements Storage, Trees {
         if (pending == null) {
             return log.reachedBeforeAck();
         }
-        pending.alsoTell(onDurable);
+        pending.addCallback(onDurable);
         return null;
     }
 
@@ -345,12 +349,12 @@ final class ShardStorage implements Storage, Trees {
 
     @Override
     public void remove(Reservation reservation, Space space, Key key, OnDurable onDurable) {
-        int room = use(reservation, 0);
+        int reservedBytes = use(reservation, 0);
         GroupStore group = group(key);
         PendingWrite write = new PendingWrite(
                 group, IndexKey.of(partitions, space, key), null, ShardLog.removeFrameBytes(key), onDurable);
         group.begin(write);
-        log.remove(group.nextSequence(), space, key, new ShardLog.Grant(room, write));
+        log.remove(group.nextSequence(), space, key, new ShardLog.Grant(reservedBytes, write));
     }
 
     @Override

@@ -27,7 +27,7 @@ final class Snapshot {
     private final Engine.SnapshotListener listener;
     private final Manifest manifest;
     private final List<SnapshotCompanion> companions;
-    private final ArrayDeque<String> left = new ArrayDeque<>();
+    private final ArrayDeque<String> remaining = new ArrayDeque<>();
     private final List<SnapshotFile> taken = new ArrayList<>();
 
     Snapshot(EngineContext context, String name, List<SnapshotCompanion> companions, Engine.SnapshotListener listener) {
@@ -92,7 +92,7 @@ final class Snapshot {
         try {
             for (SegmentCatalog.Segment segment :
                     context.segments().sealedBefore(LogPosition.of(Integer.MAX_VALUE, 0))) {
-                left.add(SegmentFile.path(segment.number));
+                remaining.add(SegmentFile.path(segment.number));
             }
             for (GroupState group : manifest.groups()) {
                 addRuns(group);
@@ -111,13 +111,13 @@ final class Snapshot {
         for (String name : files.list(from)) {
             int dot = name.indexOf('.');
             if (dot > 0 && group.runs().contains(name.substring(0, dot))) {
-                left.add(from + "/" + name);
+                remaining.add(from + "/" + name);
             }
         }
     }
 
     private void step() {
-        String path = left.poll();
+        String path = remaining.poll();
         if (context.isHalted()) {
             return;
         }
@@ -129,7 +129,7 @@ final class Snapshot {
             files.link(path, directory + "/" + path);
             SnapshotFile file = read(path);
             taken.add(file);
-            listener.onFile(taken.size(), taken.size() + left.size());
+            listener.onFile(taken.size(), taken.size() + remaining.size());
             context.later(file.bytes(), this::step);
         } catch (IOException fault) {
             failed(fault);
@@ -200,6 +200,6 @@ final class Snapshot {
 
     private void end() {
         context.busySnapshots().remove(directory);
-        context.unhold();
+        context.releaseHold();
     }
 }

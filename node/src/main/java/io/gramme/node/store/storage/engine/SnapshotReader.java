@@ -36,13 +36,13 @@ public final class SnapshotReader implements AutoCloseable {
     /**
      * Opens a snapshot.
      *
-     * @param folder the snapshot's directory
+     * @param dir the snapshot's directory
      * @param runStores opens the store of a directory's sorted runs
      * @throws IOException if the directory holds no complete snapshot, or the disk fails
      */
-    public static SnapshotReader open(Files folder, BiFunction<Files, String, RunStore> runStores) throws IOException {
-        SnapshotFile.readList(folder, "");
-        Files files = new ReadOnlyFiles(folder);
+    public static SnapshotReader open(Files dir, BiFunction<Files, String, RunStore> runStores) throws IOException {
+        SnapshotFile.readList(dir, "");
+        Files files = new ReadOnlyFiles(dir);
         DurableCell cell = new DurableCell(files, "", Manifest.NAME);
         Manifest manifest =
                 Manifest.decode(cell.read().orElseThrow(() -> new IOException("the snapshot has no " + Manifest.NAME)));

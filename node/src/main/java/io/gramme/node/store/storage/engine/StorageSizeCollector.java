@@ -31,38 +31,38 @@ final class StorageSizeCollector {
         StorageSizeCollector stock = new StorageSizeCollector(context, shards.size());
         for (int shard = 0; shard < shards.size(); shard++) {
             ShardStorage storage = shards.get(shard);
-            context.ports().shardLoops().get(shard).execute(() -> stock.ask(storage));
+            context.ports().shardLoops().get(shard).execute(() -> stock.measure(storage));
         }
     }
 
     /** Runs on the shard's loop. */
-    private void ask(ShardStorage storage) {
-        long[] found = new long[4];
-        for (GroupStore group : storage.ownGroups()) {
-            group.live().forEach((segment, bytes) -> found[0] += bytes);
-            found[1] += group.index().runBytes();
+    private void measure(ShardStorage storage) {
+        long[] sizes = new long[4];
+        for (GroupStore group : storage.ownedGroups()) {
+            group.live().forEach((segment, bytes) -> sizes[0] += bytes);
+            sizes[1] += group.index().runBytes();
             for (int partition = group.number; partition < storage.partitions().count(); partition += Groups.COUNT) {
                 var tree = group.trees().tree(partition);
-                found[2] += tree == null ? 0 : tree.count();
-                found[3] += group.names().isComplete() ? 0 : 1;
+                sizes[2] += tree == null ? 0 : tree.count();
+                sizes[3] += group.names().isComplete() ? 0 : 1;
             }
         }
         long committed = storage.log().committedEnd();
-        context.background().execute(() -> onFound(found, committed));
+        context.background().execute(() -> onMeasured(sizes, committed));
     }
 
-    private void onFound(long[] found, long committed) {
-        liveBytes += found[0];
-        indexBytes += found[1];
-        keys += found[2];
-        unnamedPartitions += found[3];
+    private void onMeasured(long[] sizes, long committed) {
+        liveBytes += sizes[0];
+        indexBytes += sizes[1];
+        keys += sizes[2];
+        unnamedPartitions += sizes[3];
         end = Math.max(end, committed);
         if (--repliesDue == 0 && !context.isHalted()) {
-            tell();
+            report();
         }
     }
 
-    private void tell() {
+    private void report() {
         long logBytes = LogPosition.offset(end);
         for (SegmentCatalog.Segment segment : context.segments().all()) {
             logBytes += segment.number == LogPosition.segment(end) ? 0 : segment.bytes;

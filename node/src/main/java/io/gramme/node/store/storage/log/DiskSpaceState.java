@@ -8,9 +8,9 @@ import java.util.Locale;
  * The free disk space, and the kinds of write that it allows.
  *
  * @param space the result of the last check
- * @param wantedBytes the free space that ordinary writes require
+ * @param requiredBytes the free space that ordinary writes require
  */
-public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
+public record DiskSpaceState(Level level, Files.Space space, long requiredBytes) {
     /** The state before the first check. */
     static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0);
 
@@ -40,7 +40,7 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
     }
 
     /** Whether a write of this kind is accepted. */
-    public boolean takes(WriteKind kind) {
+    public boolean accepts(WriteKind kind) {
         return level == Level.AMPLE || (level == Level.RELIEF_ONLY && kind == WriteKind.RELIEF);
     }
 
@@ -51,7 +51,7 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
 
     /** Whether less than a hundredth of the disk is left for ordinary writes. */
     public boolean isNearlyFull() {
-        return isFull() || space.freeBytes() - wantedBytes < space.totalBytes() / 100;
+        return isFull() || space.freeBytes() - requiredBytes < space.totalBytes() / 100;
     }
 
     /** Describes the free and the required space, for messages. */
@@ -60,7 +60,7 @@ public record DiskSpaceState(Level level, Files.Space space, long wantedBytes) {
             return "it has no free inodes (see df -i), although " + size(space.freeBytes()) + " are free";
         }
         return size(space.freeBytes()) + " of " + size(space.totalBytes()) + " are free, but new values require "
-                + size(wantedBytes) + " (storage.highWatermark)";
+                + size(requiredBytes) + " (storage.highWatermark)";
     }
 
     private static String size(long bytes) {

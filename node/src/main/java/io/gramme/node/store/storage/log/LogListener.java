@@ -16,5 +16,5 @@ public interface LogListener {
     void onForced(long position);
 
     /** The free space crossed a limit. Also called after every check while the disk is nearly full. */
-    void onRoom(DiskSpaceState room);
+    void onDiskSpace(DiskSpaceState diskSpace);
 }

@@ -25,7 +25,7 @@ public record LogSettings(
     public static final LogSettings DEFAULT =
             new LogSettings(SyncMode.GROUP, 64 << 20, 256 << 10, 64L << 20, 32 << 20, 10, false, DiskLimits.DEFAULT);
 
-    private static final int LEAST_SEGMENT = 256 << 10;
+    private static final int MIN_SEGMENT_BYTES = 256 << 10;
 
     public LogSettings {
         if (segmentBytes < 4096 || batchBytes < 1024 || maxPayloadBytes < 1 || maxPayloadBytes > 512 << 20) {
@@ -40,8 +40,8 @@ public record LogSettings(
     }
 
     /** Lowers the bytes that one shard may have in flight. */
-    public LogSettings withAtMostOutstanding(long bytes) {
-        long outstanding = Math.min(outstandingBytes, Math.max(LEAST_SEGMENT, bytes));
+    public LogSettings withMaxOutstanding(long bytes) {
+        long outstanding = Math.min(outstandingBytes, Math.max(MIN_SEGMENT_BYTES, bytes));
         return new LogSettings(
                 sync, segmentBytes, batchBytes, outstanding, maxPayloadBytes, intervalMillis, preallocate, disk);
     }
@@ -54,10 +54,10 @@ public record LogSettings(
         }
         return new LogSettings(
                 sync,
-                (int) Math.min(segmentBytes, Math.max(LEAST_SEGMENT, reserve / 2)),
+                (int) Math.min(segmentBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2)),
                 batchBytes,
-                Math.min(outstandingBytes, Math.max(LEAST_SEGMENT, reserve / 2 / shards)),
-                (int) Math.min(maxPayloadBytes, Math.max(LEAST_SEGMENT, reserve / 2)),
+                Math.min(outstandingBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2 / shards)),
+                (int) Math.min(maxPayloadBytes, Math.max(MIN_SEGMENT_BYTES, reserve / 2)),
                 intervalMillis,
                 preallocate,
                 disk);
@@ -67,9 +67,9 @@ public record LogSettings(
      * The limits at which the disk counts as full.
      *
      * @param ordinaryFreeFraction the fraction of the volume that must be free for ordinary writes, 0..1
-     * @param mostReserveBytes deletes, repair and compaction require half of that fraction, but at most this many bytes
+     * @param maxReserveBytes deletes, repair and compaction require half of that fraction, but at most this many bytes
      */
-    public record DiskLimits(double ordinaryFreeFraction, long mostReserveBytes) {
+    public record DiskLimits(double ordinaryFreeFraction, long maxReserveBytes) {
         public static final DiskLimits DEFAULT = new DiskLimits(0.10, 256L << 20);
 
         /** The free space that ordinary writes require. */
@@ -79,7 +79,7 @@ public record LogSettings(
 
         /** The free space that deletes, repair and compaction leave for the index and the node's small files. */
         public long reserveBytes(long volumeBytes) {
-            return Math.min(mostReserveBytes, ordinaryFreeBytes(volumeBytes) / 2);
+            return Math.min(maxReserveBytes, ordinaryFreeBytes(volumeBytes) / 2);
         }
     }
 }

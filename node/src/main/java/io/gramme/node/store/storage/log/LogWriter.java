@@ -25,11 +25,11 @@ import java.util.function.Consumer;
  */
 public final class LogWriter {
     /** The free space is checked after at most this many appended bytes, and sooner on a small disk. */
-    private static final long ROOM_CHECK_BYTES = 8L << 20;
+    private static final long SPACE_CHECK_BYTES = 8L << 20;
     /** It is also checked at this interval, because other processes may fill the disk. */
-    private static final long ROOM_CHECK_MILLIS = 1000;
+    private static final long SPACE_CHECK_MILLIS = 1000;
     /** Appends wait unless this much would remain free, because a failed append stops the node. */
-    private static final long LEAST_FREE_BYTES = 64 << 10;
+    private static final long MIN_FREE_BYTES = 64 << 10;
 
     private final LogSettings settings;
     private final Files files;
@@ -42,11 +42,11 @@ public final class LogWriter {
     private final List<Submission> waiting = new ArrayList<>();
     private final ActiveSegment active;
     private final SyncedEnd syncedEnd;
-    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
-    private Consumer<DiskSpaceState> onRoom = now -> {};
-    private long roomCheckBytes = ROOM_CHECK_BYTES;
-    private long bytesSinceRoomCheck;
-    private boolean lookTimed;
+    private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
+    private Consumer<DiskSpaceState> onDiskSpace = now -> {};
+    private long spaceCheckBytes = SPACE_CHECK_BYTES;
+    private long bytesSinceSpaceCheck;
+    private boolean checkScheduled;
     /** When the last fsync began and ended. */
     private long forcingNanos;
 
@@ -89,8 +89,8 @@ public final class LogWriter {
     /**
      * Sets the listener for changes of the disk's level, called on the writer's executor. Set it before {@link #start}.
      */
-    public void onRoom(Consumer<DiskSpaceState> told) {
-        onRoom = told;
+    public void onDiskSpace(Consumer<DiskSpaceState> callback) {
+        onDiskSpace = callback;
     }
 
     /** Creates the first segment and checks the free space. Call it on the opening thread, before any write. */
@@ -98,7 +98,7 @@ public final class LogWriter {
         active.roll(0);
         syncedEnd.advance(active.position());
         // Must come last, because shards request barriers as soon as they learn that the disk is full.
-        checkRoom();
+        checkSpace();
     }
 
     public SyncedEnd syncedEnd() {
@@ -112,35 +112,35 @@ public final class LogWriter {
     private void onSubmitted(Submission submission) {
         waiting.add(submission);
         if (settings.sync() == SyncMode.ALWAYS) {
-            onceThereIsRoom(this::commit);
+            whenSpaceIsFree(this::commit);
         } else if (!commitQueued) {
             commitQueued = true;
-            executor.execute(() -> onceThereIsRoom(this::onCommitTurn));
+            executor.execute(() -> whenSpaceIsFree(this::onCommitDue));
         }
     }
 
-    private void onCommitTurn() {
+    private void onCommitDue() {
         commitQueued = false;
         commit();
     }
 
     /** Runs the task once there is disk space, which other processes may have used up. Batches keep their order. */
-    private void onceThereIsRoom(Runnable task) {
-        if (failed || closed || hasRoom()) {
+    private void whenSpaceIsFree(Runnable task) {
+        if (failed || closed || hasSpace()) {
             task.run();
         } else {
-            guarded(this::checkRoom);
-            timers.schedule(ROOM_CHECK_MILLIS, () -> onceThereIsRoom(task));
+            guarded(this::checkSpace);
+            timers.schedule(SPACE_CHECK_MILLIS, () -> whenSpaceIsFree(task));
         }
     }
 
-    private boolean hasRoom() {
-        long wanted = LEAST_FREE_BYTES;
+    private boolean hasSpace() {
+        long required = MIN_FREE_BYTES;
         for (Submission submission : waiting) {
-            wanted += submission.batch().bytes();
+            required += submission.batch().bytes();
         }
         try {
-            return files.freeBytes() >= wanted || files.space().totalBytes() == 0;
+            return files.freeBytes() >= required || files.space().totalBytes() == 0;
         } catch (IOException unknown) {
             return true;
         }
@@ -160,7 +160,7 @@ public final class LogWriter {
                     deliver(appended, Durability.DURABLE);
                     active.roll(submission.batch().bytes());
                 }
-                bytesSinceRoomCheck += submission.batch().bytes();
+                bytesSinceSpaceCheck += submission.batch().bytes();
                 unsyncedRecords += submission.batch().count();
                 unsyncedBytes += submission.batch().bytes();
                 appended.add(new Committed(submission, active.append(submission.batch())));
@@ -176,7 +176,7 @@ public final class LogWriter {
      * already admitted, because the check that follows marks the disk as full.
      */
     private boolean canRoll() throws IOException {
-        bytesSinceRoomCheck = roomCheckBytes;
+        bytesSinceSpaceCheck = spaceCheckBytes;
         return files.canCreate();
     }
 
@@ -188,8 +188,8 @@ public final class LogWriter {
             force();
             deliver(appended, Durability.DURABLE);
         }
-        if (bytesSinceRoomCheck >= roomCheckBytes) {
-            checkRoom();
+        if (bytesSinceSpaceCheck >= spaceCheckBytes) {
+            checkSpace();
         }
     }
 
@@ -234,7 +234,7 @@ public final class LogWriter {
 
     /** Makes all earlier submissions durable, then runs the task on the writer's executor. */
     public void barrier(Runnable then) {
-        executor.execute(() -> onceThereIsRoom(() -> {
+        executor.execute(() -> whenSpaceIsFree(() -> {
             commit();
             if (guarded(this::force)) {
                 then.run();
@@ -244,7 +244,7 @@ public final class LogWriter {
 
     /** Seals the active segment and begins another once that is possible, then runs the task on the writer's executor. */
     public void seal(Runnable then) {
-        executor.execute(() -> onceThereIsRoom(() -> {
+        executor.execute(() -> whenSpaceIsFree(() -> {
             commit();
             int before = LogPosition.segment(active.position());
             boolean succeeded = guarded(() -> {
@@ -254,7 +254,7 @@ public final class LogWriter {
                 }
             });
             if (succeeded && LogPosition.segment(active.position()) == before) {
-                timers.schedule(ROOM_CHECK_MILLIS, () -> seal(then));
+                timers.schedule(SPACE_CHECK_MILLIS, () -> seal(then));
             } else if (succeeded) {
                 then.run();
             }
@@ -281,29 +281,29 @@ public final class LogWriter {
         void onClosed(long endPosition);
     }
 
-    private void checkRoom() throws IOException {
-        bytesSinceRoomCheck = 0;
+    private void checkSpace() throws IOException {
+        bytesSinceSpaceCheck = 0;
         Files.Space space = files.space();
         long reserve = settings.disk().reserveBytes(space.totalBytes());
-        roomCheckBytes = Math.max(1, Math.min(ROOM_CHECK_BYTES, reserve / 4));
-        DiskSpaceState before = room;
-        room = DiskSpaceState.of(settings.disk(), space, before);
-        if (room.level() != before.level()) {
-            metrics.full(room.isFull());
-            onRoom.accept(room);
+        spaceCheckBytes = Math.max(1, Math.min(SPACE_CHECK_BYTES, reserve / 4));
+        DiskSpaceState before = diskSpace;
+        diskSpace = DiskSpaceState.of(settings.disk(), space, before);
+        if (diskSpace.level() != before.level()) {
+            metrics.full(diskSpace.isFull());
+            onDiskSpace.accept(diskSpace);
         }
-        if (room.isNearlyFull() || before.isNearlyFull()) {
-            listener.onRoom(room);
+        if (diskSpace.isNearlyFull() || before.isNearlyFull()) {
+            listener.onDiskSpace(diskSpace);
         }
-        if (!lookTimed) {
-            lookTimed = true;
-            timers.schedule(ROOM_CHECK_MILLIS, this::onLookTimer);
+        if (!checkScheduled) {
+            checkScheduled = true;
+            timers.schedule(SPACE_CHECK_MILLIS, this::onCheckTimer);
         }
     }
 
-    private void onLookTimer() {
-        lookTimed = false;
-        guarded(this::checkRoom);
+    private void onCheckTimer() {
+        checkScheduled = false;
+        guarded(this::checkSpace);
     }
 
     /** @return whether the task succeeded */

@@ -76,10 +76,10 @@ public final class SegmentReads {
         if (file == null) {
             return unreadable(entry, "the segment is missing");
         }
-        int most = entry.length() + FrameFormat.SOURCE_BYTES;
-        ByteBuffer buffer = most <= BUFFER_BYTES ? reused : ByteBuffer.allocate(most);
+        int maxBytes = entry.length() + FrameFormat.SOURCE_BYTES;
+        ByteBuffer buffer = maxBytes <= BUFFER_BYTES ? reused : ByteBuffer.allocate(maxBytes);
         try {
-            buffer.clear().limit(most);
+            buffer.clear().limit(maxBytes);
             file.read(entry.offset(), buffer);
             buffer.flip();
         } catch (IOException fault) {
@@ -119,9 +119,9 @@ public final class SegmentReads {
         return isAt(buffer, bucketAt, bucket) && isAt(buffer, bucketAt + bucket.length, name);
     }
 
-    private static boolean isAt(ByteBuffer buffer, int at, byte[] wanted) {
-        for (int i = 0; i < wanted.length; i++) {
-            if (buffer.get(at + i) != wanted[i]) {
+    private static boolean isAt(ByteBuffer buffer, int at, byte[] expected) {
+        for (int i = 0; i < expected.length; i++) {
+            if (buffer.get(at + i) != expected[i]) {
                 return false;
             }
         }

@@ -33,7 +33,7 @@ public final class SegmentScan {
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
     private static final int SECTOR_BYTES = 4096;
     /** With more unreadable sectors the disk is considered failed, and the scan throws instead of skipping them. */
-    private static final int MOST_BAD_SECTORS = 64;
+    private static final int MAX_BAD_SECTORS = 64;
 
     private final Files.ReadFile file;
     private final int segment;
@@ -86,7 +86,7 @@ public final class SegmentScan {
                 }
                 return frame;
             }
-            if (!inPlace(type, at)) {
+            if (!matchesLocation(type, at)) {
                 return null;
             }
             offset += bytes;
@@ -95,7 +95,7 @@ public final class SegmentScan {
     }
 
     /** Whether a segment or batch frame records the location at which it was found. */
-    private boolean inPlace(FrameType type, int at) {
+    private boolean matchesLocation(FrameType type, int at) {
         int payload = at + FrameFormat.HEADER_BYTES;
         if (type == FrameType.SEGMENT) {
             return offset == 0 && window.getInt(payload) == FrameFormat.MAGIC && window.getInt(payload + 6) == segment;
@@ -151,7 +151,7 @@ public final class SegmentScan {
             try {
                 file.read((long) from + into.position(), sector);
             } catch (IOException bad) {
-                if (++badSectors > MOST_BAD_SECTORS) {
+                if (++badSectors > MAX_BAD_SECTORS) {
                     throw bad;
                 }
                 sector.clear().limit(bytes).put(new byte[bytes]);
@@ -161,7 +161,7 @@ public final class SegmentScan {
     }
 
     /** Whether any sector was unreadable, in which case an apparently torn tail may have been complete. */
-    boolean metBadSectors() {
+    boolean hasBadSectors() {
         return badSectors > 0;
     }
 

@@ -68,7 +68,7 @@ public final class SegmentWalk {
                 return new Walked(stop, false, damage);
             }
             SegmentScan.Batch beyond = batchBeyond(stop);
-            if (beyond == null && expectation == Expectation.MAY_BE_TORN && !scan.metBadSectors()) {
+            if (beyond == null && expectation == Expectation.MAY_BE_TORN && !scan.hasBadSectors()) {
                 return new Walked(stop, true, damage);
             }
             int goesOn = beyond == null ? scan.fileBytes() : beyond.offset();

@@ -10,7 +10,7 @@ import java.util.Arrays;
 final class ShardBatch {
     private static final int SMALLEST = 64 << 10;
     /** A buffer larger than this is not reused for the next batch. */
-    private static final int LARGEST_KEPT = 1 << 20;
+    private static final int MAX_REUSED_BYTES = 1 << 20;
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST);
     private Ticket[] tickets = new Ticket[64];
@@ -28,7 +28,7 @@ final class ShardBatch {
 
     /** Empties the batch for reuse. */
     void clear() {
-        if (buffer.capacity() > LARGEST_KEPT) {
+        if (buffer.capacity() > MAX_REUSED_BYTES) {
             buffer = ByteBuffer.allocateDirect(SMALLEST);
         }
         buffer.clear().position(FrameFormat.BATCH_FRAME_BYTES);
@@ -54,10 +54,10 @@ final class ShardBatch {
     }
 
     /** The buffer, positioned at its end and grown if necessary to take this many more bytes. */
-    ByteBuffer room(int bytes) {
+    ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
-            int wanted = Math.addExact(buffer.position(), bytes);
-            int grown = (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(2L * buffer.capacity(), wanted));
+            int required = Math.addExact(buffer.position(), bytes);
+            int grown = (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(2L * buffer.capacity(), required));
             buffer = ByteBuffer.allocateDirect(grown).put(buffer.flip());
         }
         return buffer;

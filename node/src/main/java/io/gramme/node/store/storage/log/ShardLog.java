@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardLog {
     /** A second batch may be in flight only if it is full; a small one would delay later writes by an extra fsync. */
-    private static final int MOST_UNDER_WAY = 2;
+    private static final int MAX_IN_FLIGHT = 2;
 
     private final LogSettings settings;
     private final SerialExecutor loop;
@@ -35,15 +35,15 @@ public final class ShardLog {
     private final ArrayDeque<ShardBatch> spare = new ArrayDeque<>();
     private ShardBatch filling = new ShardBatch();
     private boolean handOverQueued;
-    private int underWay;
+    private int inFlight;
     private long outstanding;
     private long committedEnd;
-    private DiskSpaceState room = DiskSpaceState.UNKNOWN;
+    private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
     private boolean stopped;
     private @Nullable Runnable closing;
     private Runnable afterCommit = () -> {};
     /** The batch whose tickets are being called. */
-    private @Nullable ShardBatch told;
+    private @Nullable ShardBatch notifying;
     /** The callbacks that wait for an fsync of the batch being filled. */
     private List<Runnable> forcing = new ArrayList<>();
 
@@ -68,7 +68,7 @@ public final class ShardLog {
         if (payloadBytes > settings.maxPayloadBytes()) {
             return RefusalReason.TOO_LARGE;
         }
-        if (!room.takes(kind)) {
+        if (!diskSpace.accepts(kind)) {
             return RefusalReason.DISK_FULL;
         }
         return outstanding > 0 && outstanding + reserved(payloadBytes) > settings.outstandingBytes()
@@ -91,7 +91,7 @@ public final class ShardLog {
 
     /** Whether appends are waiting for their commit. */
     public boolean hasUncommitted() {
-        return underWay > 0 || !filling.isEmpty();
+        return inFlight > 0 || !filling.isEmpty();
     }
 
     /** The durability that a write has when its ticket is called. */
@@ -116,7 +116,7 @@ public final class ShardLog {
 
     /** Appends a record and consumes the grant's reservation. */
     public void put(long sequence, Space space, Key key, Entry entry, Grant grant) {
-        ByteBuffer buffer = filling.room(putFrameBytes(key, entry.payload().length));
+        ByteBuffer buffer = filling.ensureCapacity(putFrameBytes(key, entry.payload().length));
         int start = FrameFormat.begin(buffer, FrameType.PUT, sequence);
         FrameFormat.putKey(buffer, space, key);
         FrameFormat.putHeader(buffer, entry.header());
@@ -126,7 +126,7 @@ public final class ShardLog {
 
     /** Appends a removal and consumes the grant's reservation. */
     public void remove(long sequence, Space space, Key key, Grant grant) {
-        ByteBuffer buffer = filling.room(removeFrameBytes(key));
+        ByteBuffer buffer = filling.ensureCapacity(removeFrameBytes(key));
         int start = FrameFormat.begin(buffer, FrameType.REMOVE, sequence);
         FrameFormat.putKey(buffer, space, key);
         finish(buffer, start, grant);
@@ -136,7 +136,7 @@ public final class ShardLog {
     public void move(Frame frame, Grant grant) {
         boolean record = frame.type().hasRecord();
         int bytes = record ? putFrameBytes(frame.key(), frame.recordView().remaining()) : removeFrameBytes(frame.key());
-        ByteBuffer buffer = filling.room(bytes + FrameFormat.SOURCE_BYTES);
+        ByteBuffer buffer = filling.ensureCapacity(bytes + FrameFormat.SOURCE_BYTES);
         FrameType type = record ? FrameType.MOVED_PUT : FrameType.MOVED_REMOVE;
         int start = FrameFormat.begin(buffer, type, frame.sequence());
         buffer.putLong(frame.position());
@@ -156,7 +156,7 @@ public final class ShardLog {
         filling.add(start, reserved(grant.payloadBytes()), grant.ticket());
         if (isFull()) {
             handOver();
-        } else if (!handOverQueued && underWay == 0) {
+        } else if (!handOverQueued && inFlight == 0) {
             handOverQueued = true;
             loop.execute(this::onTurnEnd);
         }
@@ -172,11 +172,11 @@ public final class ShardLog {
     }
 
     private void handOver() {
-        if (filling.isEmpty() || stopped || underWay >= (isFull() ? MOST_UNDER_WAY : 1)) {
+        if (filling.isEmpty() || stopped || inFlight >= (isFull() ? MAX_IN_FLIGHT : 1)) {
             return;
         }
         ShardBatch batch = filling;
-        underWay++;
+        inFlight++;
         ShardBatch next = spare.poll();
         filling = next == null ? new ShardBatch() : next;
         writer.submit(this, batch);
@@ -198,11 +198,11 @@ public final class ShardLog {
         List<Runnable> waiting = forcing;
         if (!waiting.isEmpty() && !stopped) {
             forcing = new ArrayList<>();
-            writer.barrier(() -> loop.execute(() -> tellForced(waiting)));
+            writer.barrier(() -> loop.execute(() -> notifyForced(waiting)));
         }
     }
 
-    private void tellForced(List<Runnable> waiting) {
+    private void notifyForced(List<Runnable> waiting) {
         if (!stopped) {
             waiting.forEach(Runnable::run);
         }
@@ -217,25 +217,25 @@ public final class ShardLog {
         if (stopped) {
             return;
         }
-        underWay--;
+        inFlight--;
         handOver();
         outstanding -= batch.reservedBytes();
-        told = batch;
+        notifying = batch;
         for (int i = 0; i < batch.count(); i++) {
             batch.ticket(i).onCommitted(base + batch.offset(i), durability);
         }
-        told = null;
+        notifying = null;
         committedEnd = base + batch.bytes();
         batch.clear();
         spare.add(batch);
         handOver();
         afterCommit.run();
-        tellIfEmpty();
+        notifyIfEmpty();
     }
 
     /** During a ticket's callback, the fsync of its commit; {@code null} if there was none. */
     public @Nullable Fsync fsync() {
-        ShardBatch batch = told;
+        ShardBatch batch = notifying;
         return batch == null || batch.forcedNanos == 0 ? null : new Fsync(batch.forcingNanos, batch.forcedNanos);
     }
 
@@ -252,29 +252,29 @@ public final class ShardLog {
      * is safe if no batch is in flight, because later batches are appended after that position.
      */
     public void onOthersEnd(long position) {
-        if (underWay == 0) {
+        if (inFlight == 0) {
             committedEnd = Math.max(committedEnd, position);
         }
     }
 
     /** The disk's state at the last check. */
-    public DiskSpaceState room() {
-        return room;
+    public DiskSpaceState diskSpace() {
+        return diskSpace;
     }
 
     /** The disk's state changed. */
-    public void onRoom(DiskSpaceState now) {
-        room = now;
+    public void onDiskSpace(DiskSpaceState now) {
+        diskSpace = now;
     }
 
     /** Rejects further writes. {@code empty} runs on the loop once all appends are committed and acknowledged. */
     public void close(Runnable empty) {
         closing = empty;
-        tellIfEmpty();
+        notifyIfEmpty();
     }
 
-    private void tellIfEmpty() {
-        if (closing != null && underWay == 0 && filling.isEmpty()) {
+    private void notifyIfEmpty() {
+        if (closing != null && inFlight == 0 && filling.isEmpty()) {
             closing.run();
             closing = null;
             stopped = true;

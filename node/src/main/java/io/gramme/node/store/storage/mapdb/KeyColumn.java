@@ -92,13 +92,13 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
     @Override
     @SuppressWarnings("rawtypes")
     public int valueArrayBinarySearch(RunKey key, DataInput2 in, int count, Comparator order) {
-        byte[] wanted = key.array();
+        byte[] target = key.array();
         ByteBuffer bytes = bufferOf(in);
         int ends = in.getPos() + 2;
         int prefix = unsignedShort(bytes, ends - 2);
         int prefixAt = ends + 2 * count;
-        int compared = RunKey.order(wanted, 0, bytes, prefixAt, Math.min(prefix, wanted.length));
-        if (compared != 0 || wanted.length < prefix) {
+        int compared = RunKey.order(target, 0, bytes, prefixAt, Math.min(prefix, target.length));
+        if (compared != 0 || target.length < prefix) {
             return compared > 0 ? -(count + 1) : -1;
         }
         int suffixesAt = prefixAt + prefix;
@@ -108,7 +108,7 @@ final class KeyColumn extends ColumnSerializer<RunKey> {
             int middle = (low + high) >>> 1;
             int start = middle == 0 ? 0 : unsignedShort(bytes, ends + 2 * middle - 2);
             int length = unsignedShort(bytes, ends + 2 * middle) - start;
-            compared = RunKey.compare(wanted, prefix, bytes, suffixesAt + start, length);
+            compared = RunKey.compare(target, prefix, bytes, suffixesAt + start, length);
             if (compared == 0) {
                 return middle;
             }

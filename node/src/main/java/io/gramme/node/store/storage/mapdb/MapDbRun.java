@@ -28,7 +28,7 @@ final class MapDbRun implements IndexRun {
     private final SideFile side;
     private final ReadVolume volume;
     private final SortedTableMap<RunKey, IndexEntry> table;
-    private final RunKey wanted = new RunKey();
+    private final RunKey searchKey = new RunKey();
     private final long bytes;
     private boolean filterLost;
     private boolean closed;
@@ -77,17 +77,17 @@ final class MapDbRun implements IndexRun {
         if (isFilteredOut(key)) {
             return IndexLookup.Missing.MISSING;
         }
-        wanted.pointTo(key);
+        searchKey.pointTo(key);
         try {
-            IndexEntry entry = table.get(wanted);
-            ReadVolume.requireGiven();
+            IndexEntry entry = table.get(searchKey);
+            ReadVolume.checkReadFault();
             return entry == null ? IndexLookup.Missing.MISSING : IndexLookup.of(entry);
         } catch (PageDamaged found) {
             return new IndexLookup.Damaged(found.damage());
-        } catch (InternalError notGiven) {
-            return new IndexLookup.Damaged(volume.onNotGiven());
-        } catch (RuntimeException strange) {
-            return new IndexLookup.Damaged(volume.damageBehind(strange));
+        } catch (InternalError readFault) {
+            return new IndexLookup.Damaged(volume.onReadFault());
+        } catch (RuntimeException unexpected) {
+            return new IndexLookup.Damaged(volume.damageBehind(unexpected));
         }
     }
 
@@ -97,8 +97,8 @@ final class MapDbRun implements IndexRun {
         if (isFilteredOut(key)) {
             return null;
         }
-        wanted.pointTo(key);
-        int found = Collections.binarySearch(side.firstKeys(), wanted, RunKey::compareTo);
+        searchKey.pointTo(key);
+        int found = Collections.binarySearch(side.firstKeys(), searchKey, RunKey::compareTo);
         long page = found >= 0 ? found : Math.max(0, -found - 2);
         return FileRange.ifUncached(pagesFile, page << RunFormat.PAGE_SHIFT, RunFormat.PAGE_BYTES);
     }
@@ -115,10 +115,10 @@ final class MapDbRun implements IndexRun {
         try {
             boolean absent = !side.filter().mayContain(key);
             if (mappedSide != null) {
-                ReadVolume.requireGiven();
+                ReadVolume.checkReadFault();
             }
             return absent;
-        } catch (InternalError notGiven) {
+        } catch (InternalError readFault) {
             filterLost = true;
             return false;
         }
@@ -184,14 +184,14 @@ final class MapDbRun implements IndexRun {
                 }
                 boolean more = entries.hasNext();
                 current = more ? entries.next() : null;
-                ReadVolume.requireGiven();
+                ReadVolume.checkReadFault();
                 return more ? Step.ENTRY : Step.END;
             } catch (PageDamaged found) {
                 damage = found.damage();
-            } catch (InternalError notGiven) {
-                damage = volume.onNotGiven();
-            } catch (RuntimeException strange) {
-                damage = volume.damageBehind(strange);
+            } catch (InternalError readFault) {
+                damage = volume.onReadFault();
+            } catch (RuntimeException unexpected) {
+                damage = volume.damageBehind(unexpected);
             }
             return Step.DAMAGED;
         }

@@ -23,7 +23,7 @@ final class MapDbRunWriter implements RunStore.Writer {
     private Files.@Nullable AppendFile open;
 
     /** @param directory with a trailing slash */
-    MapDbRunWriter(Files files, String directory, String name, long mostEntries) throws IOException {
+    MapDbRunWriter(Files files, String directory, String name, long maxEntries) throws IOException {
         this.files = files;
         this.directory = directory;
         this.name = name;
@@ -31,7 +31,7 @@ final class MapDbRunWriter implements RunStore.Writer {
         this.open = file;
         this.volume = new WriteVolume(file);
         this.keys = new KeyColumn(volume.firstKeys());
-        this.filter = KeyFilter.empty(mostEntries);
+        this.filter = KeyFilter.empty(maxEntries);
         this.sink = SortedTableMap.create(volume, keys, new EntryColumn())
                 .pageSize(RunFormat.PAGE_BYTES)
                 .nodeSize(RunFormat.NODE_ENTRIES)

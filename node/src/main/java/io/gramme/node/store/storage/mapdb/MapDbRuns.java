@@ -35,26 +35,26 @@ public final class MapDbRuns implements RunStore {
     public IndexRun open(String name) {
         Files.ReadFile side = null;
         Files.ReadFile pages = null;
-        String trouble;
+        String problem;
         try {
             side = files.open(path(name, RunFormat.SIDE_SUFFIX));
             SideFile content = SideFile.read(side);
             pages = files.open(path(name, RunFormat.RUN_SUFFIX));
-            trouble = content == null ? "the side file does not match its checksum" : troubleWith(pages, content);
-            if (content != null && trouble == null) {
+            problem = content == null ? "the side file does not match its checksum" : findProblem(pages, content);
+            if (content != null && problem == null) {
                 return new MapDbRun(name, pages, side, content);
             }
         } catch (IOException failed) {
-            trouble = failed.getMessage();
+            problem = failed.getMessage();
         }
         closeQuietly(side);
         closeQuietly(pages);
-        return new UnreadableRun(name, String.valueOf(trouble));
+        return new UnreadableRun(name, String.valueOf(problem));
     }
 
     @Override
-    public Writer create(String name, long mostEntries) throws IOException {
-        return new MapDbRunWriter(files, directory + "/", name, mostEntries);
+    public Writer create(String name, long maxEntries) throws IOException {
+        return new MapDbRunWriter(files, directory + "/", name, maxEntries);
     }
 
     @Override
@@ -77,7 +77,7 @@ public final class MapDbRuns implements RunStore {
         return directory + "/" + name + suffix;
     }
 
-    private static @Nullable String troubleWith(Files.ReadFile pages, SideFile side) throws IOException {
+    private static @Nullable String findProblem(Files.ReadFile pages, SideFile side) throws IOException {
         long expected = (long) side.pages() << RunFormat.PAGE_SHIFT;
         return pages.size() == expected ? null : pages.size() + " bytes instead of " + expected;
     }

@@ -16,7 +16,7 @@ import org.mapdb.DataInput2;
  * <p>A mapped page can become unreadable through a bad sector or a truncated file. If a JVM intrinsic such as the
  * checksum reads it, the JVM crashes, so checksums are computed on bytes read from the file. A plain read of the
  * mapping returns arbitrary data, and the JVM throws an {@link InternalError} when the thread next returns from native
- * code. Callers must therefore call {@link #requireGiven()} before they trust a result.
+ * code. Callers must therefore call {@link #checkReadFault()} before they trust a result.
  */
 final class ReadVolume extends RunVolume {
     private static final int SLICE_SHIFT = 30;
@@ -27,7 +27,7 @@ final class ReadVolume extends RunVolume {
     private final SideFile side;
     private final ByteBuffer[] slices;
     private final DataInput2.ByteBuffer[] inputs;
-    private final boolean[] sound;
+    private final boolean[] verified;
     private boolean opening = true;
     private int touched;
 
@@ -47,7 +47,7 @@ final class ReadVolume extends RunVolume {
                     .order(ByteOrder.BIG_ENDIAN);
             inputs[i] = new DataInput2.ByteBuffer(slices[i], 0);
         }
-        sound = new boolean[side.pages()];
+        verified = new boolean[side.pages()];
     }
 
     /** Enables page reads. Until this call, MapDB's reads are served from the side file. */
@@ -117,14 +117,14 @@ final class ReadVolume extends RunVolume {
     private void touch(long offset) {
         int page = (int) (offset >>> RunFormat.PAGE_SHIFT);
         // An offset read from an unreadable page may be out of range, so check it before recording the page.
-        boolean known = sound[page];
+        boolean known = verified[page];
         touched = page;
         if (!known) {
             IndexDamage damage = verify(page);
             if (damage != null) {
                 throw new PageDamaged(damage);
             }
-            sound[page] = true;
+            verified[page] = true;
         }
     }
 
@@ -133,14 +133,14 @@ final class ReadVolume extends RunVolume {
      *
      * @throws InternalError if one failed, in which case all results derived from those reads are invalid
      */
-    static void requireGiven() {
+    static void checkReadFault() {
         // Any native method that is not an intrinsic would work; this one costs a few nanoseconds.
         Thread.holdsLock(ReadVolume.class);
     }
 
     /** Handles a failed read of a verified page. Every page is verified again before its next use. */
-    IndexDamage onNotGiven() {
-        Arrays.fill(sound, false);
+    IndexDamage onReadFault() {
+        Arrays.fill(verified, false);
         IndexDamage damage = verify(touched);
         return damage == null ? damageOf(touched, "the disk could not read it") : damage;
     }
@@ -148,9 +148,9 @@ final class ReadVolume extends RunVolume {
     /** Returns the damage if an unreadable page caused the exception, and otherwise rethrows the exception. */
     IndexDamage damageBehind(RuntimeException thrown) {
         try {
-            requireGiven();
-        } catch (InternalError notGiven) {
-            return onNotGiven();
+            checkReadFault();
+        } catch (InternalError readFault) {
+            return onReadFault();
         }
         throw thrown;
     }

@@ -107,7 +107,7 @@ class AdminForwarderTest {
     void deniesLogsAndThreadsToReadersOfAnOlderRelease() {
         assertThat(admin(0).get("/v1/admin/threads?node=n2").status()).isEqualTo(200);
         for (String target : List.of("/v1/admin/threads", "/v1/admin/log?x=1")) {
-            ForwardedAdminReply answer = askedByAnOlderRelease(target);
+            ForwardedAdminReply answer = forwardFromOlderRelease(target);
             assertThat(new String(answer.head(), StandardCharsets.UTF_8)).contains("\"status\":403");
             assertThat(new String(answer.body(), StandardCharsets.UTF_8)).contains("forbidden");
         }
@@ -118,21 +118,21 @@ class AdminForwarderTest {
     void redactsBucketsInMetricsForAnOlderRelease() {
         cluster.data(1).send("PUT", "/v1/kv/named/k", "v");
         assertThat(admin(0).get("/metrics?node=n2").text()).contains("bucket=\"named\"");
-        assertThat(new String(askedByAnOlderRelease("/metrics").body(), StandardCharsets.UTF_8))
+        assertThat(new String(forwardFromOlderRelease("/metrics").body(), StandardCharsets.UTF_8))
                 .contains("bucket=\"other\"")
                 .doesNotContain("named");
-        assertThat(new String(askedByAnOlderRelease("/v1/admin/config").head(), StandardCharsets.UTF_8))
+        assertThat(new String(forwardFromOlderRelease("/v1/admin/config").head(), StandardCharsets.UTF_8))
                 .contains("\"status\":200");
     }
 
-    private ForwardedAdminReply askedByAnOlderRelease(String target) {
-        Node asker = cluster.node(0);
+    private ForwardedAdminReply forwardFromOlderRelease(String target) {
+        Node sender = cluster.node(0);
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Gramme-Asked-By", "reader");
-        ForwardedAdminRequest ask =
+        ForwardedAdminRequest request =
                 new ForwardedAdminRequest(new ForwardedCall.Head("GET", target, headers).encoded(), new byte[0]);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         NodeId n2 = cluster.node(1).views(0).current().self();
-        asker.control().execute(() -> asker.transport(0).request(n2, ask, 5_000, outcome::complete));
+        sender.control().execute(() -> sender.transport(0).request(n2, request, 5_000, outcome::complete));
         cluster.runUntil("n2 responds", outcome::isDone);
         return (ForwardedAdminReply) outcome.join();
     }

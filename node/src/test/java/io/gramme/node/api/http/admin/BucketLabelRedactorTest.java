@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class BucketLabelRedactorTest {
     @Test
-    void allBucketsAreOneAndTheRestIsAsItWas() {
+    void mergesAllBucketLabelsAndKeepsOtherMetrics() {
         String metrics = """
                 # TYPE gramme_objective_requests_total counter
                 gramme_objective_requests_total{bucket="a\\"} 1\rsecret",objective="latency"} 5

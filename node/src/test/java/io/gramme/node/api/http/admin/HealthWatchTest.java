@@ -55,7 +55,7 @@ class HealthWatchTest {
         }
 
         @Override
-        public void wantRing(Epoch epoch, NodeId from) {}
+        public void requestRing(Epoch epoch, NodeId from) {}
 
         @Override
         public void peerOutcome(NodeId peer, boolean arrived) {}
@@ -69,7 +69,7 @@ class HealthWatchTest {
             String at = "127.0.0.1:" + (7070 + i);
             initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + (i + 1), "z", 1, new Addresses(at, at, at)));
         }
-        return ((Change.Changed) InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers)).next();
+        return ((Change.Changed) InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers)).next();
     }
 
     private ClusterView view(PeerView second, PeerView third) {
@@ -77,26 +77,26 @@ class HealthWatchTest {
     }
 
     @Test
-    void tellsSinceWhenHoweverLateSomebodyAsks() {
+    void reportsWhenAProblemStartedRegardlessOfQueryTime() {
         HealthWatch watch = new HealthWatch(views, List::of, () -> ReplicationLag.NONE, clock);
         listeners.get(0).onView(view(ALIVE, ALIVE), view(DEAD, ALIVE));
         now = 5_000;
         ClusterView later = view(DEAD, DEAD);
-        List<HealthReason> reasons = watch.look(later, ring).reasons();
+        List<HealthReason> reasons = watch.evaluate(later, ring).reasons();
 
         assertThat(reasons).extracting(HealthReason::reason).containsExactly("dead", "dead");
         assertThat(reasons).extracting(watch::since).containsExactly(1_000L, 5_000L);
 
         listeners.get(0).onView(later, view(ALIVE, DEAD));
         now = 9_000;
-        assertThat(watch.look(later, ring).reasons())
+        assertThat(watch.evaluate(later, ring).reasons())
                 .extracting(watch::since)
                 .as("dead once more, and not since the first time")
                 .containsExactly(9_000L, 5_000L);
     }
 
     @Test
-    void everyDegradedStateNamesItsCauseAndWhatHelps() {
+    void everyDegradedStateNamesItsCauseAndRemedy() {
         for (Liveness liveness : List.of(Liveness.DEAD, Liveness.LEFT, Liveness.UNKNOWN)) {
             ClusterHealth health =
                     ClusterHealth.of(view(new PeerView(liveness, false), ALIVE), ring, List.of(), ReplicationLag.NONE);

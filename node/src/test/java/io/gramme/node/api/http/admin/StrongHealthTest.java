@@ -35,8 +35,8 @@ class StrongHealthTest {
     private static final PeerView REJOINING = reporting(Condition.STRONG_REJOINING);
     private static final PeerView WAITING = reporting(Condition.STRONG_REJOINING, Condition.STRONG_NEEDS_RECOVERY);
 
-    private final Ring plain = next(InitialRing.found(
-            RingShape.of(new ClusterId(1, 1), 16, 3), List.of(node(0), node(1), node(2)), FeatureLevel.SPOKEN));
+    private final Ring plain = next(InitialRing.create(
+            RingShape.of(new ClusterId(1, 1), 16, 3), List.of(node(0), node(1), node(2)), FeatureLevel.SUPPORTED));
     private final Ring ring = next(RingChanges.enableStrongKeys(plain, Set.of()));
 
     private static PeerView reporting(Condition... conditions) {

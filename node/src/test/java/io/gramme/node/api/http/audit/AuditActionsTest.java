@@ -16,46 +16,46 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 class AuditActionsTest {
-    private static String words(String method, String pattern, String path, String body) {
+    private static String action(String method, String pattern, String path, String body) {
         return AuditActions.of(method, pattern, path, null, body.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
-    void areThoseOfTheTool() {
-        assertThat(words("POST", "/v1/admin/plan/join", "/v1/admin/plan/join", "{\"node\": \"n4\"}"))
+    void actionsMatchTheCliCommands() {
+        assertThat(action("POST", "/v1/admin/plan/join", "/v1/admin/plan/join", "{\"node\": \"n4\"}"))
                 .isEqualTo("plan join n4");
-        assertThat(words("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lost\": [\"n1\", \"n2\"]}"))
+        assertThat(action("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lost\": [\"n1\", \"n2\"]}"))
                 .isEqualTo("cluster recover without n1,n2");
-        assertThat(words("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lostRegion\": \"eu\"}"))
+        assertThat(action("POST", "/v1/admin/recover", "/v1/admin/recover", "{\"lostRegion\": \"eu\"}"))
                 .isEqualTo("cluster recover without region eu");
         String remove = "/v1/admin/plan/region/remove";
-        assertThat(words("POST", remove, remove, "{\"region\": \"us\", \"lost\": true}"))
+        assertThat(action("POST", remove, remove, "{\"region\": \"us\", \"lost\": true}"))
                 .isEqualTo("plan region remove us lost=true");
-        assertThat(words("DELETE", "/v1/admin/tokens/", "/v1/admin/tokens/shop", ""))
+        assertThat(action("DELETE", "/v1/admin/tokens/", "/v1/admin/tokens/shop", ""))
                 .isEqualTo("token revoke shop");
-        assertThat(words("PATCH", "/v1/buckets/", "/v1/buckets/caf%C3%A9", "{\"r\":1,\"siblings\":\"lww\"}"))
+        assertThat(action("PATCH", "/v1/buckets/", "/v1/buckets/caf%C3%A9", "{\"r\":1,\"siblings\":\"lww\"}"))
                 .isEqualTo("bucket set café r=1 siblings=lww");
-        assertThat(words("POST", "/v1/admin/drain", "/v1/admin/drain", "no json"))
+        assertThat(action("POST", "/v1/admin/drain", "/v1/admin/drain", "no json"))
                 .isEqualTo("node drain");
     }
 
-    /** What nobody has words for may have secrets in its body. */
+    /** The body of an unknown route may contain secrets. */
     @Test
-    void anUnknownRouteIsToldWithoutItsBody() {
-        assertThat(words("POST", "/v1/new", "/v1/new", "{\"secret\":\"x\"}")).isEqualTo("POST /v1/new");
+    void describesAnUnknownRouteWithoutItsBody() {
+        assertThat(action("POST", "/v1/new", "/v1/new", "{\"secret\":\"x\"}")).isEqualTo("POST /v1/new");
     }
 
-    /** Somebody may think that a token can be chosen. */
+    /** A user may send a secret, assuming that the client chooses the token. */
     @Test
-    void aTokenIsToldByItsOwnFieldsAlone() {
+    void describesATokenByItsKnownFieldsOnly() {
         String body = "{\"name\":\"shop\",\"allow\":[\"read\",\"write\"],\"token\":\"x\",\"requests\":\"5/s\"}";
-        assertThat(words("POST", "/v1/admin/tokens", "/v1/admin/tokens", body))
+        assertThat(action("POST", "/v1/admin/tokens", "/v1/admin/tokens", body))
                 .isEqualTo("token create shop allow=read,write requests=5/s");
     }
 
-    /** Every route that may change something other than values, as openapi.yaml has them. */
+    /** Covers every route in openapi.yaml that may change something other than values. */
     @Test
-    void noChangingRouteIsWithoutWords() throws IOException {
+    void everyMutatingRouteHasAnAction() throws IOException {
         Path file = Path.of("src/main/resources/io/gramme/node/api/http/openapi.yaml");
         Map<String, Object> document = new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
         List<String> silent = new ArrayList<>();
@@ -68,7 +68,7 @@ class AuditActionsTest {
                         .contains(pattern);
                 if (List.of("PUT", "POST", "PATCH", "DELETE").contains(name)
                         && !values
-                        && !AuditActions.knows(name, pattern)) {
+                        && !AuditActions.hasDescription(name, pattern)) {
                     silent.add(name + " " + pattern);
                 }
             }

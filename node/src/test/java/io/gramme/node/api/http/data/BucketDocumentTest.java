@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BucketDocumentTest {
-    private static final BucketSettings WANTED =
+    private static final BucketSettings EXPECTED =
             new BucketSettings(2, null, null, null, true, Siblings.LWW, 5_400_000L, false, 65_536);
 
     private static BucketDocument applied(String json) throws IOException {
@@ -25,25 +25,25 @@ class BucketDocumentTest {
                 "{'r':2,'sloppy':true,'siblings':'lww','ttl':'90m','requireContext':false,'maxValueBytes':65536}",
                 "{'r':'2','sloppy':'Yes','siblings':'LWW','ttl':'1.5 h','requireContext':'no','maxValueBytes':'64KB'}"
             })
-    void settingsAreTakenAsPeopleWriteThem(String json) throws IOException {
-        assertThat(applied(json.replace('\'', '"'))).isEqualTo(new BucketDocument(WANTED, null));
+    void acceptsSettingsInHumanNotation(String json) throws IOException {
+        assertThat(applied(json.replace('\'', '"'))).isEqualTo(new BucketDocument(EXPECTED, null));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{'availability':'99.95%','latency':'50ms'}", "{'availability':99.95,'latency':'0.05 s'}"})
-    void objectivesAreShownAsTheyAreTaken(String json) throws IOException {
-        BucketSettings taken = applied(json.replace('\'', '"')).settings();
-        ObjectNode shown = new ObjectMapper().createObjectNode();
-        BucketDocument.write(shown, taken);
-        assertThat(shown.path("availability").asText()).isEqualTo("99.95%");
-        assertThat(shown.path("latency").asText()).isEqualTo("50ms");
-        assertThat(BucketDocument.apply(BucketSettings.NONE, shown, 3).settings())
-                .isEqualTo(taken);
-        assertThat(taken.hasObjective()).isTrue();
+    void objectivesRoundTrip(String json) throws IOException {
+        BucketSettings parsed = applied(json.replace('\'', '"')).settings();
+        ObjectNode written = new ObjectMapper().createObjectNode();
+        BucketDocument.write(written, parsed);
+        assertThat(written.path("availability").asText()).isEqualTo("99.95%");
+        assertThat(written.path("latency").asText()).isEqualTo("50ms");
+        assertThat(BucketDocument.apply(BucketSettings.NONE, written, 3).settings())
+                .isEqualTo(parsed);
+        assertThat(parsed.hasObjective()).isTrue();
     }
 
     @Test
-    void anObjectiveThatNoneCanKeepOrMissIsNone() throws IOException {
+    void rejectsAnObjectiveOutOfRange() throws IOException {
         assertThat(applied("{\"availability\":\"100%\"}").problem())
                 .isEqualTo("availability is \"100%\", expected a percentage from 95% to 99.999%");
         assertThat(applied("{\"availability\":0.999}").problem()).contains("from 95%");
@@ -51,7 +51,7 @@ class BucketDocumentTest {
     }
 
     @Test
-    void whatIsNoneIsNamed() throws IOException {
+    void namesInvalidSettings() throws IOException {
         assertThat(applied("{\"r\":4}").problem()).isEqualTo("r is 4, expected a whole number from 1 to 3");
         assertThat(applied("{\"r\":\"two\"}").problem()).contains("r is \"two\"");
         assertThat(applied("{\"r\":1.5}").problem()).contains("r is 1.5");

@@ -13,7 +13,7 @@ class NegotiationTest {
     }
 
     @Test
-    void withoutAWishTheFirstIsSent() {
+    void defaultsToTheFirstOfferedType() {
         assertThat(best(null)).isEqualTo("application/json");
         assertThat(best("*/*")).isEqualTo("application/json");
         assertThat(best("application/*")).isEqualTo("application/json");
@@ -28,7 +28,7 @@ class NegotiationTest {
     }
 
     @Test
-    void whatIsNotOfferedOrWeighsNothingIsNotSent() {
+    void rejectsTypesThatAreNotOfferedOrHaveZeroWeight() {
         assertThat(best("text/html")).isNull();
         assertThat(best("*/*;q=0")).isNull();
         assertThat(best("application/json;q=many")).isNull();
@@ -36,7 +36,7 @@ class NegotiationTest {
     }
 
     @Test
-    void aValueComesAsItIsUnlessTheDocumentIsLikedBetter() {
+    void choosesTheRawValueUnlessTheDocumentIsPreferred() {
         String document = "application/vnd.gramme.siblings+json";
         assertThat(Negotiation.ofValue(null, "text/plain")).isEqualTo(ValueResponses.Accepted.ANY);
         assertThat(Negotiation.ofValue("Text/Plain", "text/plain;charset=utf-8"))
@@ -53,7 +53,7 @@ class NegotiationTest {
     }
 
     @Test
-    void theTypeOfFailuresSaysNothingOfValues() {
+    void ignoresTheProblemMediaType() {
         assertThat(Negotiation.ofValue("application/problem+json", "text/plain"))
                 .isEqualTo(ValueResponses.Accepted.ANY);
         assertThat(Negotiation.ofValue("application/problem+json, image/png", "text/plain"))

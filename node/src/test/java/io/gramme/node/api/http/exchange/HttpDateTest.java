@@ -17,16 +17,16 @@ class HttpDateTest {
     private final HttpDate dates = new HttpDate();
 
     @Test
-    void saysTheExampleOfTheRfc() {
+    void formatsTheExampleOfTheRfc() {
         assertThat(dates.text(784_111_777_999L)).isEqualTo("Sun, 06 Nov 1994 08:49:37 GMT");
     }
 
     @Test
-    void saysWhatTheFormatterSays() {
+    void matchesTheJdkFormatter() {
         SplittableRandom random = new SplittableRandom(1);
         long near = 1_700_000_000_000L;
         for (int i = 0; i < 10_000; i++) {
-            // Mostly around one midnight, now and then anywhere, before 1970 too.
+            // Most times are near one midnight. The rest are arbitrary, including times before 1970.
             long millis = i % 10 == 0 ? random.nextLong(-near, 2 * near) : near + random.nextLong(200_000_000);
             assertThat(dates.text(millis)).isEqualTo(WHOLE.format(Instant.ofEpochMilli(millis)));
         }

@@ -16,10 +16,10 @@ class HttpExchangeTest {
     private final List<Integer> followed = new ArrayList<>();
     private final HttpExchange exchange = new HttpExchange(client, "id", HttpMetrics.NONE, new SystemClock());
 
-    /** One that may hang up. */
+    /** A client that can disconnect. */
     private static final class Client implements Call {
         private Runnable onGone = () -> {};
-        private int answers;
+        private int responses;
 
         @Override
         public HttpMethod method() {
@@ -58,21 +58,21 @@ class HttpExchangeTest {
         public void hangUp() {}
 
         @Override
-        public void onGone(Runnable gone) {
+        public void onDisconnect(Runnable gone) {
             onGone = gone;
         }
 
         @Override
         public boolean isOver() {
-            return answers > 0;
+            return responses > 0;
         }
 
         @Override
         public void put(CharSequence name, CharSequence value) {}
 
         @Override
-        public void answer(int status, byte @Nullable [] body) {
-            answers++;
+        public void respond(int status, byte @Nullable [] body) {
+            responses++;
         }
 
         @Override
@@ -81,22 +81,22 @@ class HttpExchangeTest {
         }
     }
 
-    /** Who hangs up leaves an audit event all the same. */
+    /** A request is audited even if its client disconnects. */
     @Test
-    void whatWasDoneIsToldAlsoWhenTheClientHasGone() {
-        exchange.follow((status, problem) -> followed.add(status));
+    void reportsTheOutcomeAfterTheClientDisconnects() {
+        exchange.setObserver((status, problem) -> followed.add(status));
         client.onGone.run();
         exchange.empty(204);
         assertThat(followed).containsExactly(204);
-        assertThat(client.answers).isZero();
+        assertThat(client.responses).isZero();
     }
 
     @Test
-    void itIsToldOnce() {
-        exchange.follow((status, problem) -> followed.add(status));
+    void reportsTheOutcomeOnce() {
+        exchange.setObserver((status, problem) -> followed.add(status));
         exchange.empty(204);
         exchange.empty(500);
         assertThat(followed).containsExactly(204);
-        assertThat(client.answers).isEqualTo(1);
+        assertThat(client.responses).isEqualTo(1);
     }
 }

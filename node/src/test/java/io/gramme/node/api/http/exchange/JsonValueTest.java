@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How stored bytes appear in JSON responses. */
 class JsonValueTest {
-    private static String shown(String value) {
+    private static String render(String value) {
         byte[] document = Json.bytes(Json.streamed(out -> {
             out.writeStartObject();
             Json.writeValue(out, "application/json", value.getBytes(UTF_8));
@@ -21,7 +21,7 @@ class JsonValueTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "-1.5e3", "null", "\"é\\n\"", "[]", "{\"a\":[1,{\"b\":\"c\"}]}"})
     void aJsonDocumentIsInlined(String value) {
-        assertThat(shown(value)).isEqualTo("{\"value\":" + value + "}");
+        assertThat(render(value)).isEqualTo("{\"value\":" + value + "}");
     }
 
     @ParameterizedTest
@@ -41,7 +41,7 @@ class JsonValueTest {
                 "1e99999999999"
             })
     void anythingElseCannotBreakTheResponse(String value) {
-        assertThat(shown(value)).matches("\\{\"base64\":\"[A-Za-z0-9+/=]*\"}");
+        assertThat(render(value)).matches("\\{\"base64\":\"[A-Za-z0-9+/=]*\"}");
     }
 
     @ParameterizedTest

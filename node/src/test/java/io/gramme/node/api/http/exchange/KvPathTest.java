@@ -46,13 +46,13 @@ class KvPathTest {
     }
 
     @Test
-    void aBucketAloneIsABucket() {
+    void parsesAPathWithoutAKeyAsABucket() {
         assertThat(parse("cart")).isInstanceOf(KvPath.OfBucket.class);
         assertThat(parse("cart/")).isInstanceOf(KvPath.OfBucket.class);
     }
 
     @Test
-    void everyKeySurvivesItsPath() {
+    void everyKeyRoundTripsThroughItsPath() {
         Random random = new Random(7);
         for (int round = 0; round < 20_000; round++) {
             byte[] bucket = new byte[1 + random.nextInt(8)];

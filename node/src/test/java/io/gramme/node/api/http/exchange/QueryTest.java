@@ -12,7 +12,7 @@ class QueryTest {
     }
 
     @Test
-    void readsWhatTheRouteTakes() {
+    void parsesTheParametersOfTheRoute() {
         Query query = query("r=2&timeout=1500ms&force");
         assertThat(query.number("r", 1, 3)).isEqualTo(2);
         assertThat(query.millis("timeout", 1, 60_000)).isEqualTo(1500);
@@ -33,7 +33,7 @@ class QueryTest {
     }
 
     @Test
-    void takesATimeAndAYesAsPeopleWriteThem() {
+    void acceptsDurationsAndBooleansInHumanNotation() {
         for (String two : List.of("2000", "2s", "2+s", "2%20S", "2sec", "+2000+ms+")) {
             assertThat(query("timeout=" + two).millis("timeout", 1, 60_000))
                     .as(two)

@@ -21,7 +21,7 @@ class RouteTableTest {
     }
 
     @Test
-    void anExactPathIsBeforePrefixesAndTheLongestPrefixBeforeOthers() {
+    void prefersAnExactPathAndThenTheLongestPrefix() {
         assertThat(pattern("/a")).isEqualTo("/a");
         assertThat(pattern("/a/")).isEqualTo("/a/");
         assertThat(pattern("/a/x/y")).isEqualTo("/a/");
@@ -31,7 +31,7 @@ class RouteTableTest {
     }
 
     @Test
-    void headIsWhereGetIsAndAllowSaysSo() {
+    void headUsesTheGetHandlerAndAppearsInAllow() {
         RouteTable.Entry entry = table.find("/a");
         assertThat(entry.handler("HEAD")).isSameAs(entry.handler("GET"));
         assertThat(entry.handler("PATCH")).isNull();
@@ -40,7 +40,7 @@ class RouteTableTest {
     }
 
     @Test
-    void twoHandlersForOneRouteAreAMistake() {
+    void rejectsTwoHandlersForOneRoute() {
         assertThatThrownBy(() -> table.on("GET", "/a", exchange -> {})).hasMessageContaining("two handlers");
     }
 }

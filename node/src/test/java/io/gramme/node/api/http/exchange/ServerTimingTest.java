@@ -12,10 +12,10 @@ class ServerTimingTest {
     @Test
     void namesEachPhaseAndReplica() {
         Phases phases = new Phases(0, MILLI);
-        phases.begun(3 * MILLI);
-        phases.ask(ReplicaAction.WRITE, "n1", 3 * MILLI).answered(5 * MILLI);
-        phases.ask(ReplicaAction.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
-        phases.ask(ReplicaAction.WRITE_HINT, "n3", 4 * MILLI);
+        phases.started(3 * MILLI);
+        phases.startRequest(ReplicaAction.WRITE, "n1", 3 * MILLI).replied(5 * MILLI);
+        phases.startRequest(ReplicaAction.WRITE, "n\"2\"", 3 * MILLI).failed(4 * MILLI, "unreachable");
+        phases.startRequest(ReplicaAction.WRITE_HINT, "n3", 4 * MILLI);
         phases.reached(6 * MILLI);
         assertThat(ServerTiming.of(0, phases, 7 * MILLI + 1_000))
                 .isEqualTo("receive;dur=1.000, queue;dur=2.000, replicas;dur=3.000, write;desc=\"n1\";dur=2.000, "
@@ -24,7 +24,7 @@ class ServerTimingTest {
     }
 
     @Test
-    void hasTheWholeTimeWhereNoReplicaWasAsked() {
+    void reportsTheTotalIfNoReplicaWasContacted() {
         assertThat(ServerTiming.of(0, null, MILLI)).isEqualTo("total;dur=1.000");
     }
 }

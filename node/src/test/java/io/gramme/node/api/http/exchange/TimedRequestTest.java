@@ -24,7 +24,7 @@ class TimedRequestTest {
     }
 
     @Test
-    void namesItsTraceAlsoWhereItIsNotSampled() {
+    void namesItsTraceEvenIfItIsNotSampled() {
         HttpExchange unsampled = exchange("00-" + TRACE + "-00f067aa0ba902b7-00");
         assertThat(unsampled.timed().trace(unsampled)).isEqualTo(TRACE);
         HttpExchange none = exchange("anything");

@@ -53,7 +53,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Client streams on virtual time, over real routes and a coordinator that answers when it is told to. */
+/** Client streams on virtual time, with real routes and a coordinator whose reads the test completes. */
 final class StreamBench implements Coordinator {
     static final AchievedQuorum REACHED = new AchievedQuorum(2, 3, 2, 0, 0, Epoch.NONE);
 
@@ -77,7 +77,7 @@ final class StreamBench implements Coordinator {
                 clock,
                 timers,
                 new SeededRandomness(1),
-                new RecentRequests(ServiceLevels.USUAL, ObjectiveMetrics.NONE),
+                new RecentRequests(ServiceLevels.DEFAULT, ObjectiveMetrics.NONE),
                 Tracer.OFF);
         BucketEditor noSettings = null;
         DataApi api = new DataApi(
@@ -89,14 +89,14 @@ final class StreamBench implements Coordinator {
         streams = new Streams(new Streams.Ports(api, views, timers, executor));
     }
 
-    /** What the loop knows of the cluster. */
+    /** The event loop's view of the cluster. */
     final class Views implements ClusterViews {
         private ClusterView view = new ClusterView(null, new NodeId(0, 0), Map.of(), true);
         private final List<Listener> listeners = new ArrayList<>();
 
-        void show(Ring ring, Condition... ofItself) {
+        void publish(Ring ring, Condition... conditions) {
             ClusterView before = view;
-            PeerView self = new PeerView(Liveness.ALIVE, true, Set.of(ofItself), Set.of());
+            PeerView self = new PeerView(Liveness.ALIVE, true, Set.of(conditions), Set.of());
             view = new ClusterView(ring, new NodeId(0, 0), Map.of(0, self), true);
             executor.execute(() -> listeners.forEach(listener -> listener.onView(before, view)));
         }
@@ -112,19 +112,19 @@ final class StreamBench implements Coordinator {
         }
 
         @Override
-        public void wantRing(Epoch epoch, NodeId from) {}
+        public void requestRing(Epoch epoch, NodeId from) {}
 
         @Override
         public void peerOutcome(NodeId peer, boolean arrived) {}
     }
 
-    /** A client and its connection, which takes everything unless told otherwise. */
+    /** A client and its connection, which consumes all output by default. */
     final class Client implements StreamPort {
         final List<List<Frame>> writes = new ArrayList<>();
         private final FrameReader in = new FrameReader(1 << 30);
         final StreamSession session = streams.open(new StreamClient(null, null, "here"), this);
-        boolean takes = true;
-        /** Nothing can be sent to it, as when there is no memory for it. */
+        boolean consumes = true;
+        /** Makes every send to this client fail, as when memory is exhausted. */
         boolean fails;
 
         boolean reads = true;
@@ -145,25 +145,25 @@ final class StreamBench implements Coordinator {
             settle();
         }
 
-        /** Everything that came since the last time. */
-        List<Frame> heard() {
+        /** Returns the frames received since the last call. */
+        List<Frame> received() {
             List<Frame> all = writes.stream().flatMap(List::stream).toList();
             writes.clear();
             return all;
         }
 
-        /** The answers among that, as {@code id:status}. */
-        List<String> answers() {
-            return heard().stream()
+        /** Returns the responses among those frames, as {@code id:status}. */
+        List<String> responses() {
+            return received().stream()
                     .filter(Frame.Response.class::isInstance)
                     .map(Frame.Response.class::cast)
-                    .map(answer -> answer.id() + ":" + answer.status())
+                    .map(response -> response.id() + ":" + response.status())
                     .toList();
         }
 
-        void takeAll() {
+        void consumeAll() {
             unsent = 0;
-            executor.execute(session::onRoom);
+            executor.execute(session::onWritable);
             settle();
         }
 
@@ -172,7 +172,7 @@ final class StreamBench implements Coordinator {
             if (fails) {
                 throw new OutOfMemoryError("none is left outside the heap");
             }
-            unsent += takes ? 0 : length;
+            unsent += consumes ? 0 : length;
             byte[] copy = Arrays.copyOf(bytes, length);
             in.feed(copy, length);
             List<Frame> frames = new ArrayList<>();
@@ -208,7 +208,7 @@ final class StreamBench implements Coordinator {
         return new Frame.Request(id, "GET", "/v1/kv/b/k" + id, new Fields(), new byte[0]);
     }
 
-    void answer(int read, ReadResult result) {
+    void completeRead(int read, ReadResult result) {
         executor.execute(() -> reads.get(read).accept(result));
     }
 

@@ -51,7 +51,7 @@ class StreamSessionTest {
             String at = "127.0.0.1:" + (7070 + i);
             initialMembers.add(new JoiningNode(new NodeId(0, i), "n" + i, "z", 1, new Addresses(at, at, at)));
         }
-        return next(InitialRing.found(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
+        return next(InitialRing.create(RingShape.of(new ClusterId(1, 1), 16, 3), initialMembers));
     }
 
     private static Ring next(Change change) {
@@ -59,9 +59,9 @@ class StreamSessionTest {
     }
 
     @Test
-    void whatIsReadyInOneTurnIsWrittenAtOnce() {
+    void responsesOfOneLoopTaskShareOneWrite() {
         StreamBench.Client client = client();
-        assertThat(client.heard()).containsExactly(Streams.LIMITS);
+        assertThat(client.received()).containsExactly(Streams.LIMITS);
         client.send(StreamBench.get(1), StreamBench.get(2), StreamBench.get(3));
         bench.executor.execute(() -> {
             bench.reads.get(2).accept(NOTHING);
@@ -69,62 +69,62 @@ class StreamSessionTest {
         });
         bench.settle();
         assertThat(client.writes).hasSize(1);
-        assertThat(client.answers()).containsExactly("3:404", "1:404");
+        assertThat(client.responses()).containsExactly("3:404", "1:404");
     }
 
     @Test
-    void oneRequestTooManyIsRefusedAndTheStreamGoesOn() {
+    void rejectsARequestBeyondTheLimitAndKeepsTheStream() {
         StreamBench.Client client = client();
         for (int id = 1; id <= Streams.LIMITS.requests() + 1; id++) {
             client.send(StreamBench.get(id));
         }
-        assertThat(client.answers()).containsExactly(Streams.LIMITS.requests() + 1 + ":503");
-        bench.answer(5, NOTHING);
+        assertThat(client.responses()).containsExactly(Streams.LIMITS.requests() + 1 + ":503");
+        bench.completeRead(5, NOTHING);
         bench.settle();
-        assertThat(client.answers()).containsExactly("6:404");
+        assertThat(client.responses()).containsExactly("6:404");
         client.send(StreamBench.get(7_000));
         assertThat(bench.reads).hasSize(Streams.LIMITS.requests() + 1);
     }
 
     @Test
-    void aRequestThatIsCalledOffMakesRoomAndIsNotAnswered() {
+    void aCancelledRequestFreesItsSlotAndGetsNoResponse() {
         StreamBench.Client client = client();
         for (int id = 1; id <= Streams.LIMITS.requests(); id++) {
             client.send(StreamBench.get(id));
         }
         client.send(new Frame.Cancel(4), new Frame.Cancel(99_999), StreamBench.get(8_000));
-        bench.answer(3, NOTHING);
-        bench.answer(Streams.LIMITS.requests(), NOTHING);
+        bench.completeRead(3, NOTHING);
+        bench.completeRead(Streams.LIMITS.requests(), NOTHING);
         bench.settle();
-        assertThat(client.answers()).containsExactly("8000:404");
+        assertThat(client.responses()).containsExactly("8000:404");
     }
 
     @Test
-    void aClientThatDoesNotReadIsReadNoFurtherAndHoldsUpNobody() {
+    void pausesAStalledClientWithoutBlockingOthers() {
         StreamBench.Client slow = client();
         StreamBench.Client other = client();
-        slow.takes = false;
+        slow.consumes = false;
         slow.send(StreamBench.get(1));
-        bench.answer(0, value(StreamSession.FULL_BYTES));
+        bench.completeRead(0, value(StreamSession.FULL_BYTES));
         bench.settle();
         assertThat(slow.reads).isFalse();
         other.send(StreamBench.get(2));
-        bench.answer(1, NOTHING);
+        bench.completeRead(1, NOTHING);
         bench.settle();
-        assertThat(other.answers()).containsExactly("2:404");
-        slow.takeAll();
+        assertThat(other.responses()).containsExactly("2:404");
+        slow.consumeAll();
         assertThat(slow.reads).isTrue();
     }
 
     @Test
-    void aClientThatTakesNothingForAMinuteIsLetGo() {
+    void disconnectsAClientThatReadsNothingForAMinute() {
         StreamBench.Client slow = client();
-        slow.takes = false;
+        slow.consumes = false;
         slow.send(StreamBench.get(1), StreamBench.get(2));
-        bench.answer(0, value(StreamSession.FULL_BYTES));
+        bench.completeRead(0, value(StreamSession.FULL_BYTES));
         bench.run(MINUTE / 2);
-        // Something moves: the clock begins anew.
-        bench.answer(1, value(1));
+        // Progress restarts the timeout.
+        bench.completeRead(1, value(1));
         bench.run(MINUTE / 2 + 10_000);
         assertThat(slow.closed).isFalse();
         bench.run(MINUTE / 2);
@@ -132,10 +132,10 @@ class StreamSessionTest {
     }
 
     @Test
-    void aClientThatNothingCanBeSentToEndsAloneAndTheOthersAreAnswered() {
+    void aFailedSendClosesOnlyItsOwnStream() {
         StreamBench.Client broken = client();
         StreamBench.Client other = client();
-        other.heard();
+        other.received();
         broken.fails = true;
         broken.send(StreamBench.get(1));
         other.send(StreamBench.get(2), StreamBench.get(3));
@@ -145,16 +145,16 @@ class StreamSessionTest {
         });
         bench.settle();
         assertThat(broken.closed).isTrue();
-        assertThat(other.answers()).containsExactly("2:404");
-        bench.answer(2, NOTHING);
+        assertThat(other.responses()).containsExactly("2:404");
+        bench.completeRead(2, NOTHING);
         bench.settle();
-        assertThat(other.answers()).containsExactly("3:404");
+        assertThat(other.responses()).containsExactly("3:404");
     }
 
     @Test
-    void aClientThatSendsOnAfterItsStreamHasEndedAndTakesNothingIsLetGo() {
+    void disconnectsAStalledClientThatKeepsSendingAfterTheEnd() {
         StreamBench.Client client = client();
-        client.takes = false;
+        client.consumes = false;
         client.send(new Frame.Draining());
         assertThat(client.ended).isTrue();
         for (int i = 0; i < 30; i++) {
@@ -165,115 +165,114 @@ class StreamSessionTest {
     }
 
     @Test
-    void whatWaitsForAClientIsBounded() {
+    void boundsTheUnsentBytesOfOneClient() {
         StreamBench.Client slow = client();
-        slow.takes = false;
+        slow.consumes = false;
         int size = 8 << 20;
         for (int id = 1; id <= 12; id++) {
             slow.send(StreamBench.get(id));
         }
         for (int i = 0; i < 12; i++) {
-            bench.answer(i, value(size));
+            bench.completeRead(i, value(size));
         }
         bench.settle();
-        assertThat(slow.unsent())
-                .isBetween(StreamSession.MOST_UNREAD_BYTES, StreamSession.MOST_UNREAD_BYTES + 2L * size);
-        assertThat(slow.answers()).contains("1:200", "12:503");
+        assertThat(slow.unsent()).isBetween(StreamSession.MAX_UNREAD_BYTES, StreamSession.MAX_UNREAD_BYTES + 2L * size);
+        assertThat(slow.responses()).contains("1:200", "12:503");
     }
 
     @Test
-    void whatWaitsForAllClientsIsBoundedAndCostsOnlyThoseForWhichMuchWaits() {
+    void boundsTotalUnsentBytesAndRejectsOnlyBackloggedClients() {
         int size = 8 << 20;
         int id = 0;
         List<StreamBench.Client> slow = List.of(client(), client(), client());
         long unsent = 0;
         int refused = 0;
         for (StreamBench.Client one : slow) {
-            one.takes = false;
+            one.consumes = false;
             for (int last = id + 7; id < last; id++) {
                 one.send(StreamBench.get(id));
             }
             for (int read = id - 7; read < id; read++) {
-                bench.answer(read, value(size));
+                bench.completeRead(read, value(size));
                 bench.settle();
-                refused += one.answers().toString().contains("503") ? 1 : 0;
+                refused += one.responses().toString().contains("503") ? 1 : 0;
             }
             unsent += one.unsent();
         }
-        assertThat(unsent).isBetween(Streams.MOST_UNSENT_BYTES, Streams.MOST_UNSENT_BYTES + 3L * size);
+        assertThat(unsent).isBetween(Streams.MAX_UNSENT_BYTES, Streams.MAX_UNSENT_BYTES + 3L * size);
         assertThat(refused).isPositive();
         StreamBench.Client other = client();
         other.send(StreamBench.get(id));
-        bench.answer(id, value(size));
+        bench.completeRead(id, value(size));
         bench.settle();
-        assertThat(other.answers()).containsExactly(id + ":200");
+        assertThat(other.responses()).containsExactly(id + ":200");
         slow.forEach(one -> bench.executor.execute(one.session::onClosed));
         bench.settle();
         assertThat(bench.streams.isFull()).isFalse();
     }
 
     @Test
-    void aSilentClientIsAskedWhetherItIsThere() {
-        StreamBench.Client polite = client();
+    void pingsIdleClientsAndDisconnectsUnresponsiveOnes() {
+        StreamBench.Client responsive = client();
         StreamBench.Client gone = client();
-        polite.heard();
+        responsive.received();
         for (int minutes = 0; minutes < 5; minutes++) {
             bench.run(MINUTE + 5_000);
-            for (Frame frame : polite.heard()) {
-                polite.send(new Frame.Pong(((Frame.Ping) frame).id()));
+            for (Frame frame : responsive.received()) {
+                responsive.send(new Frame.Pong(((Frame.Ping) frame).id()));
             }
         }
-        assertThat(polite.closed).isFalse();
+        assertThat(responsive.closed).isFalse();
         assertThat(gone.closed).isTrue();
     }
 
     @Test
-    void allAreToldOfANewerRing() {
+    void notifiesAllClientsOfANewerRing() {
         StreamBench.Client client = client();
         Ring ring = founded();
-        bench.views.show(ring);
+        bench.views.publish(ring);
         Ring newer = next(Recovery.recover(ring, Set.of(1, 2), Set.of(1, 2)));
-        bench.views.show(newer);
+        bench.views.publish(newer);
         bench.run(200);
-        assertThat(client.heard())
+        assertThat(client.received())
                 .containsExactly(
                         Streams.LIMITS,
                         new Frame.RingChanged("2." + newer.epoch().number()));
-        assertThat(client().heard())
+        assertThat(client().received())
                 .containsExactly(
                         Streams.LIMITS,
                         new Frame.RingChanged("2." + newer.epoch().number()));
     }
 
     @Test
-    void aNodeThatDrainsSaysSoAndWhenItServesAgain() {
+    void announcesTheStartAndEndOfDraining() {
         Ring ring = founded();
-        bench.views.show(ring);
+        bench.views.publish(ring);
         bench.run(200);
         StreamBench.Client client = client();
-        client.heard();
-        bench.views.show(ring, Condition.DRAINING);
+        client.received();
+        bench.views.publish(ring, Condition.DRAINING);
         bench.settle();
-        assertThat(client.heard()).containsExactly(new Frame.Draining());
-        assertThat(client().heard()).endsWith(new Frame.Draining());
-        bench.views.show(ring);
+        assertThat(client.received()).containsExactly(new Frame.Draining());
+        assertThat(client().received()).endsWith(new Frame.Draining());
+        bench.views.publish(ring);
         bench.settle();
-        assertThat(client.heard()).containsExactly(Streams.LIMITS);
+        assertThat(client.received()).containsExactly(Streams.LIMITS);
     }
 
     @Test
-    void aNodeThatStopsAnswersWhatIsUnderWayFirst() {
+    void aStoppingNodeCompletesInFlightRequestsFirst() {
         StreamBench.Client client = client();
         client.send(StreamBench.get(1));
-        client.heard();
+        client.received();
         bench.executor.execute(client.session::leave);
         client.send(StreamBench.get(2));
-        assertThat(client.answers()).containsExactly("2:503");
+        assertThat(client.responses()).containsExactly("2:503");
         bench.run(1_000);
         assertThat(client.ended).isFalse();
-        bench.answer(0, NOTHING);
+        bench.completeRead(0, NOTHING);
         bench.settle();
-        assertThat(client.answers()).containsExactly("1:404");
+        assertThat(client.responses()).containsExactly("1:404");
         assertThat(client.ended).isTrue();
         StreamBench.Client idle = client();
         bench.executor.execute(idle.session::leave);
@@ -282,7 +281,7 @@ class StreamSessionTest {
     }
 
     @Test
-    void whatHttpWouldRefuseIsRefused() {
+    void rejectsRequestsThatAreInvalidInHttp() {
         StreamBench.Client client = client();
         Fields none = new Fields();
         Fields twice = new Fields().add("accept", "a/b").add("Accept", "c/d");
@@ -296,28 +295,28 @@ class StreamSessionTest {
                 new Frame.Request(4, "GET", "/v1/kv/b/k", split, body),
                 new Frame.Request(5, "GET", "/v1/kv/b/k", name, body),
                 new Frame.Request(6, "GET", "", none, body));
-        assertThat(client.answers()).containsExactly("1:400", "2:400", "3:400", "4:400", "5:400", "6:400");
+        assertThat(client.responses()).containsExactly("1:400", "2:400", "3:400", "4:400", "5:400", "6:400");
         assertThat(bench.reads).isEmpty();
     }
 
     @Test
-    void aFrameThatNobodyUnderstandsEndsTheStreamWithAReason() {
+    void anUnexpectedFrameEndsTheStreamWithAReason() {
         StreamBench.Client client = client();
-        client.heard();
+        client.received();
         client.send(new Frame.Draining(), StreamBench.get(1));
-        List<Frame> heard = client.heard();
-        assertThat(heard).hasSize(1);
-        Frame.Response answer = (Frame.Response) heard.get(0);
-        assertThat(answer.id()).isZero();
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(new String(answer.body(), StandardCharsets.UTF_8))
+        List<Frame> received = client.received();
+        assertThat(received).hasSize(1);
+        Frame.Response response = (Frame.Response) received.get(0);
+        assertThat(response.id()).isZero();
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(new String(response.body(), StandardCharsets.UTF_8))
                 .contains("only nodes may send this type of frame");
         assertThat(client.ended).isTrue();
         assertThat(bench.reads).isEmpty();
     }
 
     @Test
-    void aValueWithMoreFieldsThanAFrameHasIsLeftToHttp() {
+    void returns406ForAValueWithTooManyFieldsForAFrame() {
         StreamBench.Client client = client();
         client.send(StreamBench.get(1));
         java.util.Map<String, String> metadata = new java.util.HashMap<>();
@@ -327,8 +326,8 @@ class StreamSessionTest {
         Dot dot = new Dot(1, 1);
         Content content = Content.value(ValueBytes.of("v"), "", 0).withMetadata(metadata);
         LiveView view = new LiveView(List.of(new Sibling(dot, 1, content, null, List.of())), CausalContext.of(dot, 1));
-        bench.answer(0, new ReadResult.Found(view, StreamBench.REACHED));
+        bench.completeRead(0, new ReadResult.Found(view, StreamBench.REACHED));
         bench.settle();
-        assertThat(client.answers()).containsExactly("1:406");
+        assertThat(client.responses()).containsExactly("1:406");
     }
 }

@@ -20,7 +20,7 @@ final class Dashboard {
     private static final int PANELS_IN_ROW = 3;
 
     private static final String CLUSTER = "job=~\"$job\", namespace=~\"$namespace\"";
-    private static final String WHERE = CLUSTER + ", instance=~\"$instance\"";
+    private static final String SELECTOR = CLUSTER + ", instance=~\"$instance\"";
 
     private final ArrayNode panels = JSON.createArrayNode();
     private int y;
@@ -32,15 +32,15 @@ final class Dashboard {
     record Curve(String legend, String expression) {}
 
     static String json() throws JsonProcessingException {
-        Dashboard board = new Dashboard();
-        board.served();
-        board.fast();
-        board.documents();
-        board.strong();
-        board.feeds();
-        board.regions();
-        board.behind();
-        board.runningOut();
+        Dashboard dashboard = new Dashboard();
+        dashboard.availabilityRow();
+        dashboard.latencyRow();
+        dashboard.documents();
+        dashboard.strong();
+        dashboard.feeds();
+        dashboard.regions();
+        dashboard.repairRow();
+        dashboard.capacityRow();
         ObjectNode all = JSON.createObjectNode();
         all.put("uid", "gramme").put("title", "Gramme").put("schemaVersion", 39);
         all.put("refresh", "10s").put("editable", true).put("graphTooltip", 1);
@@ -60,7 +60,7 @@ final class Dashboard {
                 "instance",
                 "Node",
                 "label_values(" + Families.BUILD.name() + "{" + CLUSTER + "}, instance)");
-        all.set("panels", board.panels);
+        all.set("panels", dashboard.panels);
         DefaultPrettyPrinter lines = new DefaultPrettyPrinter();
         lines.indentArraysWith(new DefaultIndenter("  ", "\n"));
         lines.indentObjectsWith(new DefaultIndenter("  ", "\n"));
@@ -86,7 +86,7 @@ final class Dashboard {
         of.putObject("datasource").put("type", "prometheus").put("uid", "${datasource}");
     }
 
-    private void served() {
+    private void availabilityRow() {
         row("Availability");
         panel(
                 Families.COORDINATOR_SECONDS,
@@ -103,12 +103,12 @@ final class Dashboard {
                 "Remaining 30-day error budget by bucket",
                 "Unspent share of each objective's error budget. Requires the rules in alerts.yaml.",
                 "percentunit",
-                new Curve(LEGEND, "1 - " + burnt("30d")));
+                new Curve(LEGEND, "1 - " + burnRate("30d")));
         text(
                 "Error budget burn rate, last hour",
                 "At 1 the budget lasts 30 days; 14.4 (two days) is critical. Requires the rules in alerts.yaml.",
                 "short",
-                new Curve(LEGEND, burnt("1h")));
+                new Curve(LEGEND, burnRate("1h")));
         panel(
                 Families.OBJECTIVE_MISSED,
                 "Requests that missed an objective",
@@ -141,7 +141,7 @@ final class Dashboard {
                 new Curve("{{instance}} {{state}}", of(Families.MEMBERS) + " > 0"));
     }
 
-    private void fast() {
+    private void latencyRow() {
         row("Latency and load");
         panel(
                 Families.COORDINATOR_SECONDS,
@@ -255,7 +255,7 @@ final class Dashboard {
                 new Curve("{{kind}}", rate(Families.REGION_BYTES, "kind")));
     }
 
-    private void behind() {
+    private void repairRow() {
         row("Handoff and repair");
         each(Families.HINTS_PENDING, "Pending hints", "short");
         each(Families.HINTS_OLDEST, "Age of the oldest hint", "s");
@@ -273,7 +273,7 @@ final class Dashboard {
         each(Families.EPOCH, "Ring epoch by node", "short");
     }
 
-    private void runningOut() {
+    private void capacityRow() {
         row("Capacity");
         panel(
                 Families.STORAGE_BYTES,
@@ -304,32 +304,32 @@ final class Dashboard {
     }
 
     /** Each bucket's burn rate over a time window. A rate of 1 spends the error budget in 30 days. */
-    private static String burnt(String time) {
+    private static String burnRate(String time) {
         String rates = "{" + CLUSTER + "}[" + time + "]";
         return "avg_over_time(gramme:missed:rate5m" + rates + ") / avg_over_time(gramme:requests:rate5m" + rates
                 + ") / gramme:objective:allowed";
     }
 
     private static String of(Family family, String... more) {
-        return family.name() + "{" + WHERE + (more.length == 0 ? "" : ", " + String.join(", ", more)) + "}";
+        return family.name() + "{" + SELECTOR + (more.length == 0 ? "" : ", " + String.join(", ", more)) + "}";
     }
 
     /** Events per second. For a histogram, the rate of its observation count. */
     private static String rate(Family family, String by) {
         String name = family.kind().bounds().isEmpty() ? family.name() : family.name() + "_count";
-        return "sum by (" + by + ") (rate(" + name + "{" + WHERE + "}[$__rate_interval]))";
+        return "sum by (" + by + ") (rate(" + name + "{" + SELECTOR + "}[$__rate_interval]))";
     }
 
     private static String quantile(String q, Family family, String by) {
-        return "histogram_quantile(" + q + ", sum by (" + by + ", le) (rate(" + family.name() + "_bucket{" + WHERE
+        return "histogram_quantile(" + q + ", sum by (" + by + ", le) (rate(" + family.name() + "_bucket{" + SELECTOR
                 + "}[$__rate_interval])))";
     }
 
-    private void row(String question) {
+    private void row(String title) {
         y += column == 0 ? 0 : HEIGHT;
         column = 0;
         ObjectNode row = panels.addObject();
-        row.put("id", panels.size()).put("type", "row").put("title", question).put("collapsed", false);
+        row.put("id", panels.size()).put("type", "row").put("title", title).put("collapsed", false);
         row.putObject("gridPos").put("x", 0).put("y", y++).put("w", WIDTH).put("h", 1);
         row.putArray("panels");
     }

@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Against a twin that keeps every number. */
+/** Compares the distribution with a model that keeps every value. */
 class DistributionPropertyTest {
     private static final List<Long> BOUNDS = Family.Kind.SECONDS.bounds();
 
     @Test
-    void bucketsCountWhatAListWouldWithinOnePercentOfTheBound() {
+    void bucketCountsMatchAListWithinOnePercentOfTheBound() {
         for (long seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Distribution distribution = new Distribution(100_000_000);
             List<Distribution.Cell> cells = List.of(distribution.cell(), distribution.cell(), distribution.cell());
-            List<Long> twin = new ArrayList<>();
+            List<Long> model = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
                 long number = random.nextLong(1L << (1 + random.nextInt(28)));
                 cells.get(random.nextInt(cells.size())).record(number);
-                twin.add(number);
+                model.add(number);
                 if (random.nextInt(100) == 0) {
-                    compare(distribution, twin, seed);
+                    compare(distribution, model, seed);
                 }
             }
-            compare(distribution, twin, seed);
+            compare(distribution, model, seed);
         }
     }
 
@@ -40,17 +40,17 @@ class DistributionPropertyTest {
         assertThat(snapshot).isEqualTo(new Distribution.Snapshot(List.of(1L, 1L, 2L), 2, 5_000));
     }
 
-    private static void compare(Distribution distribution, List<Long> twin, long seed) {
+    private static void compare(Distribution distribution, List<Long> model, long seed) {
         Distribution.Snapshot snapshot = distribution.snapshot(BOUNDS);
-        assertThat(snapshot.count()).as("seed %d", seed).isEqualTo(twin.size());
+        assertThat(snapshot.count()).as("seed %d", seed).isEqualTo(model.size());
         assertThat(snapshot.sum())
                 .as("seed %d", seed)
-                .isEqualTo(twin.stream().mapToLong(Long::longValue).sum());
+                .isEqualTo(model.stream().mapToLong(Long::longValue).sum());
         for (int i = 0; i < BOUNDS.size(); i++) {
             long bound = BOUNDS.get(i);
             assertThat(snapshot.cumulative().get(i))
                     .as("seed %d, numbers up to %d", seed, bound)
-                    .isBetween(countUpTo(twin, bound), countUpTo(twin, bound + bound / 100));
+                    .isBetween(countUpTo(model, bound), countUpTo(model, bound + bound / 100));
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A strict reader of the Prometheus text format 0.0.4; whatever a scraper might stumble over is an error. */
+/** A strict parser of the Prometheus text format 0.0.4. Anything that a scraper might reject is an error. */
 final class ExpositionParser {
     private static final String NAME = "[a-zA-Z_:][a-zA-Z0-9_:]*";
     private static final Pattern HELP = Pattern.compile("# HELP (" + NAME + ") ((?:[^\\\\]|\\\\\\\\|\\\\n)+)");
@@ -36,7 +36,7 @@ final class ExpositionParser {
         }
         ExpositionParser parser = new ExpositionParser();
         for (String line : text.split("\n")) {
-            parser.line(line);
+            parser.parseLine(line);
         }
         parser.checkHistograms();
         return parser;
@@ -54,7 +54,7 @@ final class ExpositionParser {
                 .value();
     }
 
-    private void line(String line) {
+    private void parseLine(String line) {
         Matcher help = HELP.matcher(line);
         Matcher type = TYPE.matcher(line);
         Matcher sample = SAMPLE.matcher(line);

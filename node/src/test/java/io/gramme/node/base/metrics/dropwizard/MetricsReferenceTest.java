@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class MetricsReferenceTest {
     @Test
-    void theReferenceIsWhatTheCodeSays() throws IOException {
+    void theReferenceMatchesTheCode() throws IOException {
         GeneratedDocument.check("docs/reference/metrics.md", MetricsReference.markdown());
     }
 }

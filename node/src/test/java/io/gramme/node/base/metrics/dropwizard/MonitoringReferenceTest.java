@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** Alerts and dashboard name what nodes tell, and every alert has its tests and its section in the runbook. */
+/** The alerts and the dashboard use only metrics that nodes export, and every alert has tests and a runbook section. */
 class MonitoringReferenceTest {
     private static final Path ROOT = Path.of("..");
     private static final List<Map<String, Object>> RULES = new ArrayList<>();
@@ -57,12 +57,12 @@ class MonitoringReferenceTest {
     }
 
     @Test
-    void theDashboardIsWhatTheCodeSays() throws IOException {
+    void theDashboardMatchesTheCode() throws IOException {
         GeneratedDocument.check("docker/monitoring/dashboard.json", Dashboard.json());
     }
 
     @Test
-    void theDashboardNamesWhatThereIs() throws IOException {
+    void theDashboardUsesOnlyExistingMetrics() throws IOException {
         String[] expressions = Dashboard.json().replace("\\\"", "'").split("\"expr\" : ", -1);
         assertThat(expressions)
                 .hasSizeGreaterThan(20)
@@ -71,7 +71,7 @@ class MonitoringReferenceTest {
     }
 
     @Test
-    void alertsNameWhatThereIs() {
+    void alertsUseOnlyExistingMetrics() {
         assertThat(alerts()).hasSizeGreaterThan(10);
         assertThat(RULES)
                 .allSatisfy(rule -> assertThat(unknown(String.valueOf(rule.get("expr"))))
@@ -80,7 +80,7 @@ class MonitoringReferenceTest {
     }
 
     @Test
-    void whatThereIsNotIsFound() {
+    void detectsUnknownMetricsLabelsAndValues() {
         assertThat(unknown("sum by (colour) (gramme_hints{job=\"x\"})")).containsExactly("by (colour)", "gramme_hints");
         assertThat(
                         unknown(
@@ -103,7 +103,7 @@ class MonitoringReferenceTest {
     }
 
     @Test
-    void everyAlertSaysWhatToDoAndIsTested() {
+    void everyAlertHasARemedyAndATest() {
         String runbook = text(ROOT.resolve("docs/how-to/runbook.md"));
         String tests = text(ROOT.resolve("docker/monitoring/alerts.test.yaml"));
         assertThat(alerts()).allSatisfy(rule -> {

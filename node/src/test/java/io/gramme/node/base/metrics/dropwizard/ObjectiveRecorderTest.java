@@ -29,7 +29,7 @@ class ObjectiveRecorderTest {
     }
 
     @Test
-    void whateverBucketsThereAreTheSeriesAreBounded() {
+    void theSeriesAreBoundedForAnyNumberOfBuckets() {
         for (int i = 0; i < 1_000; i++) {
             metrics.bucket("b" + i, false).counted(Objective.AVAILABILITY, false);
             metrics.bucket("own" + i, true).counted(Objective.AVAILABILITY, false);
@@ -38,7 +38,7 @@ class ObjectiveRecorderTest {
                 .lines()
                 .filter(line -> line.startsWith("gramme_objective_requests_total") && line.contains("availability"))
                 .count();
-        assertThat(series).isEqualTo(2 * ObjectiveRecorder.MOST_BUCKETS + 1);
+        assertThat(series).isEqualTo(2 * ObjectiveRecorder.MAX_BUCKETS + 1);
         assertThat(PrometheusText.of(registry))
                 .containsPattern("requests_total\\{bucket=\"other\",objective=\"availability\"} [0-9]{4}");
     }

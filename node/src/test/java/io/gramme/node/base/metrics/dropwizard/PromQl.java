@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds what an expression for Prometheus names and nodes do not have: metrics, their labels, the labels' values. */
+/** Finds the metrics, labels and label values in a PromQL expression that nodes do not export. */
 final class PromQl {
     private static final Pattern METRIC = Pattern.compile("\\b((?:gramme|jvm)_[a-z_]+)(?:\\{([^}]*)})?");
     private static final Pattern MATCHER = Pattern.compile("([a-z_]+) *(?:=~|!~|!=|=) *[\"']([^\"']*)[\"']");
     private static final Pattern GROUPING = Pattern.compile("\\b(?:by|on) *\\(([^)]*)\\)");
 
-    /** What Prometheus adds, and the rules for objectives. */
+    /** The names that Prometheus and the rules for objectives add. */
     private static final Set<String> ADDED = Set.of("job", "namespace", "instance", "objective");
 
     private static final Map<String, Family> FAMILIES =
@@ -63,7 +63,7 @@ final class PromQl {
         return unknown;
     }
 
-    /** The family of a series, which for histograms has one of three ends. */
+    /** The family of a series. A histogram's series have one of three suffixes. */
     private static Family family(String series) {
         Family family = FAMILIES.get(series);
         Family histogram = FAMILIES.get(series.replaceFirst("_(bucket|count|sum)$", ""));

@@ -59,10 +59,10 @@ class PrometheusTextTest {
     }
 
     @Test
-    void aTroubleIsShownAsLongAsItLasts() {
+    void aProblemIsExportedAsLongAsItLasts() {
         AtomicReference<ClusterHealthSample> now = new AtomicReference<>(
                 new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
-        metrics.standing(now::get);
+        metrics.clusterHealth(now::get);
         ExpositionParser bad = ExpositionParser.parse(metrics.prometheusText());
         assertThat(bad.value("gramme_member_trouble", Map.of("member", "n2", "reason", "dead")))
                 .isOne();
@@ -92,12 +92,12 @@ class PrometheusTextTest {
     @Test
     void unboundedLabelsOfHttpAreCutOff() {
         HttpMetrics http = metrics.http();
-        for (int i = 0; i < 2 * HttpRecorder.MOST_SERIES; i++) {
-            http.answered("/route" + i, "GET", 200, 1);
+        for (int i = 0; i < 2 * HttpRecorder.MAX_SERIES; i++) {
+            http.responded("/route" + i, "GET", 200, 1);
         }
         ExpositionParser text = ExpositionParser.parse(metrics.prometheusText());
         assertThat(text.value("gramme_http_requests_total", Map.of("route", "other", "method", "OTHER", "code", "0")))
-                .isEqualTo(HttpRecorder.MOST_SERIES);
+                .isEqualTo(HttpRecorder.MAX_SERIES);
     }
 
     @Test
@@ -138,7 +138,7 @@ class PrometheusTextTest {
 
     private void recordAll() {
         metrics.antiEntropy().regions().lag("us", 200, 1);
-        metrics.standing(
+        metrics.clusterHealth(
                 () -> new ClusterHealthSample(1, 2, 3, List.of(new ClusterHealthSample.Trouble("n2", "dead")), 60));
         CoordinatorMetrics coordinator = metrics.coordinator();
         coordinator.finished(CoordinatorMetrics.Operation.GET, CoordinatorMetrics.Result.OK, 1_000_000);
@@ -166,7 +166,7 @@ class PrometheusTextTest {
         TransportMetrics transport = metrics.transport();
         transport.written(100);
         transport.helloRefused("wrong_secret");
-        metrics.http().answered("/v1/kv", "GET", 200, 1_000);
+        metrics.http().responded("/v1/kv", "GET", 200, 1_000);
         metrics.certificate(() -> 9);
         metrics.objectives().bucket("cart", false).objectives(0.999, 0.99, 0.1);
         metrics.traces().sent(1);

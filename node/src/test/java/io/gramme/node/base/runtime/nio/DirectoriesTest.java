@@ -28,7 +28,7 @@ class DirectoriesTest {
     }
 
     @Test
-    void aParentThatMayNotBeReadKeepsNobodyFromStarting() throws IOException {
+    void anUnreadableParentDoesNotPreventStartup() throws IOException {
         Directories.make(top.resolve("a"), parent -> {
             throw new AccessDeniedException(parent.toString());
         });

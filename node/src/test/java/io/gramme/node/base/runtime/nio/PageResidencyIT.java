@@ -20,7 +20,7 @@ class PageResidencyIT {
 
     /** A hole is not in the page cache until it is read. */
     @Test
-    void tellsCachedRangesFromOthersInAGrowingFile() throws IOException {
+    void distinguishesCachedRangesInAGrowingFile() throws IOException {
         try (RandomAccessFile out =
                         new RandomAccessFile(directory.resolve("file").toFile(), "rw");
                 Files.ReadFile file = new NioFiles(directory).open("file")) {

@@ -15,7 +15,7 @@ class ReservedDescriptorsTest {
     Path directory;
 
     @Test
-    void givesItsRoomToAFileThatFindsNoOther() throws IOException {
+    void releasesAReservedDescriptorWhenNoneIsFree() throws IOException {
         ReservedDescriptors spares = new ReservedDescriptors(directory);
         int full = spares.count();
         int[] tries = {0};
@@ -31,7 +31,7 @@ class ReservedDescriptorsTest {
     }
 
     @Test
-    void aFaultThatRoomDoesNotMendIsTold() {
+    void propagatesErrorsThatAFreeDescriptorDoesNotFix() {
         ReservedDescriptors spares = new ReservedDescriptors(directory);
         assertThatThrownBy(() -> spares.opened(() -> {
                     throw new IOException("Input/output error");

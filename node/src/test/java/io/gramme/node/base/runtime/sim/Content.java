@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * crash image costs one map entry per slice and no bytes.
  */
 final class Content {
-    /** A slice of an array that nobody writes to any more. */
+    /** A slice of an array that is never written again. */
     record Slice(byte[] bytes, int from, int length) {
         static Slice of(byte[] bytes) {
             return new Slice(bytes, 0, bytes.length);
@@ -40,7 +40,7 @@ final class Content {
         return length;
     }
 
-    /** Puts a slice at an offset, over whatever was there, and grows the length to its end. */
+    /** Writes a slice at an offset, over any existing bytes, and extends the length to its end. */
     void write(long offset, Slice slice) {
         if (slice.length() == 0) {
             return;
@@ -53,7 +53,7 @@ final class Content {
         length = Math.max(length, end);
     }
 
-    /** Sets the length: beyond the old one come zeros, below it the rest is forgotten. */
+    /** Sets the length, by appending zeros or by truncating. */
     void resize(long newLength) {
         if (newLength < length) {
             cutHole(newLength, length);
@@ -87,9 +87,9 @@ final class Content {
 
     /** Fills the buffer from a position up to the length; returns the bytes read. */
     int read(long position, ByteBuffer into) {
-        int wanted = (int) Math.max(0, Math.min(into.remaining(), length - position));
+        int readLength = (int) Math.max(0, Math.min(into.remaining(), length - position));
         long at = position;
-        long end = position + wanted;
+        long end = position + readLength;
         Map.Entry<Long, Slice> entry = slices.floorEntry(position);
         if (entry == null || entry.getKey() + entry.getValue().length() <= position) {
             entry = slices.higherEntry(position);
@@ -97,7 +97,7 @@ final class Content {
         while (at < end) {
             if (entry == null || entry.getKey() >= end) {
                 zeros(into, end - at);
-                return wanted;
+                return readLength;
             }
             zeros(into, entry.getKey() - at);
             at = Math.max(at, entry.getKey());
@@ -108,7 +108,7 @@ final class Content {
             at += count;
             entry = slices.higherEntry(entry.getKey());
         }
-        return wanted;
+        return readLength;
     }
 
     private static void zeros(ByteBuffer into, long count) {

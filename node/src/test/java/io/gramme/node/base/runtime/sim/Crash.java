@@ -3,8 +3,8 @@ package io.gramme.node.base.runtime.sim;
 import io.gramme.node.base.runtime.Randomness;
 
 /**
- * What a crash leaves of the operations that no force had made durable. What was forced always stays; a file is reached
- * only through names that stay.
+ * Determines which unsynced operations survive a crash. Forced operations always survive, but a file is reachable only
+ * through surviving names.
  */
 public sealed interface Crash {
     /** A sector: the unit that a disk writes whole or not at all. */
@@ -15,25 +15,25 @@ public sealed interface Crash {
     /** A power cut that loses everything unsynced. */
     record SyncedOnly() implements Crash {}
 
-    /** The process dies, the operating system lives: everything written stays (kill -9). */
+    /** A process crash (kill -9). The operating system keeps running, so all writes survive. */
     record Everything() implements Crash {}
 
     /**
-     * A power cut after the first so many unsynced operations, in the order they were made, with the first bytes of the
-     * next one if that is an append.
+     * A power cut that keeps a prefix of the unsynced operations, and the first bytes of the next one if that is an
+     * append.
      *
      * @param operations 0 to {@link SimFiles#unsyncedCount()}
-     * @param tornBytes 0 or more; more than the next append holds keeps all of it
+     * @param tornBytes 0 or more; a value above the length of the next append keeps all of it
      */
     record Prefix(int operations, int tornBytes) implements Crash {}
 
     /**
-     * A power cut after the disk wrote any part of what was unsynced in any order: each page of the appends and each
-     * change of a name stays or goes by a coin, a file's new length is any length it may have had, and pages that are
-     * missing below it are zeros.
+     * A power cut after the disk wrote any subset of the unsynced data in any order. Each appended page and each name
+     * change survives at random. A file gets any length that it may have had, and missing pages below that length are
+     * zeros.
      *
      * @param pageBytes {@link #SECTOR_BYTES}, {@link #PAGE_BYTES} or any positive number
-     * @param keep probability from 0 to 1 that a page or a name stays
+     * @param keep probability from 0 to 1 that a page or a name survives
      */
     record Arbitrary(Randomness randomness, int pageBytes, double keep) implements Crash {
         public Arbitrary {
@@ -55,7 +55,7 @@ public sealed interface Crash {
         return new Prefix(operations, 0);
     }
 
-    /** Any part of what was unsynced, half of it on average, sectors or pages by the toss of a coin. */
+    /** Keeps a random subset of the unsynced data, half on average, in units of either sectors or pages. */
     static Crash arbitrary(Randomness randomness) {
         return new Arbitrary(randomness, randomness.nextInt(2) == 0 ? SECTOR_BYTES : PAGE_BYTES, 0.5);
     }

@@ -18,7 +18,9 @@ import java.util.function.LongPredicate;
 
 /** Builds the directory tree that is found after a crash. The old tree is left as it was. */
 final class CrashImage {
-    /** Decides what becomes of unsynced operations; asked about files and names in sorted order of their paths. */
+    /**
+     * Decides which unsynced operations survive. It is called for files and names in the sorted order of their paths.
+     */
     private interface Survival {
         boolean keeps(Named change);
 
@@ -47,16 +49,16 @@ final class CrashImage {
         return all;
     }
 
-    private static void collect(Node node, List<Unsynced> into, Set<Node> met) {
-        if (!met.add(node)) {
+    private static void collect(Node node, List<Unsynced> into, Set<Node> visited) {
+        if (!visited.add(node)) {
             return;
         }
         if (node instanceof Inode inode) {
             into.addAll(inode.unsynced);
         } else if (node instanceof Directory directory) {
             into.addAll(directory.unsynced);
-            directory.durable.values().forEach(child -> collect(child, into, met));
-            directory.seen.values().forEach(child -> collect(child, into, met));
+            directory.durable.values().forEach(child -> collect(child, into, visited));
+            directory.seen.values().forEach(child -> collect(child, into, visited));
         }
     }
 
@@ -107,13 +109,13 @@ final class CrashImage {
         return copy;
     }
 
-    private static List<Unsynced> made(Inode inode, LongPredicate happened) {
+    private static List<Unsynced> performed(Inode inode, LongPredicate happened) {
         return inode.unsynced.stream()
                 .filter(operation -> happened.test(operation.sequence()))
                 .toList();
     }
 
-    /** Operations before one sequence number stay, with the first bytes of that one. */
+    /** Operations before a sequence number survive, with the first bytes of the operation that has it. */
     private record Before(long cut, int tornBytes, LongPredicate happened) implements Survival {
         @Override
         public boolean keeps(Named change) {
@@ -123,7 +125,7 @@ final class CrashImage {
         @Override
         public Content contentOf(Inode inode) {
             Content content = inode.durable.copy();
-            for (Unsynced operation : made(inode, happened)) {
+            for (Unsynced operation : performed(inode, happened)) {
                 if (operation.sequence() < cut) {
                     Inode.apply(content, operation);
                 } else if (operation.sequence() == cut && operation instanceof Written written) {
@@ -135,7 +137,7 @@ final class CrashImage {
         }
     }
 
-    /** Every page and every name stays or goes for itself. */
+    /** Each page and each name survives independently. */
     private record ByCoin(Crash.Arbitrary crash, LongPredicate happened) implements Survival {
         @Override
         public boolean keeps(Named change) {
@@ -151,8 +153,8 @@ final class CrashImage {
             Content content = inode.durable.copy();
             long shortest = content.length();
             long longest = content.length();
-            List<Unsynced> made = made(inode, happened);
-            for (Unsynced operation : made) {
+            List<Unsynced> performed = performed(inode, happened);
+            for (Unsynced operation : performed) {
                 if (operation instanceof Written written) {
                     longest =
                             Math.max(longest, written.offset() + written.slice().length());
@@ -165,7 +167,7 @@ final class CrashImage {
                     }
                 }
             }
-            if (!made.isEmpty()) {
+            if (!performed.isEmpty()) {
                 content.resize(someLength(shortest, content.length(), longest));
             }
             return content;
@@ -185,7 +187,10 @@ final class CrashImage {
             }
         }
 
-        /** A third each: the end of what was written, the longest there was, any byte between the shortest and the longest. */
+        /**
+         * With equal probability: the end of the written data, the greatest length, or any length between the smallest
+         * and the greatest.
+         */
         private long someLength(long shortest, long written, long longest) {
             int choice = crash.randomness().nextInt(3);
             if (choice == 0) {

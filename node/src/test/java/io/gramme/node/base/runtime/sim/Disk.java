@@ -54,7 +54,7 @@ final class Disk {
         }
     }
 
-    /** What a path stands for, or {@code null}. */
+    /** Returns the file or directory at a path, or {@code null}. */
     @Nullable
     Node find(String path) {
         Node node = root;
@@ -183,7 +183,7 @@ final class Disk {
         return sequence;
     }
 
-    /** Inverts a bit of content that is durable already, for processes and for the time after a crash. */
+    /** Inverts a bit of durable content, both in the running process's view and after a crash. */
     void flip(Inode inode, long offset, int bit) {
         if (offset < 0 || offset >= inode.durable.length() || bit < 0 || bit > 7) {
             throw new IllegalArgumentException("no synced bit " + bit + " at offset " + offset + " of "

@@ -1,14 +1,14 @@
 package io.gramme.node.base.runtime.sim;
 
-/** Decides which accesses to a simulated disk fail. Asked before each access. */
+/** Decides which accesses to a simulated disk fail. It is called before each access. */
 public interface DiskFaults {
     /** A disk that never fails. */
     DiskFaults NONE = new DiskFaults() {};
 
     /**
-     * How many bytes of an append reach the file; fewer than asked for means that the append then fails.
+     * Returns how many bytes of an append reach the file. If that is fewer than requested, the append fails.
      *
-     * @param bytes what the append holds, 0 or more
+     * @param bytes the length of the append, 0 or more
      */
     default int bytesAppended(String path, int bytes) {
         return bytes;
@@ -19,7 +19,7 @@ public interface DiskFaults {
         return false;
     }
 
-    /** Whether a read of so many bytes fails. */
+    /** Whether a read of this length fails. */
     default boolean failsRead(String path, long position, long bytes) {
         return failsRead(path, position);
     }
@@ -30,14 +30,14 @@ public interface DiskFaults {
     }
 
     /**
-     * Whether this question about a name fails: whether it is there, how long it is, what a directory holds; and opening
-     * it, since that begins with a look.
+     * Whether a lookup of this path fails: an existence check, a size query, a directory listing, or an open, which
+     * begins with a lookup.
      */
-    default boolean failsLook(String path) {
+    default boolean failsLookup(String path) {
         return false;
     }
 
-    /** Whether the question for free space fails. */
+    /** Whether the query for free space fails. */
     default boolean failsSpace() {
         return false;
     }

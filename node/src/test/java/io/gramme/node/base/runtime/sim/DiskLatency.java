@@ -1,13 +1,11 @@
 package io.gramme.node.base.runtime.sim;
 
-/** Told of each access to a simulated disk before it happens, so that the simulator can make it take time. */
+/** Notified before each access to a simulated disk, so that the simulator can add latency. */
 public interface DiskLatency {
     /** A disk that takes no time. */
     DiskLatency NONE = new DiskLatency() {
         @Override
-        public void onAccess(Access access, String path, long bytes) {
-            // It takes none.
-        }
+        public void onAccess(Access access, String path, long bytes) {}
 
         @Override
         public long nowNanos() {
@@ -30,13 +28,13 @@ public interface DiskLatency {
      */
     void onAccess(Access access, String path, long bytes);
 
-    /** The time it is for everybody but whoever waits for an access now. */
+    /** The current time for everything except the caller that is waiting for an access. */
     long nowNanos();
 
     /** When the running access will be done. */
     long doneNanos();
 
-    /** Which event runs: what it does after it waited for a force happens after that. */
+    /** Identifies the running event. Its operations after a force take effect when that force completes. */
     long turn();
 
     /** The capacity of the page cache, in pages of 4 KiB; 0 if everything is always cached. */
@@ -44,7 +42,7 @@ public interface DiskLatency {
         return 0;
     }
 
-    /** What is done to the disk. */
+    /** The kind of access. */
     enum Access {
         READ,
         /** Follows a {@link #READ} that missed the page cache. */

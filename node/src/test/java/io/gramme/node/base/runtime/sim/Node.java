@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a name on the disk stands for. Each keeps two states: what a process sees, and what a power cut leaves. */
+/** A file or directory. Each keeps two states: the one that a process sees, and the one that survives a power cut. */
 sealed interface Node {
 
     /** An operation that no force has made durable yet; the sequence orders the operations of the whole disk. */
@@ -18,12 +18,10 @@ sealed interface Node {
     /** Bytes written at an offset. */
     record Written(long sequence, long offset, Slice slice) implements Unsynced {}
 
-    /** The length set, by an allocation (grows) or a cut (shrinks). */
+    /** A change of length, by an allocation or a truncation. */
     record Resized(long sequence, long length) implements Unsynced {}
 
-    /**
-     * A name set (to a node) or removed ({@code null}), and with a rename the old name that goes in the same instant.
-     */
+    /** A name that is bound to a node or removed ({@code null}). A rename removes the old name atomically. */
     record Named(
             long sequence,
             String name,
@@ -41,7 +39,7 @@ sealed interface Node {
         }
     }
 
-    /** A file, whatever its names. */
+    /** A file, independent of its names. */
     final class Inode implements Node {
         final long id;
         final Content seen;
@@ -71,7 +69,7 @@ sealed interface Node {
             unsynced.add(new Resized(sequence, length));
         }
 
-        /** Makes some operations durable, of a time at which the file was so long. */
+        /** Makes some operations durable, along with the length that the file had at that time. */
         void force(LongPredicate chosen, long length) {
             boolean any = unsynced.removeIf(operation -> {
                 boolean forced = chosen.test(operation.sequence());

@@ -6,7 +6,7 @@ package io.gramme.node.base.runtime.sim;
  */
 public sealed interface Operation {
 
-    /** A file came to be, under an inode number that was never used before. */
+    /** A file was created, with an inode number that was never used before. */
     record Create(String path, long inode) implements Operation {}
 
     /** Bytes were appended at an offset. The array is never written to again. */
@@ -17,7 +17,7 @@ public sealed interface Operation {
         }
     }
 
-    /** The file grew by an allocation, or was cut. */
+    /** The file grew by an allocation, or was truncated. */
     record Resize(long inode, long length) implements Operation {}
 
     /** fsync of a file succeeded. */
@@ -26,7 +26,7 @@ public sealed interface Operation {
     /** fsync of a file failed: what was unsynced is lost. */
     record ForceFailed(long inode) implements Operation {}
 
-    /** A file took another name in its directory. */
+    /** A file was renamed within its directory. */
     record Rename(String from, String to) implements Operation {}
 
     /** A file got a second name. */
@@ -41,6 +41,6 @@ public sealed interface Operation {
     /** fsync of a directory. */
     record ForceDirectory(String path) implements Operation {}
 
-    /** A bit of synced content rotted. */
+    /** A bit of synced content was flipped. */
     record FlipBit(long inode, long offset, int bit) implements Operation {}
 }

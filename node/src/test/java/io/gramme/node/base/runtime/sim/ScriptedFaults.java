@@ -3,7 +3,7 @@ package io.gramme.node.base.runtime.sim;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Faults set by hand, one at a time. */
+/** Faults that a test sets explicitly, one at a time. */
 public final class ScriptedFaults implements DiskFaults {
     private static final long NEVER = -1;
 
@@ -12,12 +12,12 @@ public final class ScriptedFaults implements DiskFaults {
     private final Set<String> unreadable = new TreeSet<>();
     private final Set<String> hidden = new TreeSet<>();
 
-    /** After so many more appended bytes, on any file, an append stops short and fails; the fault then is over. */
+    /** Fails one append with a short write, after this many more bytes have been appended to any files. */
     public void failAppendAfter(long bytes) {
         appendBytesLeft = bytes;
     }
 
-    /** The fsync after so many more successful ones fails (0: the next one); the fault then is over. */
+    /** Fails one fsync, after this many more successful ones (0 for the next one). */
     public void failForceAfter(long forces) {
         forcesLeft = forces;
     }
@@ -27,8 +27,8 @@ public final class ScriptedFaults implements DiskFaults {
         unreadable.add(path);
     }
 
-    /** Nobody can tell whether there is something of this name, until {@link #heal()}. */
-    public void failLooks(String path) {
+    /** Lookups of this path fail until {@link #heal()}. */
+    public void failLookups(String path) {
         hidden.add(path);
     }
 
@@ -69,7 +69,7 @@ public final class ScriptedFaults implements DiskFaults {
     }
 
     @Override
-    public boolean failsLook(String path) {
+    public boolean failsLookup(String path) {
         return hidden.contains(path);
     }
 }

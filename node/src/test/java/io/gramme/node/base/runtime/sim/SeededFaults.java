@@ -2,7 +2,7 @@ package io.gramme.node.base.runtime.sim;
 
 import io.gramme.node.base.runtime.Randomness;
 
-/** Faults by chance, from a seed. */
+/** Random faults from a seed. */
 public final class SeededFaults implements DiskFaults {
     /**
      * Probability of each fault per access, from 0 to 1.

@@ -5,7 +5,7 @@ import io.gramme.node.base.runtime.sim.Node.Inode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The end of a simulated file. */
+/** Appends to a simulated file. */
 final class SimAppendFile implements AppendFile {
     private final SimFiles files;
     private final String path;

@@ -37,13 +37,13 @@ public final class SimClock implements Clock {
         driftPpm = partsPerMillion;
     }
 
-    /** Steps the wall clock, either way. The monotonic clock goes on as it was. */
+    /** Steps the wall clock in either direction. The monotonic clock is unaffected. */
     public void stepWall(long millis) {
         wallOffsetMillis += millis;
     }
 
-    /** Somebody sets the wall clock right. */
-    public void setWallRight() {
+    /** Sets the wall clock to the correct time. */
+    public void correctWall() {
         wallOffsetMillis = loop.nowNanos() / MILLION - monotonicNanos() / MILLION;
     }
 
@@ -58,7 +58,7 @@ public final class SimClock implements Clock {
         return baseNanos + elapsed + scaled(elapsed, driftPpm, MILLION);
     }
 
-    /** How long the loop takes until these clocks have moved on by so much, rounded up. */
+    /** Returns the loop time in which these clocks advance by the given amount, rounded up. */
     long loopNanos(long clockNanos) {
         return clockNanos - scaled(clockNanos, driftPpm, MILLION + driftPpm) + (driftPpm == 0 ? 0 : 1);
     }

@@ -17,7 +17,7 @@ public final class SimExecutor implements SerialExecutor {
     private boolean paused;
     private boolean ended;
 
-    /** @param name whose executor it is, for traces */
+    /** @param name the executor's owner, for traces */
     public SimExecutor(SimLoop loop, String name) {
         this.loop = loop;
         this.name = name;
@@ -26,7 +26,7 @@ public final class SimExecutor implements SerialExecutor {
     @Override
     public void execute(Runnable task) {
         if (loop.isSpending()) {
-            // Given late in an event that takes time: what others give in the meantime comes first.
+            // Submitted late in an event that takes time, so tasks that others submit in the meantime run first.
             loop.schedule(0, name, () -> arrive(task));
         } else {
             arrive(task);
@@ -40,12 +40,12 @@ public final class SimExecutor implements SerialExecutor {
         }
     }
 
-    /** Tasks that wait. */
+    /** The number of queued tasks. */
     public int waiting() {
         return tasks.size();
     }
 
-    /** Runs nothing until {@link #resume()}; tasks gather. */
+    /** Queues tasks without running them until {@link #resume()}. */
     public void pause() {
         paused = true;
     }
@@ -55,13 +55,13 @@ public final class SimExecutor implements SerialExecutor {
         wake();
     }
 
-    /** Drops what waits and whatever comes, for good: the process is dead. */
+    /** Permanently drops all queued and future tasks, because the process is dead. */
     public void end() {
         ended = true;
         tasks.clear();
     }
 
-    /** Runs nothing before a time of the loop: the process is still busy with its start. */
+    /** Runs nothing before the given loop time, because the process is still starting. */
     public void busyUntil(long nanos) {
         busyUntilNanos = Math.max(busyUntilNanos, nanos);
     }
@@ -70,11 +70,11 @@ public final class SimExecutor implements SerialExecutor {
         if (!scheduled && !paused && !tasks.isEmpty()) {
             scheduled = true;
             long wait = Math.max(0, busyUntilNanos - loop.nowNanos());
-            loop.schedule(wait + loop.turnNanos(), name, this::turn);
+            loop.schedule(wait + loop.dispatchDelayNanos(), name, this::runNext);
         }
     }
 
-    private void turn() {
+    private void runNext() {
         scheduled = false;
         if (paused || tasks.isEmpty()) {
             return;

@@ -37,19 +37,19 @@ public final class SimFiles implements Files {
     private long othersBytes;
     private boolean outOfInodes;
     private boolean ended;
-    /** Forces that are under way, in the order in which they began: their time is not over yet. */
+    /** The forces in flight, in the order in which they started. */
     private final List<Forcing> forcing = new ArrayList<>();
 
-    /** A force, and the operations of its event behind it: they come when it is done. */
+    /** A force, and the later operations of its event, which take effect when it completes. */
     private static final class Forcing {
-        private final long turn;
+        private final long eventId;
         private final long doneNanos;
         private final long from;
         private final Runnable effect;
         private long until = Long.MAX_VALUE;
 
-        Forcing(long turn, long doneNanos, long from, Runnable effect) {
-            this.turn = turn;
+        Forcing(long eventId, long doneNanos, long from, Runnable effect) {
+            this.eventId = eventId;
             this.doneNanos = doneNanos;
             this.from = from;
             this.effect = effect;
@@ -82,7 +82,7 @@ public final class SimFiles implements Files {
         return next;
     }
 
-    /** The disk that a crash now would leave, while this one goes on: a cloned disk, or one to restore later. */
+    /** Returns the disk that a crash now would leave, while this one continues. It serves as a clone or a backup. */
     public SimFiles image(Crash crash) {
         requireRunning();
         settle();
@@ -93,7 +93,10 @@ public final class SimFiles implements Files {
         return next;
     }
 
-    /** The disk as this process saw it after the first so many recorded operations, with the same things unsynced. */
+    /**
+     * Returns the disk as this process saw it after a prefix of the recorded operations, with the same operations
+     * unsynced.
+     */
     public SimFiles atPrefix(int operations) {
         if (base == null) {
             throw new IllegalStateException("this disk does not record: use SimFiles.recording()");
@@ -132,12 +135,12 @@ public final class SimFiles implements Files {
         return lines;
     }
 
-    /** From now on these faults strike; a crash heals the disk. */
+    /** Injects these faults from now on. A crash removes them. */
     public void inject(DiskFaults newFaults) {
         faults = newFaults;
     }
 
-    /** From now on this is told of each access. */
+    /** Notifies this latency model of each access from now on. */
     public void slowDown(DiskLatency newLatency) {
         latency = newLatency;
         pageCache = new SimPageCache(latency);
@@ -159,7 +162,7 @@ public final class SimFiles implements Files {
         return disk.file(path).durable.length();
     }
 
-    /** Inverts a bit of synced content, as if the disk had rotted. */
+    /** Inverts a bit of synced content, to simulate bit rot. */
     public void flipBit(String path, long offset, int bit) throws IOException {
         settle();
         Inode inode = disk.file(path);
@@ -167,8 +170,8 @@ public final class SimFiles implements Files {
         record(new Operation.FlipBit(inode.id, offset, bit));
     }
 
-    /** Sets what files of others take on the volume, in bytes. */
-    public void takenByOthers(long bytes) {
+    /** Sets the space that other programs' files use on the volume, in bytes. */
+    public void setOthersBytes(long bytes) {
         othersBytes = bytes;
     }
 
@@ -200,7 +203,7 @@ public final class SimFiles implements Files {
 
     @Override
     public ReadFile open(String path) throws IOException {
-        look(path);
+        checkLookup(path);
         return new SimReadFile(this, path, disk.file(path));
     }
 
@@ -238,37 +241,37 @@ public final class SimFiles implements Files {
 
     @Override
     public boolean exists(String path) {
-        look(path);
+        checkLookup(path);
         return disk.find(path) != null;
     }
 
     @Override
     public long size(String path) throws IOException {
-        look(path);
+        checkLookup(path);
         return disk.file(path).seen.length();
     }
 
     @Override
     public List<String> list(String directory) {
-        look(directory);
+        checkLookup(directory);
         Node found = disk.find(directory);
         if (found instanceof Inode) {
             fail(new NotDirectoryException(directory));
         }
-        return found instanceof Directory there ? List.copyOf(there.seen.keySet()) : List.of();
+        return found instanceof Directory dir ? List.copyOf(dir.seen.keySet()) : List.of();
     }
 
     @Override
     public void createDirectories(String directory) throws IOException {
         changeName(directory);
-        String made = "";
+        String prefix = "";
         for (String name : Files.requireRelative(directory).split("/", -1)) {
-            made = made.isEmpty() ? name : made + "/" + name;
-            if (!(disk.find(made) instanceof Directory)) {
-                requireInode(made);
-                disk.makeDirectory(made);
-                record(new Operation.MakeDirectory(made));
-                forceDirectory(Files.parentOf(made));
+            prefix = prefix.isEmpty() ? name : prefix + "/" + name;
+            if (!(disk.find(prefix) instanceof Directory)) {
+                requireInode(prefix);
+                disk.makeDirectory(prefix);
+                record(new Operation.MakeDirectory(prefix));
+                forceDirectory(Files.parentOf(prefix));
             }
         }
     }
@@ -307,16 +310,16 @@ public final class SimFiles implements Files {
         return Math.max(0, capacityBytes - othersBytes - disk.usedBytes());
     }
 
-    private void look(String path) {
+    private void checkLookup(String path) {
         requireRunning();
-        if (faults.failsLook(path)) {
+        if (faults.failsLookup(path)) {
             fail(new InjectedFault(path + ": injected fault on a look"));
         }
     }
 
     /**
-     * Throws an {@link IOException} that is not declared: nodes see this disk through {@link Files}, which declares it, and
-     * a test that looks from outside meets only the faults that it injected.
+     * Throws an undeclared {@link IOException}. Nodes use this disk through {@link Files}, which declares it, and a
+     * test that uses it directly gets only the faults that it injected.
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     private static <E extends Exception> void fail(IOException fault) throws E {
@@ -331,7 +334,7 @@ public final class SimFiles implements Files {
         }
     }
 
-    /** Appends at an offset; on a full disk or a fault, as much as the disk takes, and then fails. */
+    /** Appends at an offset. On a full disk or a fault, writes as much as the disk accepts and then fails. */
     void append(String path, Inode inode, long offset, byte[] bytes) throws IOException {
         beforeOperation();
         latency.onAccess(Access.APPEND, path, bytes.length);
@@ -384,7 +387,7 @@ public final class SimFiles implements Files {
         record(new Operation.Force(inode.id));
     }
 
-    /** What was forced is durable when the time that it takes is over: until then a crash may lose it. */
+    /** Forced data becomes durable when the force's latency has elapsed. Until then, a crash may lose it. */
     private void takesUntilNow(long operation, Runnable effect) {
         settle();
         forcing.add(new Forcing(latency.turn(), latency.doneNanos(), operation, effect));
@@ -395,17 +398,17 @@ public final class SimFiles implements Files {
         return forcing.stream().noneMatch(one -> one.isBefore(operation));
     }
 
-    /** Another event begins its operations: they wait for nobody's force but their own. */
+    /** When another event starts its operations, they wait only for that event's own forces. */
     private void beforeOperation() {
         requireRunning();
         for (Forcing one : forcing) {
-            if (one.until == Long.MAX_VALUE && one.turn != latency.turn()) {
+            if (one.until == Long.MAX_VALUE && one.eventId != latency.turn()) {
                 one.until = disk.sequence();
             }
         }
     }
 
-    /** Forces whose time is over have had their effect. */
+    /** Applies the forces whose latency has elapsed. */
     private void settle() {
         settle(latency.nowNanos());
     }

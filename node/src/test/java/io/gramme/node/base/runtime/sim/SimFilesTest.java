@@ -31,11 +31,11 @@ class SimFilesTest {
     }
 
     @Test
-    void whatCannotBeLookedAtIsAnErrorUntilTheDiskIsHealed() throws IOException {
+    void lookupsFailUntilTheDiskIsHealed() throws IOException {
         durable(files, "a", "1");
         ScriptedFaults faults = new ScriptedFaults();
         files.inject(faults);
-        faults.failLooks("a");
+        faults.failLookups("a");
 
         assertThatThrownBy(() -> files.exists("a")).isInstanceOf(IOException.class);
         assertThatThrownBy(() -> files.size("a")).isInstanceOf(IOException.class);
@@ -49,7 +49,7 @@ class SimFilesTest {
     void filesOfOthersTakeSpaceToo() throws IOException {
         files.capacity(100);
         durable(files, "a", "12345");
-        files.takenByOthers(80);
+        files.setOthersBytes(80);
 
         assertThat(files.space()).isEqualTo(new Files.Space(15, 100));
     }
@@ -136,7 +136,7 @@ class SimFilesTest {
     }
 
     @Test
-    void neverLosesSyncedThingsToAnArbitraryCrash() throws IOException {
+    void neverLosesSyncedDataInAnArbitraryCrash() throws IOException {
         durable(files, "a", "A");
         files.create("new").append(bytes("n"));
         files.link("a", "b");
@@ -212,7 +212,7 @@ class SimFilesTest {
     }
 
     @Test
-    void aFailedForceLosesWhatARetryThenDoesNotWrite() throws IOException {
+    void aRetriedForceDoesNotRecoverTheDataOfAFailedOne() throws IOException {
         ScriptedFaults faults = new ScriptedFaults();
         files.inject(faults);
         AppendFile file = files.create("a");
@@ -228,7 +228,7 @@ class SimFilesTest {
     }
 
     @Test
-    void flipsBitsForGood() throws IOException {
+    void flipsBitsPermanently() throws IOException {
         durable(files, "a", "abc");
         files.flipBit("a", 1, 0);
         assertThat(read(files, "a")).isEqualTo("acc");

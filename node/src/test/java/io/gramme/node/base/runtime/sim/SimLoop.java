@@ -9,9 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time: one queue of events ordered by (time, sequence). Time stands still while an event runs, unless the event
- * says that it {@link #spend}s some, and then jumps to the next event. Everything of a simulated cluster hangs on one
- * loop and runs on the thread that steps it.
+ * Virtual time: one queue of events ordered by (time, sequence). Time does not advance while an event runs, unless the
+ * event calls {@link #spend}, and then jumps to the next event. A whole simulated cluster uses one loop and runs on the
+ * thread that steps it.
  */
 public final class SimLoop {
     private static final Comparator<Event> ORDER = (left, right) -> left.timeNanos == right.timeNanos
@@ -32,17 +32,17 @@ public final class SimLoop {
     private long skippedNanos;
     private long sequence;
     private long steps;
-    private long turns;
+    private long eventCounter;
     private boolean stepping;
 
-    /** A loop on which every executor turns at once. */
+    /** A loop on which every executor dispatches its tasks without delay. */
     public SimLoop() {
         this.jitter = null;
         this.maxJitterNanos = 0;
     }
 
     /**
-     * A loop on which executors take a random time to turn, so that their interleaving differs from seed to seed.
+     * A loop on which executors dispatch after a random delay, so that their interleaving differs from seed to seed.
      *
      * @param maxJitterNanos 1 or more
      */
@@ -61,14 +61,14 @@ public final class SimLoop {
         return nowNanos() - skippedNanos;
     }
 
-    /** When the running event began, which is the time it is for everybody else. */
+    /** The start time of the running event, which is the current time for everything else. */
     public long eventNanos() {
         return nowNanos;
     }
 
-    /** A number of the running event that no other one has, or of the last one. */
-    public long turn() {
-        return turns;
+    /** A unique number of the running event, or of the last one. */
+    public long eventId() {
+        return eventCounter;
     }
 
     /** Events run so far. */
@@ -76,12 +76,12 @@ public final class SimLoop {
         return steps;
     }
 
-    /** Events that wait. Cancelled ones count until their time has come. */
+    /** The number of queued events. Cancelled ones count until they are due. */
     public int pending() {
         return soon.size() + later.size();
     }
 
-    /** Told of each event just before it runs. */
+    /** Sets the observer that is notified just before each event runs. */
     public void observe(Observer newObserver) {
         observer = newObserver;
     }
@@ -89,7 +89,7 @@ public final class SimLoop {
     /**
      * Queues an event after a delay from now.
      *
-     * @param name whose event it is, for traces
+     * @param name the event's owner, for traces
      */
     public Event schedule(long delayNanos, String name, Runnable task) {
         Invariants.check(delayNanos >= 0, "delay of %d ns for %s", delayNanos, name);
@@ -98,7 +98,7 @@ public final class SimLoop {
         return event;
     }
 
-    /** Lets the running event take time, for a disk access say; outside an event, time moves on. */
+    /** Lets the running event take time, for example for a disk access. Outside an event, advances the time. */
     public void spend(long nanos) {
         Invariants.check(nanos >= 0, "cannot spend %d ns", nanos);
         if (stepping) {
@@ -110,8 +110,8 @@ public final class SimLoop {
     }
 
     /**
-     * Runs a task from outside every event as if it were one that is due now: what it spends delays what it brings about, and
-     * nobody else.
+     * Runs a task from outside any event as if it were an event that is due now. The time that it spends delays only
+     * its own effects.
      */
     public void runNow(Runnable task) {
         if (stepping) {
@@ -119,7 +119,7 @@ public final class SimLoop {
             return;
         }
         stepping = true;
-        turns++;
+        eventCounter++;
         try {
             task.run();
         } finally {
@@ -133,8 +133,8 @@ public final class SimLoop {
         return spentNanos > 0;
     }
 
-    /** How long an executor takes to turn, in nanoseconds. */
-    long turnNanos() {
+    /** An executor's delay before it dispatches a task, in nanoseconds. */
+    long dispatchDelayNanos() {
         return jitter == null ? 0 : jitter.nextInt(maxJitterNanos);
     }
 
@@ -149,7 +149,7 @@ public final class SimLoop {
         steps++;
         observer.onEvent(nowNanos, event.sequence, event.name);
         stepping = true;
-        turns++;
+        eventCounter++;
         try {
             event.task.run();
         } finally {
@@ -181,9 +181,9 @@ public final class SimLoop {
     }
 
     /**
-     * Runs events until none waits.
+     * Runs events until the queue is empty.
      *
-     * @param maxSteps more events than this are a broken invariant: something never comes to rest
+     * @param maxSteps more events than this break an invariant, because the simulation never becomes idle
      */
     public void runUntilIdle(long maxSteps) {
         long last = steps + maxSteps;
@@ -210,7 +210,7 @@ public final class SimLoop {
         }
     }
 
-    /** Sees events go by. */
+    /** Observes events. */
     @FunctionalInterface
     public interface Observer {
         void onEvent(long timeNanos, long sequence, String name);

@@ -127,7 +127,7 @@ class SimLoopTest {
     }
 
     @Test
-    void somethingThatNeverRestsIsABrokenInvariant() {
+    void aLoopThatNeverBecomesIdleBreaksAnInvariant() {
         executor.execute(this::again);
         assertThatThrownBy(() -> loop.runUntilIdle(100)).isInstanceOf(BrokenInvariant.class);
     }

@@ -23,7 +23,7 @@ class EventLoopIT {
         vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    /** A thread that ends after the loop must not be broken by what it has left for it. */
+    /** A thread that outlives the loop must not fail because of tasks that it submits to the loop. */
     @Test
     void tasksOfAnEndedLoopNeverRun() throws Exception {
         Vertx ending = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));

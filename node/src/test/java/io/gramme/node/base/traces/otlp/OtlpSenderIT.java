@@ -31,9 +31,9 @@ class OtlpSenderIT {
             "unreachable",
             "ot=th:8, broken ,vendor=a");
 
-    /** Texts and ids stand in protobuf as they are. */
+    /** Strings and ids appear verbatim in protobuf. */
     @Test
-    void sendsWhatACollectorNeedsToPlaceASpan() throws Exception {
+    void sendsTheFieldsThatIdentifyASpan() throws Exception {
         try (Collector collector = new Collector()) {
             collector.status = 200;
             new OtlpSender(client(collector.url("/v1/traces")), ORIGIN).send(List.of(SPAN));
@@ -50,7 +50,7 @@ class OtlpSenderIT {
     }
 
     @Test
-    void saysInAFewWordsWhyNobodyTookThem() throws Exception {
+    void reportsBrieflyWhyAnExportFailed() throws Exception {
         URI nowhere;
         try (Collector collector = new Collector()) {
             nowhere = collector.url("/v1/traces");

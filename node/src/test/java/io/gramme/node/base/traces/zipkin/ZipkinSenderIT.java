@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class ZipkinSenderIT {
     @Test
-    void doesNotWaitForTheRestOfAnAnswer() throws Exception {
+    void doesNotWaitForTheRestOfAResponse() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> acceptAndStall(server));
             URI endpoint = URI.create("http://127.0.0.1:" + server.getLocalPort() + "/api/v2/spans");

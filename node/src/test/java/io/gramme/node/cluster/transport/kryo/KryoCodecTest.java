@@ -32,7 +32,7 @@ class KryoCodecTest {
 
     private final KryoCodec codec = new KryoCodec();
 
-    /** What the file holds may never change: nodes of two builds talk to each other. New messages add lines. */
+    /** The golden bytes must never change, because nodes of different builds communicate. New messages add lines. */
     @Test
     void encodesEachMessageToItsGoldenBytes() throws IOException {
         TreeMap<String, String> golden = new TreeMap<>();
@@ -93,9 +93,9 @@ class KryoCodecTest {
         }
     }
 
-    /** Its golden line is of a read without anything to compare, as all builds have sent it. */
+    /** The golden line covers only a read without a digest, as all builds have sent it. */
     @Test
-    void aReadThatTellsWhatItsSenderHoldsArrivesWhole() throws MalformedMessage {
+    void roundTripsAReadWithTheSendersDigest() throws MalformedMessage {
         var read = new ReplicaMessage.ReplicaRead(
                 7,
                 ReplicaSetVersion.exactly(new Epoch(2, 3)),
@@ -106,9 +106,9 @@ class KryoCodecTest {
         assertThat(codec.decode(bytes, 0, bytes.length)).isEqualTo(read);
     }
 
-    /** Golden lines are of rows as old as the sender's ring, as all builds have sent them. */
+    /** The golden lines cover only replica sets as old as the sender's ring, as all builds have sent them. */
     @Test
-    void howOldRowsAreArrivesWhole() throws MalformedMessage {
+    void roundTripsTheReplicaSetVersion() throws MalformedMessage {
         ReplicaSetVersion rows = new ReplicaSetVersion(new Epoch(2, 300), new Epoch(2, 44));
         Key key = Key.of("b", "k");
         List<Message> messages = List.of(
@@ -128,7 +128,7 @@ class KryoCodecTest {
     }
 
     @Test
-    void refusesRowsOlderThanAnyRing() {
+    void refusesAReplicaSetVersionOlderThanAnyRing() {
         ReplicaSetVersion rows = ReplicaSetVersion.exactly(new Epoch(1, 9));
         byte[] bytes =
                 codec.encode(new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.DIGEST, Key.of("b", "k")));
@@ -184,7 +184,7 @@ class KryoCodecTest {
     }
 
     @Test
-    void worksOnAfterARefusal() throws MalformedMessage {
+    void keepsWorkingAfterARefusal() throws MalformedMessage {
         assertThatThrownBy(() -> codec.decode(new byte[] {16, 1}, 0, 2)).isInstanceOf(MalformedMessage.class);
         byte[] good = codec.encode(MessageSamples.ALL.get(0));
         assertThat(codec.decode(good, 0, good.length)).isInstanceOf(ReplicaMessage.ReplicaWrite.class);

@@ -26,7 +26,7 @@ class MessageRegistryTest {
     @Test
     void allowsEveryMessageAtTheNewestLevel() {
         assertThat(MessageRegistry.ENTRIES)
-                .allMatch(entry -> MessageRegistry.maySend(entry.type(), FeatureLevel.SPOKEN));
+                .allMatch(entry -> MessageRegistry.maySend(entry.type(), FeatureLevel.SUPPORTED));
     }
 
     @Test
@@ -43,6 +43,6 @@ class MessageRegistryTest {
     }
 
     private static FeatureLevel level(int number) {
-        return FeatureLevel.SPOKEN.atMost(number);
+        return FeatureLevel.SUPPORTED.atMost(number);
     }
 }

@@ -15,17 +15,17 @@ public record Link(Delay delay, Loss loss) {
             new Link(new Delay(Duration.ofNanos(50_000), Duration.ofNanos(500_000), 0, Duration.ZERO), Loss.NONE);
 
     /**
-     * @param least of every packet
-     * @param most of ordinary packets
-     * @param outliers probability of a packet that takes up to {@code mostOutlier} instead
+     * @param min the minimum delay of every packet
+     * @param max the maximum delay of ordinary packets
+     * @param outliers the probability that a packet takes up to {@code maxOutlier} instead
      */
-    public record Delay(Duration least, Duration most, double outliers, Duration mostOutlier) {}
+    public record Delay(Duration min, Duration max, double outliers, Duration maxOutlier) {}
 
     /**
-     * @param drop a datagram vanishes; what is lost of a stream is sent again, after 200 milliseconds and then after ever
-     *     longer waits
-     * @param duplicate a datagram arrives twice, each with a delay of its own
-     * @param breaks a connection ends with a write, at any of its bytes, and both sides are told
+     * @param drop a datagram is lost; lost stream data is retransmitted after 200 milliseconds and then with increasing
+     *     delays
+     * @param duplicate a datagram arrives twice, with independent delays
+     * @param breaks a connection ends at any byte of a write, and both sides are notified
      */
     public record Loss(double drop, double duplicate, double breaks) {
         public static final Loss NONE = new Loss(0, 0, 0);
@@ -34,7 +34,7 @@ public record Link(Delay delay, Loss loss) {
     /** A healthy link with this round-trip time, plus the jitter of a local network. */
     public static Link withRoundTrip(Duration roundTrip) {
         Duration half = roundTrip.dividedBy(2);
-        return HEALTHY.with(new Delay(half.plus(HEALTHY.delay.least), half.plus(HEALTHY.delay.most), 0, Duration.ZERO));
+        return HEALTHY.with(new Delay(half.plus(HEALTHY.delay.min), half.plus(HEALTHY.delay.max), 0, Duration.ZERO));
     }
 
     /** This link with other delays. */

@@ -16,11 +16,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Byte streams and datagrams between machines, which are known by their host names, and what each {@link Link} does to them.
+ * Byte streams and datagrams between machines, which are identified by host name, and the effects of each {@link Link}
+ * on them.
  *
- * <p>A cut blocks directions: datagrams into one are lost, and streams stall until it is healed or a side gives up. What
- * was under way arrives. A machine whose process dies closes its streams; one that loses its power says nothing, and
- * resets what it does not know any more once it is back.
+ * <p>A partition blocks directions: datagrams are lost, and streams stall until it heals or one side gives up. Packets
+ * in flight still arrive. A machine whose process dies closes its streams. One that loses power sends nothing, and
+ * resets unknown connections once it is back.
  */
 public final class SimNetwork {
     private final SimLoop loop;
@@ -39,7 +40,7 @@ public final class SimNetwork {
     private final TreeSet<Direction> blockedRegions = new TreeSet<>();
 
     private static final long LOOKUP_NANOS = 3_000_000;
-    /** Before a machine's name, makes its address: names are looked up, addresses are not. */
+    /** The prefix that turns a machine's name into its address. Names need a lookup, and addresses do not. */
     private static final String ADDRESS = "fd00::";
 
     private Link ordinary = Link.HEALTHY;
@@ -54,12 +55,12 @@ public final class SimNetwork {
         this.notes = notes;
     }
 
-    /** Told of what the network does to packets, for traces. */
+    /** Receives the network's events, for traces. */
     @FunctionalInterface
     public interface Notes {
-        Notes NONE = (what, whom, number) -> {};
+        Notes NONE = (event, target, number) -> {};
 
-        void note(String what, String whom, long number);
+        void note(String event, String target, long number);
     }
 
     /** From one machine to another. */
@@ -90,10 +91,10 @@ public final class SimNetwork {
         return new SimSockets(this, at, loops, processes++);
     }
 
-    /** The name service, which knows every machine's address; answers on one loop. */
-    public NameLookup names(SimExecutor asking) {
+    /** Returns a name service that resolves every machine and replies on the given loop. */
+    public NameLookup names(SimExecutor caller) {
         return (name, onFound) ->
-                loop.schedule(LOOKUP_NANOS, name, () -> asking.execute(() -> onFound.accept(List.of(ADDRESS + name))));
+                loop.schedule(LOOKUP_NANOS, name, () -> caller.execute(() -> onFound.accept(List.of(ADDRESS + name))));
     }
 
     // For sockets and pipes
@@ -111,8 +112,8 @@ public final class SimNetwork {
         return randomness;
     }
 
-    void note(String what, Direction direction, long number) {
-        notes.note(what, direction.toString(), number);
+    void note(String event, Direction direction, long number) {
+        notes.note(event, direction.toString(), number);
     }
 
     @Nullable
@@ -138,8 +139,8 @@ public final class SimNetwork {
     }
 
     Link link(Direction direction) {
-        Link usual = regionsOf(direction) == null ? ordinary : wideArea;
-        return links.isEmpty() ? usual : links.getOrDefault(direction, usual);
+        Link defaultLink = regionsOf(direction) == null ? ordinary : wideArea;
+        return links.isEmpty() ? defaultLink : links.getOrDefault(direction, defaultLink);
     }
 
     /** The direction between the machines' regions, or {@code null} unless they are in different ones. */
@@ -177,10 +178,10 @@ public final class SimNetwork {
     /** The time until the machine at the other end has a packet. */
     long wireNanos(Direction direction) {
         Link.Delay delay = link(direction).delay();
-        long least = delay.least().toNanos();
-        long most = (draws(delay.outliers()) ? delay.mostOutlier() : delay.most()).toNanos();
+        long min = delay.min().toNanos();
+        long max = (draws(delay.outliers()) ? delay.maxOutlier() : delay.max()).toNanos();
         long distance = distances.isEmpty() ? 0 : distances.getOrDefault(direction, 0L);
-        return distance + least + (long) (randomness.nextDouble() * Math.max(0, most - least));
+        return distance + min + (long) (randomness.nextDouble() * Math.max(0, max - min));
     }
 
     /** The time for which a write to a stream holds up the next one. */
@@ -231,12 +232,12 @@ public final class SimNetwork {
         bytesPerSecond.clear();
     }
 
-    /** How every direction behaves that {@link #link} does not name. */
+    /** Sets the default link, for directions that {@link #link} has not configured. */
     public void ordinary(Link link) {
         ordinary = link;
     }
 
-    /** How one direction behaves from now on; {@code null} for the ordinary way. */
+    /** Sets the link of one direction; {@code null} restores the default. */
     public void link(String from, String to, @Nullable Link link) {
         if (link == null) {
             links.remove(new Direction(from, to));
@@ -256,7 +257,7 @@ public final class SimNetwork {
         oneWay(other, one);
     }
 
-    /** What the first group sends does not reach the second; the other way is open. */
+    /** Blocks traffic from the first group to the second. The other direction stays open. */
     public void oneWay(Collection<String> from, Collection<String> to) {
         for (String source : from) {
             for (String target : to) {
@@ -289,7 +290,7 @@ public final class SimNetwork {
         return packets;
     }
 
-    /** Their bytes. */
+    /** The bytes of those packets. */
     public long bytes() {
         return bytes;
     }

@@ -25,7 +25,7 @@ class SimNetworkTest {
     private final Map<String, Machine> machines = new TreeMap<>();
     private final List<String> arrived = new ArrayList<>();
 
-    /** A process that keeps what it is sent. */
+    /** A process that records what it receives. */
     private final class Machine {
         final SimExecutor executor;
         final SimSockets sockets;
@@ -57,7 +57,7 @@ class SimNetworkTest {
         }
     }
 
-    /** One end of a connection, and what came out of it. */
+    /** One end of a connection, with the data that it has received. */
     private static final class End implements Pipe.Events {
         final Pipe pipe;
         final StringBuilder text = new StringBuilder();
@@ -129,7 +129,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void datagramsAreLostAndDoubledAsOftenAsTheLinkSays() {
+    void datagramsAreLostAndDuplicatedAtTheConfiguredRates() {
         network.ordinary(Link.HEALTHY.with(new Link.Loss(0.3, 0.5, 0)));
         for (int i = 0; i < 10_000; i++) {
             at("a").send("b", 0);
@@ -210,7 +210,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aCutStallsAStreamThatGoesOnWhenItIsHealed() {
+    void aCutStallsAStreamUntilItIsHealed() {
         End dialer = connect();
         network.oneWay(List.of("a"), List.of("b"));
         dialer.write("held");
@@ -225,7 +225,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aConnectionBreaksAtAnyByteAndBothSidesAreTold() {
+    void aConnectionBreaksAtAnyByteAndBothSidesAreNotified() {
         List<Integer> lengths = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             network.heal();
@@ -261,7 +261,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void aMachineWithoutPowerSaysNothingUntilItIsBack() {
+    void aMachineWithoutPowerSendsNothingUntilItIsBack() {
         End dialer = connect();
         at("b").executor.end();
         at("b").sockets.vanish();
@@ -278,21 +278,21 @@ class SimNetworkTest {
     }
 
     @Test
-    void nobodyConnectsThroughACut() {
+    void noConnectionOpensAcrossACut() {
         network.oneWay(List.of("b"), List.of("a"));
         assertThat(at("a").dial("b")).isNull();
         assertThat(at("b").accepted).as("half a handshake").isNull();
     }
 
     @Test
-    void whoeverStopsReadingFillsThePipe() {
+    void aPausedReaderFillsThePipe() {
         End dialer = connect();
         accepted().pipe.pause();
-        String much = "x".repeat(100_000);
+        String payload = "x".repeat(100_000);
         int written = 0;
         while (!dialer.pipe.isFull()) {
-            dialer.write(much);
-            written += much.length();
+            dialer.write(payload);
+            written += payload.length();
         }
         run(1_000);
         assertThat(accepted().text).isEmpty();

@@ -11,17 +11,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a connection, with what it sends to the other one. Every write travels by itself and arrives in order; one
- * that is lost is sent again later, with all that waits behind it. TLS is a pretence: an encrypted stream has a binding, and
- * takes no more packets than a plain one.
+ * One end of a connection, with its outgoing data. Each write travels separately and arrives in order. A lost write is
+ * retransmitted later, and delays all writes behind it. TLS is not performed: an encrypted stream only has a channel
+ * binding, and needs no more packets than a plain one.
  */
 final class SimPipe implements Pipe {
-    /** Bytes that may be unread by the peer before the pipe says it is full. */
+    /** The number of bytes that the peer may leave unread before the pipe reports that it is full. */
     private static final int WINDOW_BYTES = 512 * 1024;
 
     private static final long FIRST_RETRY_NANOS = 200_000_000;
-    private static final int MOST_RETRIES = 10;
-    /** One read in so many ends somewhere within what was written at once. */
+    private static final int MAX_RETRIES = 10;
+    /** One read in this many ends in the middle of a write. */
     private static final int CUT_READS = 16;
 
     private final SimNetwork network;
@@ -35,16 +35,16 @@ final class SimPipe implements Pipe {
     private @Nullable SimPipe other;
     private @Nullable Events events;
     private long lastArrivalNanos;
-    private int underWay;
-    private boolean heard;
+    private int inFlightBytes;
+    private boolean hasReceived;
     private boolean full;
     private boolean paused;
-    /** Nothing more is written; the end is on its way. */
+    /** No more writes are accepted, and the close is in flight. */
     private boolean ending;
 
     private boolean closed;
 
-    /** @param arrival what it does to the other end */
+    /** @param arrival the packet's effect on the other end */
     private record Sent(int length, Runnable arrival) {}
 
     /** @param binding empty for a plain stream */
@@ -88,10 +88,10 @@ final class SimPipe implements Pipe {
         return binding.length > 0;
     }
 
-    /** As with TLS, whether the peer agrees is known when something comes from it. */
+    /** As with TLS, the peer's agreement is known only once data arrives from it. */
     @Override
     public byte[] binding() {
-        return heard ? binding : new byte[0];
+        return hasReceived ? binding : new byte[0];
     }
 
     // Sending
@@ -105,7 +105,7 @@ final class SimPipe implements Pipe {
             breakOff(bytes, length);
             return;
         }
-        underWay += length;
+        inFlightBytes += length;
         sendBytes(Arrays.copyOf(bytes, length));
     }
 
@@ -136,7 +136,7 @@ final class SimPipe implements Pipe {
             while (!unsent.isEmpty()) {
                 deliver(unsent.remove());
             }
-        } else if (retries < MOST_RETRIES) {
+        } else if (retries < MAX_RETRIES) {
             network.loop().schedule(FIRST_RETRY_NANOS << retries, sockets.machine(), () -> attempt(retries + 1));
         } else {
             unsent.clear();
@@ -153,13 +153,13 @@ final class SimPipe implements Pipe {
 
     @Override
     public boolean isFull() {
-        full = underWay >= WINDOW_BYTES;
+        full = inFlightBytes >= WINDOW_BYTES;
         return full;
     }
 
     private void onRead(int length) {
-        underWay -= length;
-        if (full && underWay <= WINDOW_BYTES / 2) {
+        inFlightBytes -= length;
+        if (full && inFlightBytes <= WINDOW_BYTES / 2) {
             full = false;
             loop.execute(() -> {
                 if (!closed && events != null) {
@@ -180,7 +180,7 @@ final class SimPipe implements Pipe {
         }
     }
 
-    /** Somebody writes to a connection that is over here: tells so, unless there is no power to do it. */
+    /** Resets the peer that wrote to this closed connection, unless the machine has no power. */
     private void reset() {
         if (network.hasPower(sockets.machine()) && !network.loses(direction, 0)) {
             network.loop().schedule(network.travelNanos(direction), direction.to(), other()::end);
@@ -194,14 +194,14 @@ final class SimPipe implements Pipe {
             int cut = network.randomness().nextInt(CUT_READS) == 0
                     ? network.randomness().nextInt(next.length + 1)
                     : next.length;
-            tell(next, 0, cut);
-            tell(next, cut, next.length);
+            emitBytes(next, 0, cut);
+            emitBytes(next, cut, next.length);
         }
     }
 
-    private void tell(byte[] bytes, int from, int to) {
+    private void emitBytes(byte[] bytes, int from, int to) {
         if (from < to && !closed) {
-            heard = true;
+            hasReceived = true;
             Objects.requireNonNull(events).onBytes(new Received(bytes, from, to));
         }
     }
@@ -229,7 +229,7 @@ final class SimPipe implements Pipe {
         loop.execute(this::read);
     }
 
-    // The end
+    // Closing
 
     @Override
     public void close() {
@@ -240,7 +240,7 @@ final class SimPipe implements Pipe {
         }
     }
 
-    /** It ended there, or on the way; told after all that has arrived. */
+    /** The peer or the network ended the connection. This is reported after all data that has arrived. */
     private void end() {
         loop.execute(() -> {
             if (!closed) {
@@ -253,7 +253,7 @@ final class SimPipe implements Pipe {
         });
     }
 
-    /** No process takes it. */
+    /** No process accepts the connection. */
     void refuse() {
         closed = true;
         reset();

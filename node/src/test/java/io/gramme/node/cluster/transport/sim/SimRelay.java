@@ -6,13 +6,13 @@ import java.io.ByteArrayOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody in between, who takes streams that are meant for a node, opens others to that node, and passes on what comes. It
- * has a certificate of its own.
+ * A man in the middle with its own certificate. It accepts streams that are meant for a node, opens its own to that
+ * node, and forwards the data.
  */
 public final class SimRelay {
     private int passed;
 
-    /** @param encrypted whether its own streams to the target are */
+    /** @param encrypted whether its own streams to the target are encrypted */
     public SimRelay(SimSockets sockets, PeerAddress target, boolean encrypted) {
         sockets.listen((loop, accepted) -> {
             Half half = new Half(accepted);
@@ -20,12 +20,12 @@ public final class SimRelay {
         });
     }
 
-    /** How often it passed bytes on. */
+    /** The number of times that it forwarded bytes. */
     public int passed() {
         return passed;
     }
 
-    /** What comes out of one stream goes into the other. */
+    /** Forwards the data of one stream to the other. */
     private final class Half implements Pipe.Events {
         private final Pipe from;
         private final ByteArrayOutputStream early = new ByteArrayOutputStream();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one process has of the network, as {@code transport.vertx} has it of the operating system. */
+/** The sockets of one simulated process, the counterpart of {@code transport.vertx}. */
 public final class SimSockets {
     private static final TransportConfig.Times TIMES = TransportConfig.DEFAULTS.times();
 
@@ -33,7 +33,7 @@ public final class SimSockets {
     private boolean vanished;
     private boolean plainOnly;
 
-    /** @param process tells it from all others on this network, its certificate too */
+    /** @param process identifies the process and its certificate on this network */
     SimSockets(SimNetwork network, PeerAddress address, List<SimExecutor> loops, int process) {
         this.network = network;
         this.address = address;
@@ -41,10 +41,10 @@ public final class SimSockets {
         this.certificate = ByteBuffer.allocate(32).putInt(process).array();
     }
 
-    /** Takes streams that peers opened. */
+    /** Accepts streams that peers open. */
     @FunctionalInterface
     public interface Acceptor {
-        /** @param loop the number of the one that the stream belongs to, on which this is called */
+        /** @param loop the index of the loop that owns the stream, on which this method is called */
         void accept(int loop, Pipe pipe);
     }
 
@@ -56,13 +56,13 @@ public final class SimSockets {
         return SimNetwork.machine(address);
     }
 
-    /** Takes streams and datagrams from now on. */
+    /** Starts to accept streams and datagrams. */
     public void listen(Acceptor newAcceptor) {
         acceptor = newAcceptor;
         network.listen(this);
     }
 
-    /** Closes streams that begin with TLS, as a process does that takes them for broken ones. */
+    /** Closes streams that begin with TLS, like a process that treats them as malformed. */
     public void plainOnly() {
         plainOnly = true;
     }
@@ -77,7 +77,7 @@ public final class SimSockets {
         return pipes.stream().filter(pipe -> pipe.isEncrypted() == encrypted).count();
     }
 
-    /** The process is dead and its machine lives, which closes what it had open. */
+    /** The process has died, and its machine closes the open streams. */
     public void close() {
         network.close(this);
         List.copyOf(pipes).forEach(SimPipe::abandon);
@@ -91,7 +91,7 @@ public final class SimSockets {
         List.copyOf(pipes).forEach(SimPipe::vanish);
     }
 
-    /** Whether nothing of this process is sent any more. */
+    /** Whether this process no longer sends anything. */
     boolean hasVanished() {
         return vanished;
     }
@@ -123,13 +123,16 @@ public final class SimSockets {
         };
     }
 
-    /** A dial under way. As in TCP, the acceptor learns of the stream from the third packet, which the first bytes follow. */
+    /**
+     * A dial in flight. As in TCP, the acceptor learns of the stream from the third packet, which the first bytes
+     * follow.
+     */
     private final class Dial {
         private final SimExecutor loop;
         private final PeerAddress to;
         private final boolean encrypted;
         private final OnDialed onDialed;
-        private final Direction there;
+        private final Direction outbound;
         private final SimLoop.Event timeout;
         private boolean over;
 
@@ -138,27 +141,27 @@ public final class SimSockets {
             this.to = to;
             this.encrypted = encrypted;
             this.onDialed = onDialed;
-            this.there = new Direction(machine(), SimNetwork.machine(to));
-            this.timeout = network.loop().schedule(timeoutMillis * 1_000_000L, machine(), () -> answer(null));
+            this.outbound = new Direction(machine(), SimNetwork.machine(to));
+            this.timeout = network.loop().schedule(timeoutMillis * 1_000_000L, machine(), () -> complete(null));
         }
 
         void send() {
-            if (!network.loses(there, 0)) {
-                network.loop().schedule(network.wireNanos(there), there.to(), this::arrive);
+            if (!network.loses(outbound, 0)) {
+                network.loop().schedule(network.wireNanos(outbound), outbound.to(), this::arrive);
             }
         }
 
         private void arrive() {
-            if (network.hasPower(there.to()) && !network.loses(there.back(), 0)) {
+            if (network.hasPower(outbound.to()) && !network.loses(outbound.back(), 0)) {
                 SimSockets peer = network.listening(to);
-                network.loop().schedule(network.wireNanos(there.back()), machine(), () -> back(peer));
+                network.loop().schedule(network.wireNanos(outbound.back()), machine(), () -> back(peer));
             }
         }
 
         private void back(@Nullable SimSockets peer) {
             if (!over && !vanished) {
                 timeout.cancel();
-                answer(peer == null ? null : connect(peer));
+                complete(peer == null ? null : connect(peer));
             }
         }
 
@@ -171,13 +174,13 @@ public final class SimSockets {
             return mine;
         }
 
-        private void answer(@Nullable SimPipe pipe) {
+        private void complete(@Nullable SimPipe pipe) {
             over = true;
             loop.execute(() -> onDialed.onDialed(pipe));
         }
     }
 
-    /** A stream that a peer opened is here; the process that it was for may be dead by now. */
+    /** Receives a stream that a peer opened. The process that it was meant for may have died since. */
     void accept(int loop, SimPipe pipe) {
         Acceptor taking = acceptor;
         boolean understood = !plainOnly || !pipe.isEncrypted();

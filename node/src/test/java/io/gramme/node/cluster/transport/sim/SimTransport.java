@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the transport that ships on simulated sockets, as {@code app.NodeProcess} puts it on real ones. */
+/** Runs the production transport on simulated sockets, as {@code app.NodeProcess} runs it on real ones. */
 public final class SimTransport {
     private final SimSockets sockets;
     private final Clock clock;
@@ -35,13 +35,13 @@ public final class SimTransport {
     private @Nullable WireTransport transport;
 
     /**
-     * What one shard's transport runs on.
+     * The ports of one shard's transport.
      *
-     * @param names looks host names up; answers on that loop
+     * @param names resolves host names and replies on that loop
      */
     public record Loop(SerialExecutor executor, Timers timers, NameLookup names, Supplier<MessageCodec> codec) {}
 
-    /** @param loops those of the sockets */
+    /** @param loops the event loops of the sockets */
     public SimTransport(
             SimSockets sockets, Clock clock, Randomness randomness, List<Loop> loops, TransportMetrics metrics) {
         this.sockets = sockets;
@@ -51,7 +51,7 @@ public final class SimTransport {
         this.metrics = metrics;
     }
 
-    /** Makes the transport; called once. */
+    /** Creates the transport. Called once. */
     public NodeTransport make(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
         List<ShardPorts> shards = new ArrayList<>();
         List<HostNames> names = new ArrayList<>();
@@ -80,12 +80,12 @@ public final class SimTransport {
         return transport;
     }
 
-    /** Behaves as a node of the first release, which knows neither TLS nor version 2 of the protocol; before it listens. */
-    public void playFirstRelease() {
-        FirstRelease.play(Objects.requireNonNull(transport));
+    /** Emulates the first release, which supports neither TLS nor protocol version 2. Call it before listening. */
+    public void emulateFirstRelease() {
+        FirstRelease.emulate(Objects.requireNonNull(transport));
     }
 
-    /** Takes what peers send from now on; the handlers are set. */
+    /** Starts to accept messages from peers. The handlers must be set. */
     public void listen() {
         WireTransport listening = Objects.requireNonNull(transport);
         listening.start();

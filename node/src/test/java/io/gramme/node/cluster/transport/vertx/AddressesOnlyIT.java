@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Sockets look nothing up, not even a name that would be found: a lookup would block their event loop. */
+/** Sockets never resolve a name, even a valid one, because a lookup would block their event loop. */
 class AddressesOnlyIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final Vertx vertx = Vertx.vertx();
 
@@ -37,12 +37,12 @@ class AddressesOnlyIT {
     @Test
     void onlyAnAddressIsDialed() throws IOException {
         VertxSockets sockets = new VertxSockets(vertx, TestNode.CONFIG, TransportMetrics.NONE);
-        try (ServerSocket peer = new ServerSocket(0, 2, HERE)) {
+        try (ServerSocket peer = new ServerSocket(0, 2, LOOPBACK)) {
             assertThat(connects(sockets, "localhost", peer.getLocalPort()))
-                    .succeedsWithin(PATIENCE)
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(false);
-            assertThat(connects(sockets, HERE.getHostAddress(), peer.getLocalPort()))
-                    .succeedsWithin(PATIENCE)
+            assertThat(connects(sockets, LOOPBACK.getHostAddress(), peer.getLocalPort()))
+                    .succeedsWithin(TIMEOUT)
                     .isEqualTo(true);
         }
     }
@@ -50,22 +50,22 @@ class AddressesOnlyIT {
     @Test
     void onlyAnAddressIsSentDatagrams() throws IOException {
         UdpDatagrams datagrams = new UdpDatagrams(TransportMetrics.NONE);
-        try (DatagramSocket peer = new DatagramSocket(0, HERE)) {
+        try (DatagramSocket peer = new DatagramSocket(0, LOOPBACK)) {
             vertx.runOnContext(onLoop -> datagrams
-                    .listen(vertx, HERE.getHostAddress(), 0)
+                    .listen(vertx, LOOPBACK.getHostAddress(), 0)
                     .onSuccess(bound -> {
                         datagrams.send(new PeerAddress("localhost", peer.getLocalPort()), new byte[] {1});
-                        datagrams.send(new PeerAddress(HERE.getHostAddress(), peer.getLocalPort()), new byte[] {2});
+                        datagrams.send(new PeerAddress(LOOPBACK.getHostAddress(), peer.getLocalPort()), new byte[] {2});
                     }));
             DatagramPacket first = new DatagramPacket(new byte[1], 1);
-            peer.setSoTimeout((int) PATIENCE.toMillis());
+            peer.setSoTimeout((int) TIMEOUT.toMillis());
             peer.receive(first);
             assertThat(first.getData()).containsExactly(2);
         }
     }
 
     @Test
-    void aMistypedAddressIsNone() {
+    void aMistypedAddressIsInvalid() {
         assertThat(List.of("10.0.0.3", "::1", "0:0:0:0:0:0:0:1", "fe80::1%eth0", "::ffff:10.0.0.3"))
                 .allMatch(IpAddresses::isValid);
         assertThat(List.of("10.0.0.300", "10.0.0.3.4", "10..0.3", "1:2", "n1")).noneMatch(IpAddresses::isValid);

@@ -17,7 +17,7 @@ import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
-/** Somebody on the way to a node, who passes on what comes and keeps a copy. */
+/** A man in the middle in front of a node, which forwards and records the traffic. */
 final class Between implements AutoCloseable {
     private final NetServer server;
     private final NetClient client;
@@ -42,15 +42,15 @@ final class Between implements AutoCloseable {
                 .get(10, TimeUnit.SECONDS);
     }
 
-    /** Passes bytes on as they are, and sees what anybody on the wire sees. */
+    /** Forwards bytes unchanged, and sees what an eavesdropper sees. */
     static Between wire(Vertx vertx, PeerAddress target) throws Exception {
         return new Between(vertx, target, new NetServerOptions(), new NetClientOptions());
     }
 
-    /** Ends TLS on both sides, with a certificate of its own, and sees what is inside. */
+    /** Terminates TLS on both sides with its own certificate, and sees the plaintext. */
     static Between relay(Vertx vertx, PeerAddress target) throws Exception {
         PeerCertificate own = PeerCertificate.make();
-        PemKeyCertOptions shown = new PemKeyCertOptions()
+        PemKeyCertOptions certificate = new PemKeyCertOptions()
                 .addKeyValue(pem("PRIVATE KEY", own.key().getEncoded()))
                 .addCertValue(pem("CERTIFICATE", encoded(own)));
         return new Between(
@@ -59,7 +59,7 @@ final class Between implements AutoCloseable {
                 new NetServerOptions()
                         .setSsl(true)
                         .setSslEngineOptions(TlsProvider.get().vertx())
-                        .setKeyCertOptions(shown),
+                        .setKeyCertOptions(certificate),
                 new NetClientOptions()
                         .setSsl(true)
                         .setSslEngineOptions(TlsProvider.get().vertx())
@@ -90,7 +90,7 @@ final class Between implements AutoCloseable {
         return new PeerAddress(TestNode.HOST, server.actualPort());
     }
 
-    /** All that went by so far, both ways, one character a byte. */
+    /** The traffic so far in both directions, with one character per byte. */
     String seen() {
         synchronized (seen) {
             return seen.toString(StandardCharsets.ISO_8859_1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ClosedSocketsIT {
     /** A link's timer may dial while a node stops: an exception there would end the process. */
     @Test
-    void dialNobody() throws Exception {
+    void closedSocketsDoNotDial() throws Exception {
         Vertx vertx = Vertx.vertx();
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName(TestNode.HOST))) {
             VertxSockets sockets = new VertxSockets(vertx, TestNode.CONFIG, new TransportMetrics() {});

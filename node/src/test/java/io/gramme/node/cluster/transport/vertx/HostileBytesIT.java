@@ -60,14 +60,14 @@ class HostileBytesIT {
 
     @AfterEach
     void stop() throws Exception {
-        TestNode friend = new TestNode(vertx, new TestNode.Spec(2)).start();
-        friend.knows(node);
+        TestNode peer = new TestNode(vertx, new TestNode.Spec(2)).start();
+        peer.knows(node);
         await().alias("the node still serves its peers")
-                .until(() -> friend.ask(node, new Forward(3, new byte[] {1}), TIMEOUT_MILLIS)
+                .until(() -> peer.request(node, new Forward(3, new byte[] {1}), TIMEOUT_MILLIS)
                                 .get(60, TimeUnit.SECONDS)
                         instanceof Forwarded);
         assertThat(node.broken).isEmpty();
-        friend.close();
+        peer.close();
         node.close();
         vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
@@ -130,7 +130,7 @@ class HostileBytesIT {
     }
 
     @Test
-    void tellsAnotherVersionThatItIsRefused() throws IOException {
+    void sendsARefusalToAnotherProtocolVersion() throws IOException {
         byte[] body = ByteBuffer.allocate(40)
                 .put((byte) 1)
                 .putInt(0x47524d31)
@@ -142,7 +142,7 @@ class HostileBytesIT {
     }
 
     @Test
-    void closesAConnectionThatSaysNothing() throws Exception {
+    void closesASilentConnection() throws Exception {
         restartWithHandshakeTimeout();
         assertThat(bytesBackAfter(new byte[0])).isZero();
     }
@@ -176,7 +176,7 @@ class HostileBytesIT {
     }
 
     @Test
-    void closesOnTlsThatMakesNoSense() throws IOException {
+    void closesOnMalformedTls() throws IOException {
         byte[] noise = new byte[300];
         System.arraycopy(new byte[] {22, 3, 1, 0, 100, 77}, 0, noise, 0, 6);
         bytesBackAfter(noise);
@@ -205,18 +205,18 @@ class HostileBytesIT {
     }
 
     @Test
-    void dropsDatagramsThatAreTooLongAndHandsOutTheOthers() throws IOException {
-        int most = WireLimits.MAX_DATAGRAM_BYTES;
+    void dropsOversizedDatagramsAndDeliversTheOthers() throws IOException {
+        int max = WireLimits.MAX_DATAGRAM_BYTES;
         java.util.Queue<Integer> lengths = new java.util.concurrent.ConcurrentLinkedQueue<>();
         node.transport.datagrams().onDatagram((from, packet) -> lengths.add(packet.length));
         try (DatagramSocket socket = new DatagramSocket()) {
-            for (int length : new int[] {most + 1, 0, 5_000, most, 1}) {
+            for (int length : new int[] {max + 1, 0, 5_000, max, 1}) {
                 InetAddress to = InetAddress.getByName(TestNode.HOST);
                 socket.send(new DatagramPacket(
                         new byte[length], length, to, node.address().port()));
             }
         }
         await().until(() -> lengths.contains(1));
-        assertThat(lengths).containsExactly(most, 1);
+        assertThat(lengths).containsExactly(max, 1);
     }
 }

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What somebody sees and can do who sits on the way between two nodes, on loopback sockets. */
+/** What a man in the middle between two nodes can see and do, on loopback sockets. */
 class PeerEncryptionIT {
     private static final String SECRET = "the secret of this cluster";
-    private static final String VALUE = "a value that nobody else should read";
+    private static final String VALUE = "a confidential value";
 
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final List<TestNode> nodes = new ArrayList<>();
@@ -57,7 +57,7 @@ class PeerEncryptionIT {
         spec.secret = secret;
         TestNode node = new TestNode(vertx, spec).on(Forward.class, (forward, shard) -> new Forwarded(forward.body()));
         if (firstRelease) {
-            FirstRelease.play(node.transport);
+            FirstRelease.emulate(node.transport);
         }
         nodes.add(node);
         return node.start();
@@ -73,7 +73,7 @@ class PeerEncryptionIT {
 
     private static Outcome send(TestNode from, TestNode to) throws Exception {
         Forward message = new Forward(0, VALUE.getBytes(StandardCharsets.UTF_8));
-        CompletableFuture<Outcome> outcome = from.ask(to, message, 30_000);
+        CompletableFuture<Outcome> outcome = from.request(to, message, 30_000);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
@@ -89,7 +89,7 @@ class PeerEncryptionIT {
     }
 
     @Test
-    void theWireShowsNothingOfWhatNodesSay() throws Exception {
+    void theWireRevealsNoPlaintext() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2);
         try (Between wire = Between.wire(vertx, two.address())) {
@@ -107,7 +107,7 @@ class PeerEncryptionIT {
     }
 
     @Test
-    void aWrongSecretIsRefusedAndBothLogsSaySo() throws Exception {
+    void aWrongSecretIsRefusedAndLoggedOnBothSides() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2, ClusterSecret.of("another secret", null), false);
         one.knows(two);
@@ -117,7 +117,7 @@ class PeerEncryptionIT {
     }
 
     @Test
-    void aRelayThatEndsTheEncryptionIsRefusedAndOthersGoOn() throws Exception {
+    void aRelayThatTerminatesTlsIsRefusedAndOtherPeersStillWork() throws Exception {
         TestNode one = node(1);
         TestNode two = node(2);
         TestNode three = node(3);

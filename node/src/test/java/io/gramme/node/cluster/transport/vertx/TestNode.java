@@ -46,7 +46,7 @@ final class TestNode implements AutoCloseable {
     /** Small limits and short reconnect delays. No connection times out or is pinged, however slow the machine is. */
     static final TransportConfig CONFIG = config(NEVER_MILLIS, NEVER_MILLIS, 100);
 
-    /** What a node is made with; {@link #with} changes it. */
+    /** The settings of a node, which {@link #with} changes. */
     static final class Spec {
         final NodeId id;
         int shards = 2;
@@ -76,7 +76,7 @@ final class TestNode implements AutoCloseable {
         }
     };
 
-    /** Counts what the tests ask about. */
+    /** Counts the events that the tests check. */
     static final class Counts implements TransportMetrics {
         final AtomicInteger open = new AtomicInteger();
         final AtomicInteger opened = new AtomicInteger();
@@ -184,10 +184,10 @@ final class TestNode implements AutoCloseable {
 
     /** Serves a type of request on every shard; the function gets the message and the shard that serves it. */
     <M extends Request> TestNode on(
-            Class<M> type, BiFunction<M, Integer, io.gramme.node.cluster.transport.Reply> answer) {
+            Class<M> type, BiFunction<M, Integer, io.gramme.node.cluster.transport.Reply> reply) {
         for (int shard = 0; shard < spec.shards; shard++) {
             int here = shard;
-            transport.shard(shard).handle(type, (message, responder) -> responder.reply(answer.apply(message, here)));
+            transport.shard(shard).handle(type, (message, responder) -> responder.reply(reply.apply(message, here)));
         }
         return this;
     }
@@ -216,18 +216,18 @@ final class TestNode implements AutoCloseable {
         loops.get(shard).execute(task);
     }
 
-    CompletableFuture<Outcome> ask(TestNode peer, Request message, int budgetMillis) {
-        return ask(0, peer.spec.id, message, budgetMillis);
+    CompletableFuture<Outcome> request(TestNode peer, Request message, int budgetMillis) {
+        return request(0, peer.spec.id, message, budgetMillis);
     }
 
-    CompletableFuture<Outcome> ask(int shard, NodeId peer, Request message, int budgetMillis) {
+    CompletableFuture<Outcome> request(int shard, NodeId peer, Request message, int budgetMillis) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         Transport from = transport.shard(shard);
         run(shard, () -> from.request(peer, message, budgetMillis, once(outcome)));
         return outcome;
     }
 
-    CompletableFuture<Outcome> askAt(PeerAddress peer, Request message, int budgetMillis) {
+    CompletableFuture<Outcome> requestAt(PeerAddress peer, Request message, int budgetMillis) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         run(0, () -> transport.shard(0).requestAt(peer, message, budgetMillis, once(outcome)));
         return outcome;

@@ -106,22 +106,22 @@ class VertxTransportIT {
     }
 
     @Test
-    void handlesAPartitionOnItsShardWhicheverShardAsks() throws Exception {
-        TestNode.Spec asking = new TestNode.Spec(1);
-        asking.shards = 4;
-        TestNode[] pair = pair(asking, new TestNode.Spec(2));
+    void handlesAPartitionOnItsShardWhicheverShardSends() throws Exception {
+        TestNode.Spec sender = new TestNode.Spec(1);
+        sender.shards = 4;
+        TestNode[] pair = pair(sender, new TestNode.Spec(2));
         for (int partition = 0; partition < 34; partition++) {
             byte[] body = bytes(100, partition);
             CompletableFuture<Outcome> outcome =
-                    pair[0].ask(partition % 4, pair[1].spec.id, new Forward(partition, body), BUDGET);
+                    pair[0].request(partition % 4, pair[1].spec.id, new Forward(partition, body), BUDGET);
             assertForwarded(get(outcome), body, (partition % 16) % 2);
         }
     }
 
     @Test
-    void answersManyAtOnceInFewWrites() throws Exception {
+    void repliesToManyRequestsInFewWrites() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 0)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 0)), BUDGET));
         long before = pair[0].counts.writes.get();
         List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
@@ -157,137 +157,139 @@ class VertxTransportIT {
         assertForwarded(inOrderOfArrival.get(1), large, 0);
         for (int length : new int[] {65_500, 65_505, 65_515, 65_536, 70_000, 131_072}) {
             assertForwarded(
-                    get(pair[0].ask(0, pair[1].spec.id, new Forward(1, bytes(length, 2)), BUDGET)),
+                    get(pair[0].request(0, pair[1].spec.id, new Forward(1, bytes(length, 2)), BUDGET)),
                     bytes(length, 2),
                     1);
         }
     }
 
     @Test
-    void refusesWhatNobodyHandlesAndDrains() throws Exception {
+    void refusesUnhandledRequestsAndDrains() throws Exception {
         TestNode[] pair = pair();
-        assertThat(get(pair[0].ask(pair[1], new RingPull(Epoch.NONE), BUDGET)))
+        assertThat(get(pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET)))
                 .isEqualTo(new Failure.Refused(new NotServed(Reason.UNSUPPORTED)));
         pair[1].transport.drain();
         // What a loop reads from its sockets may overtake what is queued for it.
-        await().until(() -> get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET))
+        await().until(() -> get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET))
                 .equals(new Failure.Refused(new NotServed(Reason.DRAINING))));
     }
 
     @Test
-    void timesOutWhatIsNotAnsweredAndDropsTheLateAnswer() throws Exception {
+    void timesOutARequestAndDropsItsLateReply() throws Exception {
         TestNode[] pair = pair();
         Queue<Responder> kept = new ConcurrentLinkedQueue<>();
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> kept.add(responder));
         // Connect first; otherwise the request could time out before it is sent.
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
-        assertThat(get(pair[0].ask(pair[1], new RingPull(Epoch.NONE), 50))).isEqualTo(new Failure.TimedOut());
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        assertThat(get(pair[0].request(pair[1], new RingPull(Epoch.NONE), 50))).isEqualTo(new Failure.TimedOut());
         await().until(() -> !kept.isEmpty());
         Responder late = kept.remove();
         assertThat(late.from()).isEqualTo(pair[0].spec.id);
         pair[1].run(0, () -> late.refuse(new NotServed(Reason.NOT_READY)));
-        assertForwarded(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
     }
 
     @Test
     void isUnreachableAtOnceWithoutAddressOrListener() throws Exception {
         TestNode one = node(new TestNode.Spec(1));
         TestNode two = node(new TestNode.Spec(2));
-        assertThat(get(one.ask(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
+        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
         one.knows(two);
         two.close();
-        assertThat(get(one.ask(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
+        assertThat(get(one.request(two, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
     }
 
     @Test
-    void losesWhatWasUnderWayWhenThePeerDiesAndReconnectsWhenItIsBack() throws Exception {
+    void losesInFlightRequestsWhenThePeerDiesAndReconnectsLater() throws Exception {
         TestNode[] pair = pair();
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> arrived.countDown());
-        CompletableFuture<Outcome> underWay = pair[0].ask(pair[1], new RingPull(Epoch.NONE), BUDGET);
+        CompletableFuture<Outcome> inFlight = pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET);
         assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
         int port = pair[1].address().port();
         pair[1].close();
-        assertThat(get(underWay)).isEqualTo(new Failure.Lost());
-        assertThat(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+        assertThat(get(inFlight)).isEqualTo(new Failure.Lost());
+        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
                 .isEqualTo(new Failure.Unreachable());
 
         TestNode.Spec again = new TestNode.Spec(2);
         again.port = port;
         TestNode back = node(again);
-        await().until(() -> get(pair[0].ask(back, new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
+        await().until(() -> get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
     }
 
     @Test
-    void asksAPeerThatIsSaidToBeBackWithoutWaitingForThePauseBetweenTwoDials() throws Exception {
-        TestNode.Spec patient = new TestNode.Spec(1);
-        patient.config = TestNode.config(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
-        TestNode[] pair = pair(patient, new TestNode.Spec(2));
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+    void redialsWithoutBackoffWhenAPeerIsReportedAlive() throws Exception {
+        TestNode.Spec sender = new TestNode.Spec(1);
+        sender.config = TestNode.config(NEVER_MILLIS, NEVER_MILLIS, NEVER_MILLIS);
+        TestNode[] pair = pair(sender, new TestNode.Spec(2));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         int port = pair[1].address().port();
         pair[1].close();
         await().until(() -> pair[0].counts.open.get() == 0);
         TestNode.Spec again = new TestNode.Spec(2);
         again.port = port;
         TestNode back = node(again);
-        assertThat(get(pair[0].ask(back, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
+        assertThat(get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)))
+                .isEqualTo(new Failure.Unreachable());
 
         pair[0].run(0, () -> pair[0].transport.shard(0).isBack(back.spec.id));
-        assertThat(get(pair[0].ask(back, new Forward(0, bytes(1, 1)), BUDGET))).isInstanceOf(Forwarded.class);
+        assertThat(get(pair[0].request(back, new Forward(0, bytes(1, 1)), BUDGET)))
+                .isInstanceOf(Forwarded.class);
     }
 
     @Test
     void closesConnectionsToAPeerThatLeftTheDirectory() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         assertThat(pair[0].counts.open.get()).isEqualTo(1);
         pair[0].transport.publish(PeerDirectory.EMPTY);
         await().until(() -> pair[0].counts.open.get() == 0 && pair[1].counts.open.get() == 0);
-        assertThat(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+        assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
                 .isEqualTo(new Failure.Unreachable());
     }
 
     @Test
-    void isOverloadedBeyondTheRequestsAllowedUnderWay() throws Exception {
+    void isOverloadedBeyondTheInFlightLimit() throws Exception {
         TestNode[] pair = pair();
         Queue<Responder> kept = new ConcurrentLinkedQueue<>();
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> kept.add(responder));
-        List<CompletableFuture<Outcome>> asked = new ArrayList<>();
+        List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 65; i++) {
-            asked.add(pair[0].ask(pair[1], new RingPull(Epoch.NONE), BUDGET));
+            outcomes.add(pair[0].request(pair[1], new RingPull(Epoch.NONE), BUDGET));
         }
-        assertThat(get(asked.get(64))).isEqualTo(new Failure.Overloaded());
+        assertThat(get(outcomes.get(64))).isEqualTo(new Failure.Overloaded());
         assertThat(pair[0].counts.overloaded.get()).isEqualTo(1);
         await().until(() -> kept.size() == 64);
         pair[1].run(0, () -> kept.forEach(responder -> responder.refuse(new NotServed(Reason.NOT_READY))));
         for (int i = 0; i < 64; i++) {
-            assertThat(get(asked.get(i))).isEqualTo(new Failure.Refused(new NotServed(Reason.NOT_READY)));
+            assertThat(get(outcomes.get(i))).isEqualTo(new Failure.Refused(new NotServed(Reason.NOT_READY)));
         }
-        assertForwarded(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
     }
 
     @Test
-    void isOverloadedWhenLargeBodiesPileUpAndServesThoseThatItTook() throws Exception {
+    void isOverloadedWhenLargeBodiesPileUpAndServesTheAcceptedOnes() throws Exception {
         TestNode[] pair = pair();
         byte[] large = bytes(16 << 20, 5);
-        List<CompletableFuture<Outcome>> asked = new CopyOnWriteArrayList<>();
+        List<CompletableFuture<Outcome>> outcomes = new CopyOnWriteArrayList<>();
         pair[0].run(0, () -> {
             for (int i = 0; i < 3; i++) {
                 CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-                asked.add(outcome);
+                outcomes.add(outcome);
                 pair[0].transport.shard(0).request(pair[1].spec.id, new PushPull(large), BUDGET, outcome::complete);
             }
         });
-        await().until(() -> asked.size() == 3);
-        assertThat(get(asked.get(2))).isEqualTo(new Failure.Overloaded());
-        assertThat(((PushPullReply) get(asked.get(0))).body()).isEqualTo(large);
-        assertThat(((PushPullReply) get(asked.get(1))).body()).isEqualTo(large);
+        await().until(() -> outcomes.size() == 3);
+        assertThat(get(outcomes.get(2))).isEqualTo(new Failure.Overloaded());
+        assertThat(((PushPullReply) get(outcomes.get(0))).body()).isEqualTo(large);
+        assertThat(((PushPullReply) get(outcomes.get(1))).body()).isEqualTo(large);
     }
 
     @Test
     void sendsOneWay() throws Exception {
         TestNode[] pair = pair();
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         CountDownLatch arrived = new CountDownLatch(1);
         pair[1].transport.shard(0).handle(RingPull.class, (pull, responder) -> {
             responder.refuse(new NotServed(Reason.NOT_READY));
@@ -302,7 +304,7 @@ class VertxTransportIT {
         TestNode.Spec pinging = new TestNode.Spec(1);
         pinging.config = TestNode.config(NEVER_MILLIS, 50, 100);
         TestNode[] pair = pair(pinging, new TestNode.Spec(2));
-        get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
+        get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET));
         long before = pair[0].counts.writes.get();
         await().until(() -> pair[0].counts.writes.get() >= before + 3);
         assertThat(pair[0].counts.opened.get()).isEqualTo(1);
@@ -310,7 +312,7 @@ class VertxTransportIT {
     }
 
     @Test
-    void refusesAnotherClusterAWrongSecretAndWhomThePolicyRefuses() throws Exception {
+    void refusesAnotherClusterAWrongSecretAndPeersThatThePolicyRejects() throws Exception {
         TestNode one = node(new TestNode.Spec(1));
         TestNode.Spec otherCluster = new TestNode.Spec(2);
         otherCluster.cluster = new ClusterId(99, 99);
@@ -321,7 +323,8 @@ class VertxTransportIT {
         for (TestNode.Spec spec : List.of(otherCluster, wrongSecret, strict)) {
             TestNode peer = node(spec);
             one.knows(peer);
-            assertThat(get(one.ask(peer, new Forward(0, bytes(1, 1)), BUDGET))).isEqualTo(new Failure.Unreachable());
+            assertThat(get(one.request(peer, new Forward(0, bytes(1, 1)), BUDGET)))
+                    .isEqualTo(new Failure.Unreachable());
             assertThat(peer.counts.opened.get()).isZero();
         }
         assertThat(one.counts.refusals)
@@ -330,12 +333,12 @@ class VertxTransportIT {
     }
 
     @Test
-    void refusesAnotherNodeAtTheAddressOfTheOneWanted() throws Exception {
+    void refusesAnotherNodeAtTheExpectedPeersAddress() throws Exception {
         TestNode one = node(new TestNode.Spec(1));
         TestNode two = node(new TestNode.Spec(2));
         TestNode.Spec gone = new TestNode.Spec(3);
         one.transport.publish(PeerDirectory.of(java.util.Map.of(gone.id, two.address())));
-        assertThat(get(one.ask(0, gone.id, new Forward(0, bytes(1, 1)), BUDGET)))
+        assertThat(get(one.request(0, gone.id, new Forward(0, bytes(1, 1)), BUDGET)))
                 .isEqualTo(new Failure.Unreachable());
         assertThat(one.counts.refusals).contains("other_node");
     }
@@ -345,12 +348,12 @@ class VertxTransportIT {
         TestNode.Spec ahead = new TestNode.Spec(1);
         ahead.secret = ClusterSecret.of("new secret", "a secret");
         TestNode[] pair = pair(ahead, new TestNode.Spec(2));
-        assertForwarded(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
-        assertForwarded(get(pair[1].ask(pair[0], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        assertForwarded(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
+        assertForwarded(get(pair[1].request(pair[0], new Forward(0, bytes(1, 1)), BUDGET)), bytes(1, 1), 0);
     }
 
     @Test
-    void letsOnlyFoundingTalkThroughBeforeTheClusterIdIsKnownAndAllOfItAfter() throws Exception {
+    void allowsOnlyBootstrapMessagesUntilTheClusterIdIsKnown() throws Exception {
         for (ClusterSecret secret : List.of(ClusterSecret.none(), ClusterSecret.of("s", null))) {
             TestNode.Spec joiner = new TestNode.Spec(1);
             joiner.cluster = null;
@@ -358,16 +361,17 @@ class VertxTransportIT {
             TestNode.Spec member = new TestNode.Spec(2);
             member.secret = secret;
             TestNode[] pair = pair(joiner, member);
-            assertThat(get(pair[0].ask(pair[1], new PushPull(bytes(9, 9)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new PushPull(bytes(9, 9)), BUDGET)))
                     .isInstanceOf(PushPullReply.class);
-            assertThat(get(pair[0].askAt(pair[1].address(), new PushPull(bytes(9, 9)), BUDGET)))
+            assertThat(get(pair[0].requestAt(pair[1].address(), new PushPull(bytes(9, 9)), BUDGET)))
                     .isInstanceOf(PushPullReply.class);
-            assertThat(get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)))
                     .isEqualTo(new Failure.Unreachable());
-            assertThat(get(pair[0].ask(pair[1], new RegisterRequest(bytes(1, 1)), BUDGET)))
+            assertThat(get(pair[0].request(pair[1], new RegisterRequest(bytes(1, 1)), BUDGET)))
                     .isEqualTo(new Failure.Refused(new NotServed(Reason.UNSUPPORTED)));
             pair[0].transport.announce(pair[0].hello(TestNode.CLUSTER));
-            await().until(() -> get(pair[0].ask(pair[1], new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
+            await().until(() ->
+                    get(pair[0].request(pair[1], new Forward(0, bytes(1, 1)), BUDGET)) instanceof Forwarded);
         }
     }
 

@@ -4,8 +4,8 @@ package io.gramme.node.cluster.transport.wire;
 public final class FirstRelease {
     private FirstRelease() {}
 
-    /** Before it starts. */
-    public static void play(WireTransport transport) {
-        transport.speakUpTo(HelloFrame.OLDEST);
+    /** Call it before the transport starts. */
+    public static void emulate(WireTransport transport) {
+        transport.limitVersion(HelloFrame.OLDEST);
     }
 }

@@ -103,7 +103,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void stopsWhereItIsTold() throws BrokenStream {
+    void stopsWhenTheHandlerReturnsFalse() throws BrokenStream {
         FrameBatch batch = new FrameBatch();
         append(batch, body(10));
         append(batch, body(20));

@@ -62,46 +62,49 @@ class HandshakeTest {
         return frame;
     }
 
-    private static Step give(Handshake to, byte[] frame) throws BrokenStream {
-        return give(to, CERTIFICATE, frame);
+    private static Step feed(Handshake to, byte[] frame) throws BrokenStream {
+        return feed(to, CERTIFICATE, frame);
     }
 
-    private static Step give(Handshake to, byte[] binding, byte[] frame) throws BrokenStream {
+    private static Step feed(Handshake to, byte[] binding, byte[] frame) throws BrokenStream {
         return to.onFrame(binding, frame, 0, frame.length);
     }
 
-    /** Says hello over a stream that each side sees in its own way; how it ended, and on which side. */
+    /**
+     * Runs a handshake in which each side has its own channel binding, and returns the outcome and the side that ended
+     * it.
+     */
     private static String hello(Handshake dialer, byte[] seenByDialer, Handshake acceptor, byte[] seenByAcceptor)
             throws BrokenStream {
-        Step toDialer = give(acceptor, seenByAcceptor, frame(dialer.opening()));
+        Step toDialer = feed(acceptor, seenByAcceptor, frame(dialer.opening()));
         if (toDialer instanceof Step.Fail failure) {
             return "acceptor " + failure.verdict().text();
         }
-        Step judged = give(dialer, seenByDialer, frame(toDialer));
-        if (judged instanceof Step.Fail failure) {
+        Step dialerStep = feed(dialer, seenByDialer, frame(toDialer));
+        if (dialerStep instanceof Step.Fail failure) {
             return "dialer " + failure.verdict().text();
         }
-        Step proved = give(acceptor, seenByAcceptor, frame(dialer.onVerdict(Verdict.ACCEPTED)));
+        Step proved = feed(acceptor, seenByAcceptor, frame(dialer.onVerdict(Verdict.ACCEPTED)));
         if (proved instanceof Step.Fail failure) {
             return "acceptor " + failure.verdict().text();
         }
-        assertThat(give(dialer, seenByDialer, frame(acceptor.onVerdict(Verdict.ACCEPTED))))
+        assertThat(feed(dialer, seenByDialer, frame(acceptor.onVerdict(Verdict.ACCEPTED))))
                 .isEqualTo(new Step.Open());
         assertThat(dialer.version()).isEqualTo(acceptor.version());
         return "open " + dialer.version();
     }
 
     @Test
-    void opensOnBothSidesAndTellsEachWhatTheOtherSays() throws BrokenStream {
+    void opensOnBothSidesAndGivesEachThePeersHello() throws BrokenStream {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
-        byte[] challenge = frame(give(acceptor, frame(dialer.opening())));
-        assertThat(give(dialer, challenge)).isEqualTo(new Step.Judge(hello(2, CLUSTER)));
+        byte[] challenge = frame(feed(acceptor, frame(dialer.opening())));
+        assertThat(feed(dialer, challenge)).isEqualTo(new Step.Judge(hello(2, CLUSTER)));
         byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
-        assertThat(give(acceptor, proof)).isEqualTo(new Step.Judge(hello(1, CLUSTER)));
+        assertThat(feed(acceptor, proof)).isEqualTo(new Step.Judge(hello(1, CLUSTER)));
         Step welcome = acceptor.onVerdict(Verdict.ACCEPTED);
         assertThat(((Step.Send) welcome).opens()).isTrue();
-        assertThat(give(dialer, frame(welcome))).isEqualTo(new Step.Open());
+        assertThat(feed(dialer, frame(welcome))).isEqualTo(new Step.Open());
     }
 
     @Test
@@ -109,13 +112,13 @@ class HandshakeTest {
         byte[] removed = {FrameKind.REFUSED, (byte) Verdict.REMOVED.code()};
         Handshake early = dialer(1);
         early.opening();
-        give(early, removed);
+        feed(early, removed);
         assertThat(early.wasRefusedByProvenPeer()).isFalse();
 
         Handshake late = dialer(1);
-        give(late, frame(give(acceptor(2), frame(late.opening()))));
+        feed(late, frame(feed(acceptor(2), frame(late.opening()))));
         late.onVerdict(Verdict.ACCEPTED);
-        give(late, removed);
+        feed(late, removed);
         assertThat(late.wasRefusedByProvenPeer()).isTrue();
     }
 
@@ -123,29 +126,29 @@ class HandshakeTest {
     void refusesAProofOfAnotherConnection() throws BrokenStream {
         Handshake first = dialer(1);
         Handshake listener = acceptor(2);
-        give(first, frame(give(listener, frame(first.opening()))));
-        byte[] overheard = frame(first.onVerdict(Verdict.ACCEPTED));
+        feed(first, frame(feed(listener, frame(first.opening()))));
+        byte[] captured = frame(first.onVerdict(Verdict.ACCEPTED));
 
         Handshake again = acceptor(3);
-        give(again, frame(dialer(1).opening()));
-        assertThat(give(again, overheard)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+        feed(again, frame(dialer(1).opening()));
+        assertThat(feed(again, captured)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
     }
 
     @Test
-    void refusesItsOwnProofPlayedBack() throws BrokenStream {
+    void refusesAReplayOfItsOwnProof() throws BrokenStream {
         Handshake acceptor = acceptor(2);
-        byte[] challenge = frame(give(acceptor, frame(dialer(1).opening())));
+        byte[] challenge = frame(feed(acceptor, frame(dialer(1).opening())));
         byte[] proof = new byte[33];
         proof[0] = FrameKind.PROOF;
         System.arraycopy(challenge, challenge.length - 32, proof, 1, 32);
-        assertThat(give(acceptor, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+        assertThat(feed(acceptor, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
     }
 
     @Test
-    void refusesAHelloThatWasChangedUnderWay() throws BrokenStream {
+    void refusesAHelloThatWasAlteredInTransit() throws BrokenStream {
         byte[] opening = frame(dialer(1).opening());
         Handshake acceptor = acceptor(2);
-        byte[] challenge = frame(give(acceptor, opening));
+        byte[] challenge = frame(feed(acceptor, opening));
         for (int at : new int[] {40, 60, 80, 100, challenge.length - 1}) {
             byte[] changed = challenge.clone();
             changed[at] ^= 1;
@@ -157,43 +160,43 @@ class HandshakeTest {
 
     private static String outcome(Handshake dialer, byte[] frame) {
         try {
-            return give(dialer, frame) instanceof Step.Judge ? "judged" : "refused";
+            return feed(dialer, frame) instanceof Step.Judge ? "judged" : "refused";
         } catch (BrokenStream broken) {
             return "broken";
         }
     }
 
     @Test
-    void takesNoFrameOutOfTurn() throws BrokenStream {
+    void refusesFramesOutOfOrder() throws BrokenStream {
         byte[] proof = new byte[33];
         proof[0] = FrameKind.PROOF;
-        assertThatThrownBy(() -> give(acceptor(1), proof)).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> feed(acceptor(1), proof)).isInstanceOf(BrokenStream.class);
         Handshake acceptor = acceptor(1);
         byte[] opening = frame(dialer(1).opening());
-        give(acceptor, opening);
-        assertThatThrownBy(() -> give(acceptor, opening)).isInstanceOf(BrokenStream.class);
-        assertThatThrownBy(() -> give(dialer(1), new byte[] {FrameKind.WELCOME}))
+        feed(acceptor, opening);
+        assertThatThrownBy(() -> feed(acceptor, opening)).isInstanceOf(BrokenStream.class);
+        assertThatThrownBy(() -> feed(dialer(1), new byte[] {FrameKind.WELCOME}))
                 .isInstanceOf(BrokenStream.class);
     }
 
     @Test
-    void staysUnfoundedWhereOneSideKnowsNoCluster() throws BrokenStream {
+    void opensWithoutAClusterIdIfOneSideHasNone() throws BrokenStream {
         for (ClusterSecret secret : new ClusterSecret[] {SECRET, ClusterSecret.none()}) {
             Handshake dialer = Handshake.dial(new Handshake.Side(secret, hello(1, CLUSTER), challenge(1), 1, 2), null);
             Handshake acceptor = Handshake.accept(new Handshake.Side(secret, hello(2, null), challenge(2), 1, 2));
-            byte[] challenge = frame(give(acceptor, frame(dialer.opening())));
-            assertThat(give(dialer, challenge)).isInstanceOf(Step.Judge.class);
+            byte[] challenge = frame(feed(acceptor, frame(dialer.opening())));
+            assertThat(feed(dialer, challenge)).isInstanceOf(Step.Judge.class);
             assertThat(dialer.lacksClusterId()).isTrue();
             assertThat(acceptor.lacksClusterId()).isTrue();
         }
     }
 
     @Test
-    void refusesWhoeverEndsTheEncryptionInBetween() throws BrokenStream {
+    void refusesARelayThatTerminatesTls() throws BrokenStream {
         assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), CERTIFICATE)).isEqualTo("open 2");
         assertThat(hello(dialer(1), RELAYS_CERTIFICATE, acceptor(2), CERTIFICATE))
                 .isEqualTo("dialer wrong_proof");
-        // One that encrypts on one side only.
+        // A relay that encrypts on one side only.
         assertThat(hello(dialer(1), PLAIN, acceptor(2), CERTIFICATE)).isEqualTo("dialer wrong_secret");
         assertThat(hello(dialer(1), CERTIFICATE, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
     }
@@ -202,13 +205,13 @@ class HandshakeTest {
     void refusesAProofThatWasMadeForAStreamWithAnotherCertificate() throws BrokenStream {
         Handshake dialer = dialer(1);
         Handshake acceptor = acceptor(2);
-        give(dialer, frame(give(acceptor, frame(dialer.opening()))));
+        feed(dialer, frame(feed(acceptor, frame(dialer.opening()))));
         byte[] proof = frame(dialer.onVerdict(Verdict.ACCEPTED));
-        assertThat(give(acceptor, RELAYS_CERTIFICATE, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
+        assertThat(feed(acceptor, RELAYS_CERTIFICATE, proof)).isEqualTo(new Step.Fail(Verdict.WRONG_PROOF, true));
     }
 
     @Test
-    void goesOnOverAPlainStreamOnlyWithANodeThatKnowsNoOther() throws BrokenStream {
+    void acceptsAPlainStreamOnlyFromANodeThatCannotEncrypt() throws BrokenStream {
         assertThat(hello(dialer(1), PLAIN, acceptor(2), PLAIN)).isEqualTo("acceptor not_encrypted");
         Handshake old = Handshake.accept(side(2, 2, 1, 1));
         assertThat(hello(dialer(1), PLAIN, old, PLAIN)).isEqualTo("open 1");
@@ -216,17 +219,17 @@ class HandshakeTest {
         assertThat(hello(old, PLAIN, acceptor(2), PLAIN)).isEqualTo("open 1");
     }
 
-    /** Whoever sits in between could have them take each other for old ones. */
+    /** Otherwise a man in the middle could make each side treat the other as an older release. */
     @Test
-    void noticesThatTheVersionsInAHelloWereChangedUnderWay() throws BrokenStream {
+    void detectsThatTheVersionsInAHelloWereAlteredInTransit() throws BrokenStream {
         Handshake dialer = dialer(1);
         byte[] opening = frame(dialer.opening());
         assertThat(opening[6]).isEqualTo((byte) 2);
         opening[6] = 1;
-        byte[] challenge = frame(give(acceptor(2), PLAIN, opening));
-        assertThat(give(dialer, PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
+        byte[] challenge = frame(feed(acceptor(2), PLAIN, opening));
+        assertThat(feed(dialer, PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
         challenge[6] = 1;
-        assertThat(give(dialer(1), PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
+        assertThat(feed(dialer(1), PLAIN, challenge)).isEqualTo(new Step.Fail(Verdict.WRONG_SECRET, true));
     }
 
     @Test
@@ -246,22 +249,22 @@ class HandshakeTest {
     }
 
     @Test
-    void saysToTheFirstReleaseWhatThatSaidItself() throws Exception {
-        List<String> said = new ArrayList<>();
+    void sendsTheFirstReleaseItsOwnGoldenBytes() throws Exception {
+        List<String> frames = new ArrayList<>();
         Handshake dialer = Handshake.dial(side(1, 1, 1, 1), null);
         Handshake acceptor = Handshake.accept(side(2, 2, 1, 1));
         Step.Send hello = dialer.opening();
-        said.add("HELLO " + HexFormat.of().formatHex(hello.body()));
-        Step challenge = give(acceptor, PLAIN, frame(hello));
-        said.add("CHALLENGE " + HexFormat.of().formatHex(((Step.Send) challenge).body()));
-        give(dialer, PLAIN, frame(challenge));
+        frames.add("HELLO " + HexFormat.of().formatHex(hello.body()));
+        Step challenge = feed(acceptor, PLAIN, frame(hello));
+        frames.add("CHALLENGE " + HexFormat.of().formatHex(((Step.Send) challenge).body()));
+        feed(dialer, PLAIN, frame(challenge));
         Step proof = dialer.onVerdict(Verdict.ACCEPTED);
-        said.add("PROOF " + HexFormat.of().formatHex(((Step.Send) proof).body()));
+        frames.add("PROOF " + HexFormat.of().formatHex(((Step.Send) proof).body()));
         try (InputStream golden = HandshakeTest.class.getResourceAsStream("/transport/golden-hello.txt")) {
             List<String> lines = new String(golden.readAllBytes(), StandardCharsets.US_ASCII)
                     .lines()
                     .toList();
-            assertThat(said).isEqualTo(lines.subList(1, 4));
+            assertThat(frames).isEqualTo(lines.subList(1, 4));
         }
     }
 }

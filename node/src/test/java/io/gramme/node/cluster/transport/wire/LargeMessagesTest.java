@@ -11,10 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LargeMessagesTest {
-    private static final int ROOM = 1 << 20;
+    private static final int CAPACITY = 1 << 20;
 
-    private final LargeMessages.Budget budget = new LargeMessages.Budget(ROOM);
-    private final LargeMessages receiver = new LargeMessages(budget, ROOM);
+    private final LargeMessages.Budget budget = new LargeMessages.Budget(CAPACITY);
+    private final LargeMessages receiver = new LargeMessages(budget, CAPACITY);
     private final List<Integer> refused = new ArrayList<>();
 
     private byte[] take(int stream, int total, byte[] part) throws BrokenStream {
@@ -28,19 +28,19 @@ class LargeMessagesTest {
     }
 
     @Test
-    void putsInterleavedStreamsTogetherAndGivesTheirRoomBack() throws BrokenStream {
+    void reassemblesInterleavedStreamsAndReleasesTheirBudget() throws BrokenStream {
         byte[] part = new byte[40_000];
         part[0] = 1;
         assertThat(take(1, 80_000, part)).isNull();
         assertThat(take(2, 80_000, part)).isNull();
-        assertThat(budget.left()).isEqualTo(ROOM - 160_000);
+        assertThat(budget.available()).isEqualTo(CAPACITY - 160_000);
         assertThat(take(2, 80_000, part)).hasSize(80_000).contains(1);
         assertThat(take(1, 80_000, part)).hasSize(80_000);
-        assertThat(budget.left()).isEqualTo(ROOM);
+        assertThat(budget.available()).isEqualTo(CAPACITY);
     }
 
     @Test
-    void refusesAStreamWithoutRoomOnceAndCountsItThrough() throws BrokenStream {
+    void refusesAStreamBeyondTheBudgetOnceAndSkipsItsRemainder() throws BrokenStream {
         byte[] part = new byte[700_000];
         assertThat(take(1, 1_000_000, part)).isNull();
         assertThat(take(2, 1_000_000, part)).isNull();
@@ -50,11 +50,11 @@ class LargeMessagesTest {
         assertThat(take(3, 1_000_000, part)).isNull();
         assertThat(refused).hasSize(1);
         receiver.drop();
-        assertThat(budget.left()).isEqualTo(ROOM);
+        assertThat(budget.available()).isEqualTo(CAPACITY);
     }
 
     @Test
-    void breaksOnLengthsThatCannotBe() {
+    void failsOnImpossibleLengths() {
         byte[] part = new byte[100];
         for (int total : new int[] {-1, 0, 100, FrameKind.MAX_BODY, WireLimits.MAX_MESSAGE_BYTES + 14}) {
             assertThatThrownBy(() -> take(1, total, part)).isInstanceOf(BrokenStream.class);

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which streams between nodes are encrypted, while some run the first release, and with somebody in between. */
+/** Which streams between nodes are encrypted, while some run the first release or there is a man in the middle. */
 class PeerEncryptionSimTest {
     private final SimPeers peers = new SimPeers();
 
-    private void assertAnswered(Peer asking, int peer) {
-        List<Outcome> outcome = asking.ask(peer);
+    private void assertReplies(Peer sender, int peer) {
+        List<Outcome> outcome = sender.requestClock(peer);
         peers.run(100);
         assertThat(outcome).containsExactly(new ClockReply(peer));
     }
@@ -35,14 +35,14 @@ class PeerEncryptionSimTest {
     void encryptsWithASecretAndNotWithout() {
         Peer one = peers.start(1);
         Peer two = peers.start(2);
-        assertAnswered(one, 2);
+        assertReplies(one, 2);
         assertEncrypted(one, two);
         assertThat(two.refusals).isEmpty();
 
         SimPeers others = new SimPeers();
         Peer open = others.new Peer(1, ClusterSecret.none(), false);
         others.new Peer(2, ClusterSecret.none(), false);
-        List<Outcome> outcome = open.ask(2);
+        List<Outcome> outcome = open.requestClock(2);
         others.run(100);
         assertThat(outcome).containsExactly(new ClockReply(2));
         assertThat(open.sockets.open(true)).isZero();
@@ -52,34 +52,34 @@ class PeerEncryptionSimTest {
     void understandsTheFirstReleaseAndEncryptsOnceItIsUpgraded() {
         Peer one = peers.start(1);
         Peer two = peers.startFirstRelease(2);
-        assertAnswered(one, 2);
-        assertAnswered(two, 1);
+        assertReplies(one, 2);
+        assertReplies(two, 1);
         assertThat(one.sockets.open(false)).isEqualTo(2);
 
         two.end();
         peers.run(1_000);
         two = peers.start(2);
         peers.run(5_000);
-        assertAnswered(one, 2);
-        assertAnswered(two, 1);
+        assertReplies(one, 2);
+        assertReplies(two, 1);
         assertEncrypted(one, two);
 
-        // And back, which operators may do until the level has risen.
+        // A downgrade, which is allowed until the feature level has risen.
         two.end();
         peers.run(1_000);
         two = peers.startFirstRelease(2);
         peers.run(5_000);
-        assertAnswered(one, 2);
-        assertAnswered(two, 1);
+        assertReplies(one, 2);
+        assertReplies(two, 1);
     }
 
     @Test
-    void dialsAPeerAgainAsItSpokeLast() {
+    void redialsAPeerWithItsLastProtocol() {
         Peer one = peers.start(1);
         for (int start = 0; start < 3; start++) {
             Peer two = peers.startFirstRelease(2);
             one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
-            assertAnswered(one, 2);
+            assertReplies(one, 2);
             assertThat(two.sockets.accepted()).as("streams until one was taken").isEqualTo(start == 0 ? 2 : 1);
             two.end();
             peers.run(10_000);
@@ -90,13 +90,13 @@ class PeerEncryptionSimTest {
     void refusesTheFirstReleaseOnceAllMembersCanEncrypt() {
         Peer one = peers.start(1);
         Peer two = peers.startFirstRelease(2);
-        assertAnswered(one, 2);
-        assertAnswered(two, 1);
+        assertReplies(one, 2);
+        assertReplies(two, 1);
         one.transport.encryptedOnly("9.9");
         peers.run(1_000);
         assertThat(one.sockets.open(false)).isZero();
-        List<Outcome> there = one.ask(2);
-        List<Outcome> back = two.ask(1);
+        List<Outcome> there = one.requestClock(2);
+        List<Outcome> back = two.requestClock(1);
         peers.run(10_000);
         assertThat(there).containsExactly(Failure.Unreachable.UNREACHABLE);
         assertThat(back).containsExactly(Failure.Unreachable.UNREACHABLE);
@@ -105,13 +105,13 @@ class PeerEncryptionSimTest {
         two.end();
         two = peers.start(2);
         peers.run(5_000);
-        assertAnswered(one, 2);
-        assertAnswered(two, 1);
+        assertReplies(one, 2);
+        assertReplies(two, 1);
         assertEncrypted(one, two);
     }
 
     @Test
-    void sealsDatagramsOnceAllMembersCanOpenThem() {
+    void encryptsDatagramsOnceAllMembersCanDecryptThem() {
         Peer one = peers.start(1);
         Peer two = peers.start(2);
         List<byte[]> onTheWire = new ArrayList<>();
@@ -134,7 +134,7 @@ class PeerEncryptionSimTest {
         }
     }
 
-    /** Whatever ends the first try, they do not go on in the clear. */
+    /** However the first attempt fails, the nodes do not fall back to plaintext. */
     @Test
     void encryptsAlthoughTheFirstTryWasDisturbed() {
         int turned = 0;
@@ -142,11 +142,11 @@ class PeerEncryptionSimTest {
             Peer one = peers.start(1);
             Peer two = peers.start(2);
             peers.network.ordinary(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
-            one.ask(2);
+            one.requestClock(2);
             peers.run(1 + round % 5);
             peers.network.heal();
             peers.run(10_000);
-            assertAnswered(one, 2);
+            assertReplies(one, 2);
             assertEncrypted(one, two);
             turned += two.refusals.size();
             assertThat(two.refusals).doesNotContain("wrong_secret", "wrong_proof");
@@ -158,7 +158,7 @@ class PeerEncryptionSimTest {
     }
 
     @Test
-    void refusesARelayWithACertificateOfItsOwnAndGoesOnWithOthers() {
+    void refusesARelayWithItsOwnCertificateAndStillReachesOtherPeers() {
         for (boolean encrypted : new boolean[] {true, false}) {
             Peer one = peers.start(1);
             Peer two = peers.start(2);
@@ -167,13 +167,13 @@ class PeerEncryptionSimTest {
                     peers.network.open(SimPeers.address(9), List.of(three.executor)), SimPeers.address(2), encrypted);
             one.transport.publish(
                     PeerDirectory.of(Map.of(SimPeers.id(2), SimPeers.address(9), SimPeers.id(3), SimPeers.address(3))));
-            List<Outcome> relayed = one.ask(2);
-            assertAnswered(one, 3);
+            List<Outcome> relayed = one.requestClock(2);
+            assertReplies(one, 3);
             peers.run(10_000);
             assertThat(relay.passed()).isPositive();
             assertThat(relayed).containsExactly(Failure.Unreachable.UNREACHABLE);
             assertThat(one.refusals).isNotEmpty().contains(encrypted ? "wrong_proof" : "not_encrypted");
-            assertAnswered(one, 3);
+            assertReplies(one, 3);
             List.of(one, two, three).forEach(Peer::end);
             peers.run(1_000);
         }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a link looks for its peer, on virtual time. */
+/** How a link reconnects to its peer, on virtual time. */
 class PeerLinkSimTest {
     private final SimPeers peers = new SimPeers();
     private final SimLoop loop = peers.loop;
@@ -35,29 +35,29 @@ class PeerLinkSimTest {
 
     /** A dial of a machine without power takes a second to fail, and the pause after it up to five. */
     @Test
-    void aPeerThatIsBackWhileItIsDialedInVainIsReachedAtOnce() {
+    void aPeerThatReturnsDuringAFailingDialIsReachedAtOnce() {
         Peer one = peers.start(1);
         Peer two = peers.start(2);
-        List<Outcome> first = one.ask(2);
+        List<Outcome> first = one.requestClock(2);
         run(100);
         assertThat(first).containsExactly(new ClockReply(2));
         two.losePower();
         for (int since = 0; since < 10_000; since += 370) {
             run(30_000 + since);
-            List<Outcome> away = one.ask(2);
+            List<Outcome> away = one.requestClock(2);
             run(100);
             assertThat(away).containsExactly(Failure.Unreachable.UNREACHABLE);
 
             two = peers.start(2);
             one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
-            List<Outcome> back = one.ask(2);
+            List<Outcome> back = one.requestClock(2);
             run(100);
             assertThat(back).as("back after " + since).containsExactly(new ClockReply(2));
             two.losePower();
         }
     }
 
-    /** What a request carries, and what became of it. */
+    /** A request's body and its outcomes. */
     private static final class Asked {
         final byte[] body;
         final long deadlineNanos;
@@ -73,7 +73,7 @@ class PeerLinkSimTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void everyRequestEndsOnceAndWhatCountsAsNotSentWasNotServed(long number) {
+    void everyRequestEndsOnceAndNoneReportedAsUnsentWasServed(long number) {
         Randomness random = new SeededRandomness(number);
         Link.Delay delay = new Link.Delay(Duration.ofMillis(1), Duration.ofMillis(40), 0.01, Duration.ofSeconds(3));
         network.ordinary(new Link(delay, new Link.Loss(0.05, 0.1, 0.03)));
@@ -87,7 +87,7 @@ class PeerLinkSimTest {
                 one.executor.execute(() -> one.transport.shard(0).isBack(SimPeers.id(2)));
             }
             int length = 4 + random.nextInt(random.nextInt(20) == 0 ? 200_000 : 100);
-            all.add(ask(one, i, length, 10 + random.nextInt(3_000)));
+            all.add(send(one, i, length, 10 + random.nextInt(3_000)));
             run(random.nextInt(50));
         }
         run(10_000);
@@ -97,8 +97,8 @@ class PeerLinkSimTest {
             Outcome outcome = each.outcomes.get(0);
             kinds.add(outcome.getClass());
             assertThat(each.endedNanos).isLessThanOrEqualTo(each.deadlineNanos + 20_000_000);
-            if (outcome instanceof Forwarded answer) {
-                assertThat(answer.body()).isEqualTo(each.body);
+            if (outcome instanceof Forwarded reply) {
+                assertThat(reply.body()).isEqualTo(each.body);
                 assertThat(each.served).isEqualTo(1);
             } else if (outcome instanceof Failure.Unreachable) {
                 assertThat(each.served).as("nothing was sent").isZero();
@@ -119,17 +119,17 @@ class PeerLinkSimTest {
         return peer;
     }
 
-    private Asked ask(Peer peer, int number, int length, int budgetMillis) {
+    private Asked send(Peer peer, int number, int length, int budgetMillis) {
         byte[] body = new byte[length];
         ByteBuffer.wrap(body).putInt(number);
-        Asked asked = new Asked(body, loop.nowNanos() + budgetMillis * 1_000_000L);
+        Asked request = new Asked(body, loop.nowNanos() + budgetMillis * 1_000_000L);
         peer.executor.execute(() -> peer.transport
                 .shard(0)
                 .request(SimPeers.id(2), new Forward(0, body), budgetMillis, outcome -> {
-                    asked.outcomes.add(outcome);
-                    asked.endedNanos = loop.nowNanos();
+                    request.outcomes.add(outcome);
+                    request.endedNanos = loop.nowNanos();
                 }));
-        return asked;
+        return request;
     }
 
     private void disturb(Randomness random, Peer peer) {
@@ -142,7 +142,7 @@ class PeerLinkSimTest {
             case 8 -> peer.executor.pause();
             case 9, 10, 11, 12 -> peer.executor.resume();
             default -> {
-                // It goes on as it is.
+                // No fault in this step.
             }
         }
     }

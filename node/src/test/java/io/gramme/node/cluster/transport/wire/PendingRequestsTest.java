@@ -19,24 +19,24 @@ class PendingRequestsTest {
 
     private final PendingRequests.Owner owner = pending -> {};
 
-    /** The naive twin is a map from id to the time at which it is due. */
+    /** The naive model is a map from request id to deadline. */
     @Test
-    void endsEachRequestOnceAndInTimeLikeItsNaiveTwin() {
+    void endsEachRequestOnceAndOnTimeLikeANaiveModel() {
         Randomness random = new SeededRandomness(1);
         PendingRequests table = new PendingRequests(0);
         Map<Long, Long> due = new TreeMap<>();
         long[] now = {0};
         List<String> wrong = new ArrayList<>();
         for (int step = 0; step < 12_000; step++) {
-            int dice = random.nextInt(10);
-            if (dice < 5) {
+            int choice = random.nextInt(10);
+            if (choice < 5) {
                 int budget = 1 + random.nextInt(random.nextInt(20) == 0 ? 20_000 : 300);
                 long[] id = {0};
                 Pending pending =
                         table.add(now[0], budget, outcome -> onOutcome(due, id[0], now[0], outcome, wrong), owner);
                 id[0] = Objects.requireNonNull(pending).id;
                 due.put(id[0], now[0] + budget);
-            } else if (dice < 8 && !due.isEmpty()) {
+            } else if (choice < 8 && !due.isEmpty()) {
                 List<Long> ids = new ArrayList<>(due.keySet());
                 long id = ids.get(random.nextInt(ids.size()));
                 assertThat(table.complete(id, new Failure.Lost())).isTrue();

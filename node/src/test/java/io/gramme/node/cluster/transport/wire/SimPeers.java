@@ -28,7 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Transports without their nodes on one simulated network. Each tells its number as its clock. */
+/** Transports without their nodes on one simulated network. Each reports its number as its clock. */
 final class SimPeers {
     static final int PORT = 7072;
 
@@ -54,7 +54,7 @@ final class SimPeers {
         return new Peer(number, ClusterSecret.of("a secret", null), false);
     }
 
-    /** One that knows neither TLS nor version 2 of the protocol. */
+    /** Starts a peer that supports neither TLS nor protocol version 2. */
     Peer startFirstRelease(int number) {
         return new Peer(number, ClusterSecret.of("a secret", null), true);
     }
@@ -87,9 +87,11 @@ final class SimPeers {
                     new Hello.RingState(Epoch.FIRST, 5),
                     0);
             transport = sim.make(secret, hello, peer -> Verdict.ACCEPTED);
-            transport.shard(0).handle(ClockRequest.class, (ask, responder) -> responder.reply(new ClockReply(number)));
+            transport
+                    .shard(0)
+                    .handle(ClockRequest.class, (request, responder) -> responder.reply(new ClockReply(number)));
             if (firstRelease) {
-                sim.playFirstRelease();
+                sim.emulateFirstRelease();
             }
             sim.listen();
             transport.publish(directory);
@@ -101,14 +103,14 @@ final class SimPeers {
             sockets.vanish();
         }
 
-        /** Its machine lives on. */
+        /** The machine keeps running. */
         void end() {
             isDead = true;
             executor.end();
             sockets.close();
         }
 
-        List<Outcome> ask(int peer) {
+        List<Outcome> requestClock(int peer) {
             List<Outcome> outcomes = new ArrayList<>();
             executor.execute(() -> transport.shard(0).request(id(peer), new ClockRequest(), 2_000, outcomes::add));
             return outcomes;

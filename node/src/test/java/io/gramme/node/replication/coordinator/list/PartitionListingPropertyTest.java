@@ -16,23 +16,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Listings of one partition by rounds, against all copies laid side by side at once. */
+/** Compares the listing of one partition in rounds with a merge of all complete copies. */
 class PartitionListingPropertyTest {
     private static final long NOW = 1_000;
     private static final int ROUNDS = 10_000;
     private static final Comparator<Key> BY_HASH = Comparator.comparing(Key::hash, Long::compareUnsigned);
 
-    /** A replica that answers scans as {@link Scanner} does: a random number of keys a page, never parting a hash. */
+    /** A replica that serves scans like {@link Scanner}: a page has a random number of keys and never splits a hash. */
     private static final class Replica {
-        final TreeMap<Key, Entry> held = new TreeMap<>(BY_HASH);
+        final TreeMap<Key, Entry> stored = new TreeMap<>(BY_HASH);
 
-        ScanPage page(long from, int most) {
+        ScanPage page(long from, int maxKeys) {
             List<Entry> entries = new ArrayList<>();
-            for (Entry entry : held.values()) {
+            for (Entry entry : stored.values()) {
                 if (Long.compareUnsigned(entry.key().hash(), from) < 0) {
                     continue;
                 }
-                if (entries.size() >= most) {
+                if (entries.size() >= maxKeys) {
                     return new ScanPage(entries, entry.key().hash(), false, false);
                 }
                 entries.add(entry);
@@ -42,7 +42,7 @@ class PartitionListingPropertyTest {
     }
 
     @Test
-    void roundsOfAnySizeFindWhatAllCopiesSayTogether() {
+    void roundsOfAnySizeMatchTheMergeOfAllCopies() {
         for (int seed = 0; seed < ROUNDS; seed++) {
             Random random = new Random(seed);
             List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
@@ -51,9 +51,9 @@ class PartitionListingPropertyTest {
                 fill(replicas, Key.of("b", "k" + random.nextInt(40)), random);
             }
             int needed = 1 + random.nextInt(3);
-            List<Integer> answering = new ArrayList<>(List.of(0, 1, 2));
-            java.util.Collections.shuffle(answering, random);
-            List<Integer> used = answering.subList(0, needed);
+            List<Integer> responding = new ArrayList<>(List.of(0, 1, 2));
+            java.util.Collections.shuffle(responding, random);
+            List<Integer> used = responding.subList(0, needed);
             List<Candidate> found = walk(replicas, used, random);
             assertThat(found).as("seed %d", seed).isEqualTo(naive(replicas, used));
         }
@@ -64,7 +64,7 @@ class PartitionListingPropertyTest {
             if (random.nextInt(4) != 0) {
                 long expiry = random.nextInt(5) == 0 ? NOW - 1 + random.nextInt(3) : 0;
                 boolean tombstone = random.nextInt(3) == 0;
-                replica.held.put(key, new Entry(key, random.nextInt(2), tombstone, tombstone ? 0 : expiry));
+                replica.stored.put(key, new Entry(key, random.nextInt(2), tombstone, tombstone ? 0 : expiry));
             }
         }
     }
@@ -93,29 +93,29 @@ class PartitionListingPropertyTest {
         TreeMap<Key, List<Entry>> copies = new TreeMap<>(BY_HASH);
         for (int node : used) {
             replicas.get(node)
-                    .held
+                    .stored
                     .forEach((key, entry) -> copies.computeIfAbsent(key, one -> new ArrayList<>())
                             .add(entry));
         }
         List<Candidate> expected = new ArrayList<>();
-        copies.forEach((key, held) -> {
+        copies.forEach((key, stored) -> {
             boolean dead = true;
-            boolean doubtful = false;
+            boolean mayBeDead = false;
             Set<Long> versions = new HashSet<>();
-            for (Entry entry : held) {
+            for (Entry entry : stored) {
                 versions.add(entry.versionHash());
                 dead &= entry.tombstone();
-                doubtful |= entry.tombstone() || (entry.expiryMillis() > 0 && entry.expiryMillis() <= NOW);
+                mayBeDead |= entry.tombstone() || (entry.expiryMillis() > 0 && entry.expiryMillis() <= NOW);
             }
             if (!dead) {
-                expected.add(new Candidate(key, doubtful || versions.size() > 1 ? Kind.CHECK : Kind.SHOWN));
+                expected.add(new Candidate(key, mayBeDead || versions.size() > 1 ? Kind.CHECK : Kind.SHOWN));
             }
         });
         return expected;
     }
 
     @Test
-    void tooManyFailuresMakeAPartitionUnreadableAndOneMoreAnswerDoesNot() {
+    void tooManyFailuresMakeAPartitionUnreadableButOneFewerDoesNot() {
         PartitionListing listing = new PartitionListing(0, new int[] {0, 1, 2}, 2, 0);
         listing.onFailure(0, 0);
         assertThat(listing.isUnreadable()).isFalse();

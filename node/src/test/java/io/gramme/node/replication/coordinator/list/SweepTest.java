@@ -83,7 +83,7 @@ class SweepTest {
                 selection, ListPosition.START, 1_000, Detail.VALUES, null, budgetMillis, "id", new Phases());
     }
 
-    private void answerList(int keys, @Nullable Integer nextHash, int unread) {
+    private void completeList(int keys, @Nullable Integer nextHash, int unread) {
         Sibling value = new Sibling(
                 new Dot(1, 1), 1, Content.value(ValueBytes.of("v"), "text/plain", 1), null, List.of(), null);
         Listed listed = new Listed(Key.of("b", "k"), new LiveView(List.of(value), CausalContext.EMPTY), 10);
@@ -92,7 +92,7 @@ class SweepTest {
         loop.runFor(Duration.ofMillis(1));
     }
 
-    private void answerDeletes(WriteResult result) {
+    private void completeDeletes(WriteResult result) {
         while (!deletes.isEmpty()) {
             deletes.remove().accept(result);
         }
@@ -109,14 +109,14 @@ class SweepTest {
     @Test
     void aFailedDeleteEndsTheStepBeforeItsPageEvenAtTheEndOfTheSelection() {
         Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
-        answerList(5, 7, 0);
-        answerDeletes(WRITTEN);
-        answerList(100, null, 0);
+        completeList(5, 7, 0);
+        completeDeletes(WRITTEN);
+        completeList(100, null, 0);
         assertThat(deletes).hasSize(Sweep.MAX_DELETES);
 
         deletes.remove().accept(FAILURE);
         assertThat(results).as("waits for the deletes in flight").isEmpty();
-        answerDeletes(WRITTEN);
+        completeDeletes(WRITTEN);
 
         assertStep(5 + Sweep.MAX_DELETES - 1, 7);
     }
@@ -124,10 +124,10 @@ class SweepTest {
     @Test
     void reportsFailedDeletesThatMayHaveTakenEffect() {
         Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
-        answerList(4, null, 0);
+        completeList(4, null, 0);
         deletes.remove().accept(WRITTEN);
         deletes.remove().accept(FAILURE);
-        answerDeletes(FAILURE.withOutcome(Outcome.PARTIAL));
+        completeDeletes(FAILURE.withOutcome(Outcome.PARTIAL));
 
         assertStep(1, 0);
         assertThat(((Step) results.get(0)).unconfirmed()).isEqualTo(2);
@@ -136,9 +136,9 @@ class SweepTest {
     @Test
     void startsNoDeleteThatWouldTimeOut() {
         Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
-        answerList(100, null, 0);
+        completeList(100, null, 0);
         loop.runFor(Duration.ofMillis(1_100));
-        answerDeletes(WRITTEN);
+        completeDeletes(WRITTEN);
 
         assertStep(Sweep.MAX_DELETES, 0);
     }
@@ -146,8 +146,8 @@ class SweepTest {
     @Test
     void aStepWithoutProgressReportsItsFailure() {
         Sweep.clear(ports, request(2_000), WriteRequest.Options.DEFAULT, results::add);
-        answerList(3, null, 0);
-        answerDeletes(FAILURE);
+        completeList(3, null, 0);
+        completeDeletes(FAILURE);
 
         assertThat(results).containsExactly(FAILURE);
     }
@@ -155,8 +155,8 @@ class SweepTest {
     @Test
     void aCountLeavesAPageWithOmissionsToTheNextStep() {
         Sweep.count(ports, request(2_000), results::add);
-        answerList(5, 7, 0);
-        answerList(3, null, 1);
+        completeList(5, 7, 0);
+        completeList(3, null, 1);
 
         assertStep(5, 7);
     }
@@ -166,7 +166,7 @@ class SweepTest {
     void endsAtHalfItsTimeout(int budgetMillis) {
         Sweep.count(ports, request(budgetMillis), results::add);
         loop.runFor(Duration.ofMillis(budgetMillis).dividedBy(2));
-        answerList(5, 7, 0);
+        completeList(5, 7, 0);
 
         assertStep(5, 7);
     }
@@ -175,7 +175,7 @@ class SweepTest {
     void endsAfter4096Pages() {
         Sweep.count(ports, request(600_000), results::add);
         for (int page = 1; page <= 4_096; page++) {
-            answerList(1, page, 0);
+            completeList(1, page, 0);
         }
 
         assertStep(4_096, 4_096);

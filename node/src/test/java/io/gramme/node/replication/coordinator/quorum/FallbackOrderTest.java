@@ -20,7 +20,7 @@ class FallbackOrderTest {
     private final Ring first = new TestCluster(6).ring();
     private final int count = first.shape().partitions().count();
 
-    private void askAll(Ring ring) {
+    private void queryAll(Ring ring) {
         for (int p = 0; p < count; p++) {
             assertThat(order.of(ring, p)).containsExactly(ring.fallbacks(p));
         }
@@ -36,20 +36,21 @@ class FallbackOrderTest {
     }
 
     @Test
-    void aNewRingIsLookedAtOnlyWhereItDiffers() {
-        askAll(first);
+    void recomputesOnlyThePartitionsThatANewRingChanges() {
+        queryAll(first);
         int[] before = order.of(first, 1);
         Ring second = moving(first, 0);
         assertThat(order.of(second, 1)).isSameAs(before);
-        askAll(second);
-        askAll(first);
+        queryAll(second);
+        queryAll(first);
     }
 
     @Test
-    void otherMembersMeanOtherFallbacksEverywhere() {
-        askAll(first);
+    void aMembershipChangeInvalidatesAllFallbacks() {
+        queryAll(first);
         Member leaving = Objects.requireNonNull(first.member(2)).withState(MemberState.LEAVING);
         Members members = first.members().with(List.of(leaving));
-        askAll(new Ring(first.shape(), first.epoch().next(), members, first.ownership(), first.group(), first.level()));
+        queryAll(new Ring(
+                first.shape(), first.epoch().next(), members, first.ownership(), first.group(), first.level()));
     }
 }

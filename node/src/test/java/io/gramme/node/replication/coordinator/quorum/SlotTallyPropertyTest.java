@@ -39,7 +39,7 @@ class SlotTallyPropertyTest {
                 }
                 assertThat(tally.count())
                         .as("seed %d", seed)
-                        .isEqualTo(most(new ArrayList<>(pairs), 0, new HashSet<>()));
+                        .isEqualTo(maxMatching(new ArrayList<>(pairs), 0, new HashSet<>()));
             }
             assertThat(tally.owners()).as("seed %d", seed).isEqualTo((int)
                     pairs.stream().filter(pair -> pair.node >= 10).count());
@@ -47,7 +47,7 @@ class SlotTallyPropertyTest {
     }
 
     @Test
-    void aStandInMovesToAnotherSlotWhenTheOwnerAnswersItself() {
+    void aFallbackMovesToAnotherSlotWhenTheOwnerReplies() {
         SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
         tally.fallback(7, new int[] {2, 1});
         tally.owner(1);
@@ -57,7 +57,7 @@ class SlotTallyPropertyTest {
     }
 
     @Test
-    void oneNodeForAllSlotsIsOne() {
+    void aNodeThatCoversAllSlotsCountsOnce() {
         SlotTally tally = new SlotTally(ReplicaSet.of(1, 2, 3), 8);
         tally.fallback(7, new int[] {1, 2, 3});
         tally.fallback(7, new int[] {3});
@@ -65,14 +65,14 @@ class SlotTallyPropertyTest {
         assertThat(tally.owners()).isZero();
     }
 
-    private static int most(List<Pair> pairs, int from, Set<Integer> used) {
+    private static int maxMatching(List<Pair> pairs, int from, Set<Integer> used) {
         int best = 0;
         for (int i = from; i < pairs.size(); i++) {
             Pair pair = pairs.get(i);
             if (!used.contains(pair.node) && !used.contains(1000 + pair.slot)) {
                 used.add(pair.node);
                 used.add(1000 + pair.slot);
-                best = Math.max(best, 1 + most(pairs, i + 1, used));
+                best = Math.max(best, 1 + maxMatching(pairs, i + 1, used));
                 used.remove(pair.node);
                 used.remove(1000 + pair.slot);
             }

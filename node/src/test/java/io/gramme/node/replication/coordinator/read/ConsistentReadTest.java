@@ -18,7 +18,10 @@ import io.gramme.ring.ReplicaSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a consistent read learns while it writes back is in its answer (found by the simulator, swarm seed 60). */
+/**
+ * A consistent read returns the versions that it receives during its write-back (found by the simulator, swarm seed
+ * 60).
+ */
 class ConsistentReadTest {
     private static final KeyRecord OLD = record(1);
     private static final KeyRecord NEW = record(2);
@@ -34,7 +37,7 @@ class ConsistentReadTest {
         return new KeyRecord(context, List.of(sibling), SiblingsMode.KEEP, List.of());
     }
 
-    /** Owner 0 is away, the reading node 3 keeps its hint. */
+    /** Owner 0 is down, and the reading node 3 stores its hint. */
     private static ReadCore core(int r) {
         PreferenceList preferences =
                 new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 3, new int[] {3}, node -> node != 0);
@@ -47,7 +50,7 @@ class ConsistentReadTest {
         return core;
     }
 
-    private static KeyRecord answered(List<ReadEffect> effects) {
+    private static KeyRecord returnedRecord(List<ReadEffect> effects) {
         assertThat(effects).anyMatch(effect -> effect instanceof Answer);
         return effects.stream()
                 .filter(Answer.class::isInstance)
@@ -65,25 +68,25 @@ class ConsistentReadTest {
                 record -> record.hlc());
         core.start(0);
         assertThat(core.onRecord(0, OWNER, OLD)).noneMatch(Answer.class::isInstance);
-        assertThat(answered(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
+        assertThat(returnedRecord(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
     }
 
     @Test
-    void aNewerRecordThatComesInMeanwhileIsTheAnswer() {
+    void returnsANewerRecordThatArrivesDuringTheWriteBack() {
         ReadCore core = core(1);
         assertThat(core.onRecord(3, new int[] {0}, OLD)).isEmpty();
-        assertThat(answered(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
+        assertThat(returnedRecord(core.onRecord(1, OWNER, NEW))).isEqualTo(NEW);
         assertThat(core.achieved(Epoch.FIRST).replies()).isEqualTo(2);
     }
 
     @Test
-    void whoWasSentTheOlderRecordIsSentTheNewerOneToo() {
+    void sendsTheNewerRecordToNodesThatWereSentTheOlderOne() {
         ReadCore core = core(2);
         core.onRecord(3, new int[] {0}, OLD);
         List<ReadEffect> first = core.onAbsent(1);
         assertThat(first).containsExactly(new Repair(1, OLD));
         assertThat(core.onRecord(2, OWNER, NEW)).isEmpty();
         assertThat(core.onRepaired(1, true)).containsExactly(new Repair(1, NEW));
-        assertThat(answered(core.onRepaired(1, true))).isEqualTo(NEW);
+        assertThat(returnedRecord(core.onRepaired(1, true))).isEqualTo(NEW);
     }
 }

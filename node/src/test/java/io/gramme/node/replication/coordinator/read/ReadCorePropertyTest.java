@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The core beside a twin that works everything out anew from what each node really holds. */
+/** Compares the core with a model that recomputes everything from each node's actual copy. */
 class ReadCorePropertyTest {
     private static final int SEEDS = 20_000;
     private static final SipHash TREE_KEY = SipHash.withKey(3, 4);
@@ -81,21 +81,21 @@ class ReadCorePropertyTest {
         }
     }
 
-    /** What every node holds, who has been asked, who has spoken. */
+    /** The model: each node's copy, the nodes that were queried and those that replied. */
     private static final class Twin {
-        final Case given;
+        final Case scenario;
         final Map<Integer, Copy> copies;
         final Map<Integer, Boolean> asked = new LinkedHashMap<>();
         final Map<Integer, Integer> repairs = new HashMap<>();
-        final Set<Integer> spoke = new TreeSet<>();
+        final Set<Integer> replied = new TreeSet<>();
         final Set<Integer> onlyDigest = new TreeSet<>();
         final Set<Integer> matched = new TreeSet<>();
 
         @Nullable
         KeyRecord merged;
 
-        Twin(Case given, Map<Integer, Copy> copies) {
-            this.given = given;
+        Twin(Case scenario, Map<Integer, Copy> copies) {
+            this.scenario = scenario;
             this.copies = copies;
         }
 
@@ -107,26 +107,28 @@ class ReadCorePropertyTest {
                     boolean again = asked.containsKey(ask.node());
                     assertThat(!again || onlyDigest.contains(ask.node())).isTrue();
                     onlyDigest.remove(ask.node());
-                    spoke.remove(ask.node());
+                    replied.remove(ask.node());
                     asked.put(ask.node(), ask.full());
                 } else if (effect instanceof Repair repair) {
                     repairs.merge(repair.node(), 1, Integer::sum);
-                } else if (effect instanceof Answer given) {
+                } else if (effect instanceof Answer next) {
                     assertThat(answer).isNull();
-                    answer = given;
+                    answer = next;
                 }
             }
             return answer;
         }
 
         List<Integer> pending() {
-            return asked.keySet().stream().filter(node -> !spoke.contains(node)).toList();
+            return asked.keySet().stream()
+                    .filter(node -> !replied.contains(node))
+                    .toList();
         }
 
-        /** A node's word reaches the core. */
-        List<ReadEffect> speak(ReadCore core, int node, boolean small) {
+        /** Delivers a node's reply to the core. */
+        List<ReadEffect> deliverReply(ReadCore core, int node, boolean small) {
             Copy copy = copies.get(node);
-            spoke.add(node);
+            replied.add(node);
             int[] keptFor = copy.keptFor.stream().mapToInt(Integer::intValue).toArray();
             KeyRecord record = copy.record;
             if (record == null) {
@@ -142,12 +144,12 @@ class ReadCorePropertyTest {
             return core.onDigest(node, keptFor, record.versionHash(TREE_KEY), record.hlc());
         }
 
-        /** A digest counts from the moment at which it equalled what was merged, or a record that was seen. */
+        /** A digest counts from the moment at which it matched the merged record or a received record. */
         private void match() {
             for (int node : onlyDigest) {
                 KeyRecord own = copies.get(node).record;
                 boolean seen = asked.keySet().stream()
-                        .filter(other -> spoke.contains(other) && !onlyDigest.contains(other))
+                        .filter(other -> replied.contains(other) && !onlyDigest.contains(other))
                         .map(other -> copies.get(other).record)
                         .anyMatch(other -> other != null && own != null && other.sameVersions(own));
                 KeyRecord all = merged;
@@ -159,9 +161,10 @@ class ReadCorePropertyTest {
 
         boolean votes(int node) {
             Copy copy = copies.get(node);
-            boolean owner = node < given.replicas;
-            boolean told = spoke.contains(node) && (!onlyDigest.contains(node) || matched.contains(node));
-            return (told || matched.contains(node)) && (copy.kind == Kind.HOLDS || (copy.kind == Kind.ABSENT && owner));
+            boolean owner = node < scenario.replicas;
+            boolean verified = replied.contains(node) && (!onlyDigest.contains(node) || matched.contains(node));
+            return (verified || matched.contains(node))
+                    && (copy.kind == Kind.HOLDS || (copy.kind == Kind.ABSENT && owner));
         }
 
         boolean isReached() {
@@ -169,69 +172,70 @@ class ReadCorePropertyTest {
             int owners = 0;
             for (int node : asked.keySet()) {
                 if (votes(node)) {
-                    boolean owner = node < given.replicas;
+                    boolean owner = node < scenario.replicas;
                     owners += owner ? 1 : 0;
                     tally.add(owner ? Set.of(node) : copies.get(node).keptFor);
                 }
             }
-            return tally.count() >= given.level.count() && owners >= given.level.owners();
+            return tally.count() >= scenario.level.count() && owners >= scenario.level.owners();
         }
 
         boolean isCovered() {
-            CausalContext wanted = given.options.readAfter();
+            CausalContext required = scenario.options.readAfter();
             KeyRecord known = merged;
-            return wanted == null || (known != null && known.context().covers(wanted));
+            return required == null || (known != null && known.context().covers(required));
         }
     }
 
     @Test
-    void answersWhenTheTwinDoesWithEverythingThatWasSeen() {
-        int answered = 0;
+    void completesWhenTheModelDoesWithAllReceivedVersions() {
+        int completed = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Choices choices = Choices.seeded(seed);
             Set<Integer> usable = new HashSet<>();
-            Case given = draw(choices, usable);
-            answered += run("seed " + seed, given, usable, choices) ? 1 : 0;
+            Case scenario = draw(choices, usable);
+            completed += run("seed " + seed, scenario, usable, choices) ? 1 : 0;
         }
-        assertThat(answered).isGreaterThan(8_000);
+        assertThat(completed).isGreaterThan(8_000);
     }
 
-    /** Three owners, each with nothing, an old, a new or another copy or a broken disk, heard in every order. */
+    /** Three owners reply in every order. Each has no copy, an old, new or concurrent copy, or a broken disk. */
     @Test
-    void answersWhenTheTwinDoesInEveryOrderOfEveryCopyOfThreeOwners() {
+    void matchesTheModelForAllCopiesAndReplyOrdersOfThreeOwners() {
         int runs = 0;
         for (int r = 1; r <= 3; r++) {
             for (boolean digests : new boolean[] {true, false}) {
                 ReadCore.Options options = new ReadCore.Options(false, null, digests);
-                Case given = new Case(new ConsistencyLevel(r, 0, true), options, 3, 0, List.of());
+                Case scenario = new Case(new ConsistencyLevel(r, 0, true), options, 3, 0, List.of());
                 Choices.All choices = new Choices.All();
                 do {
-                    run("R=" + r + " run " + runs++, given, Set.of(0, 1, 2), choices);
+                    run("R=" + r + " run " + runs++, scenario, Set.of(0, 1, 2), choices);
                 } while (choices.advance());
             }
         }
         assertThat(runs).isGreaterThan(10_000);
     }
 
-    private static boolean run(String name, Case given, Set<Integer> usable, Choices choices) {
-        Twin twin = new Twin(given, copies(choices, given));
+    private static boolean run(String name, Case scenario, Set<Integer> usable, Choices choices) {
+        Twin model = new Twin(scenario, copies(choices, scenario));
         ReadCore core = new ReadCore(
-                given.level, given.preferences(usable), given.options, record -> record.versionHash(TREE_KEY));
+                scenario.level, scenario.preferences(usable), scenario.options, record -> record.versionHash(TREE_KEY));
         if (core.refusal() != null) {
             return false;
         }
-        int spare = spareSlots(given, usable, choices);
-        Answer answer = twin.apply(core.start(spare));
+        int spare = spareSlots(scenario, usable, choices);
+        Answer answer = model.apply(core.start(spare));
         assertThat(answer).isNull();
         boolean reached = false;
-        while (!twin.pending().isEmpty()) {
-            List<Integer> pending = twin.pending();
+        while (!model.pending().isEmpty()) {
+            List<Integer> pending = model.pending();
             int node = pending.get(choices.next(pending.size()));
-            Answer now = twin.apply(twin.speak(core, node, given.options.digests() && choices.next(2) == 0));
-            if (answer == null && twin.isReached() && twin.isCovered()) {
+            Answer now =
+                    model.apply(model.deliverReply(core, node, scenario.options.digests() && choices.next(2) == 0));
+            if (answer == null && model.isReached() && model.isCovered()) {
                 assertThat(now).as("%s: reached", name).isNotNull();
                 assertThat(now.result().failure()).as(name).isNull();
-                assertThat(now.merged()).as(name).isEqualTo(twin.merged);
+                assertThat(now.merged()).as(name).isEqualTo(model.merged);
                 reached = true;
             } else if (now != null) {
                 assertThat(answer).as("%s: answered twice", name).isNull();
@@ -240,67 +244,67 @@ class ReadCorePropertyTest {
             }
             answer = now == null ? answer : now;
         }
-        assertThat(answer).as("%s: everybody spoke", name).isNotNull();
-        checkRepairs(name, twin);
+        assertThat(answer).as("%s: all replicas responded", name).isNotNull();
+        checkRepairs(name, model);
         if (spare != 0) {
-            checkSpares(name, twin, spare, reached);
+            checkSpares(name, model, spare, reached);
         }
         return reached;
     }
 
     /** Leaves out the last owners in half of the reads whose owners are all usable. */
-    private static int spareSlots(Case given, Set<Integer> usable, Choices choices) {
-        boolean allUsable = IntStream.range(0, given.replicas).allMatch(usable::contains);
-        return allUsable && choices.next(2) == 0 ? (1 << given.replicas) - (1 << given.level.count()) : 0;
+    private static int spareSlots(Case scenario, Set<Integer> usable, Choices choices) {
+        boolean allUsable = IntStream.range(0, scenario.replicas).allMatch(usable::contains);
+        return allUsable && choices.next(2) == 0 ? (1 << scenario.replicas) - (1 << scenario.level.count()) : 0;
     }
 
     /** The spare owners stay unqueried if and only if the first owners agree and satisfy the read. */
-    private static void checkSpares(String name, Twin twin, int spare, boolean reached) {
-        List<Copy> first = IntStream.range(0, twin.given.level.count())
-                .mapToObj(twin.copies::get)
+    private static void checkSpares(String name, Twin model, int spare, boolean reached) {
+        List<Copy> first = IntStream.range(0, model.scenario.level.count())
+                .mapToObj(model.copies::get)
                 .toList();
         Copy one = first.get(0);
-        CausalContext wanted = twin.given.options.readAfter();
+        CausalContext required = model.scenario.options.readAfter();
         boolean suffice = first.stream().allMatch(one::equals)
                 && one.kind != Kind.BROKEN
-                && (wanted == null
-                        || (one.record != null && one.record.context().covers(wanted)));
-        for (int owner = 0; owner < twin.given.replicas; owner++) {
+                && (required == null
+                        || (one.record != null && one.record.context().covers(required)));
+        for (int owner = 0; owner < model.scenario.replicas; owner++) {
             if ((spare & (1 << owner)) != 0) {
-                assertThat(twin.asked.containsKey(owner))
-                        .as("%s: %s", name, twin.copies)
+                assertThat(model.asked.containsKey(owner))
+                        .as("%s: %s", name, model.copies)
                         .isEqualTo(!suffice);
             }
         }
         assertThat(reached || !suffice).as(name).isTrue();
     }
 
-    /** Exactly those owners are repaired that spoke and are behind what all of them know together. */
-    private static void checkRepairs(String name, Twin twin) {
-        KeyRecord all = twin.merged;
+    /** An owner is repaired if and only if it replied and its copy is behind the merge of all replies. */
+    private static void checkRepairs(String name, Twin model) {
+        KeyRecord all = model.merged;
         Set<Integer> behind = new TreeSet<>();
-        for (int owner = 0; owner < twin.given.replicas && all != null; owner++) {
-            Copy copy = twin.copies.get(owner);
+        for (int owner = 0; owner < model.scenario.replicas && all != null; owner++) {
+            Copy copy = model.copies.get(owner);
             KeyRecord own = copy.record;
-            boolean spoke = twin.asked.containsKey(owner) && copy.kind != Kind.BROKEN;
-            if (spoke && (own == null || !own.sameVersions(all))) {
+            boolean replied = model.asked.containsKey(owner) && copy.kind != Kind.BROKEN;
+            if (replied && (own == null || !own.sameVersions(all))) {
                 behind.add(owner);
             }
         }
-        assertThat(twin.repairs.keySet()).as("%s: %s", name, twin.copies).isEqualTo(behind);
-        assertThat(twin.repairs.values()).allMatch(times -> times == 1);
+        assertThat(model.repairs.keySet()).as("%s: %s", name, model.copies).isEqualTo(behind);
+        assertThat(model.repairs.values()).allMatch(times -> times == 1);
     }
 
-    private static Map<Integer, Copy> copies(Choices random, Case given) {
+    private static Map<Integer, Copy> copies(Choices random, Case scenario) {
         Map<Integer, Copy> copies = new HashMap<>();
-        for (int owner = 0; owner < given.replicas; owner++) {
+        for (int owner = 0; owner < scenario.replicas; owner++) {
             copies.put(owner, copy(random, Set.of()));
         }
-        for (int fallback : given.fallbacks) {
+        for (int fallback : scenario.fallbacks) {
             Set<Integer> keptFor = new TreeSet<>();
-            keptFor.add(random.next(given.replicas));
+            keptFor.add(random.next(scenario.replicas));
             if (random.next(3) == 0) {
-                keptFor.add(random.next(given.replicas));
+                keptFor.add(random.next(scenario.replicas));
             }
             copies.put(fallback, copy(random, keptFor));
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class ForwardedCodecTest {
     @Test
-    void everyFailureComesBackAsItWas() throws MalformedRecordException {
+    void everyFailureSurvivesARoundTrip() throws MalformedRecordException {
         for (Reason reason : Reason.values()) {
             for (Outcome outcome : Outcome.values()) {
                 RequestFailure failure = RequestFailure.of(reason, outcome, "why");
@@ -21,9 +21,9 @@ class ForwardedCodecTest {
         }
     }
 
-    /** Nodes of earlier versions read these words. */
+    /** Nodes of earlier releases parse these strings. */
     @Test
-    void reasonAndOutcomeTravelInCapitalsWithUnderscores() {
+    void encodesReasonAndOutcomeInUpperSnakeCase() {
         byte[] body = ForwardedCodec.encode(RequestFailure.of(Reason.NOT_ENOUGH_REPLICAS, Outcome.UNKNOWN, ""));
         assertThat(new String(body, StandardCharsets.ISO_8859_1)).contains("\23NOT_ENOUGH_REPLICAS", "\7UNKNOWN");
     }

@@ -11,18 +11,18 @@ import io.gramme.ring.ReplicaSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a write to a partition that moves may say of its owners, once the partition has switched too. */
+/** The owner count that a write to a moving partition reports must still hold after the switch. */
 class TargetQuorumTest {
     private static final Epoch EPOCH = new Epoch(1, 2);
 
-    /** Node 3 will be an owner and is none yet: it coordinates on a hint. Nodes 0, 1, 2 own; 0, 3, 4 will. */
+    /** Node 3 is a future owner, so it coordinates on a hint. The current owners are 0, 1, 2; the target is 0, 3, 4. */
     private static WriteCore writeByFutureOwner(ConsistencyLevel level) {
         int[] fallbacks = {3};
         return new WriteCore(
                 level, new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.of(0, 3, 4), 3, fallbacks, node -> true));
     }
 
-    private static boolean isAnswered(List<WriteEffect> effects) {
+    private static boolean hasResult(List<WriteEffect> effects) {
         return effects.stream().anyMatch(Answer.class::isInstance);
     }
 
@@ -31,23 +31,23 @@ class TargetQuorumTest {
         WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 0, true));
         core.start();
         core.onAck(3, true);
-        assertThat(isAnswered(core.onAck(1, true))).isFalse();
-        assertThat(isAnswered(core.onAck(0, true))).isTrue();
+        assertThat(hasResult(core.onAck(1, true))).isFalse();
+        assertThat(hasResult(core.onAck(0, true))).isTrue();
         assertThat(core.achieved(EPOCH).replies()).isEqualTo(3);
         assertThat(core.achieved(EPOCH).owners()).isEqualTo(1);
     }
 
     @Test
-    void aWriteThatAsksForOwnersWaitsForThoseThatFollowThemOrForTheMarks() {
+    void aWriteThatRequiresOwnersWaitsForTheirSuccessorsOrForTheMarks() {
         WriteCore core = writeByFutureOwner(new ConsistencyLevel(2, 2, true));
         core.start();
         core.onAck(3, true);
         core.onAck(1, true);
-        assertThat(isAnswered(core.onAck(0, true))).isFalse();
+        assertThat(hasResult(core.onAck(0, true))).isFalse();
         List<WriteEffect> effects = core.onFailed(4, "down", false);
         assertThat(effects).contains(new SendMarked(0), new SendMarked(1));
-        assertThat(isAnswered(core.onMarked(0, true))).isFalse();
-        assertThat(isAnswered(core.onMarked(1, true))).isTrue();
+        assertThat(hasResult(core.onMarked(0, true))).isFalse();
+        assertThat(hasResult(core.onMarked(1, true))).isTrue();
         assertThat(core.achieved(EPOCH).owners()).isEqualTo(2);
     }
 
@@ -57,8 +57,8 @@ class TargetQuorumTest {
                 new ConsistencyLevel(1, 0, true, true),
                 new PreferenceList(ReplicaSet.of(0), ReplicaSet.of(0, 1, 2), 0, new int[0], node -> true));
         core.start();
-        assertThat(isAnswered(core.onAck(0, true))).isFalse();
-        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+        assertThat(hasResult(core.onAck(0, true))).isFalse();
+        assertThat(hasResult(core.onAck(2, true))).isTrue();
     }
 
     @Test
@@ -67,8 +67,8 @@ class TargetQuorumTest {
                 new ConsistencyLevel(1, 0, true, true),
                 new PreferenceList(ReplicaSet.of(0, 1, 2), ReplicaSet.EMPTY, 0, new int[0], node -> true));
         core.start();
-        assertThat(isAnswered(core.onAck(0, true))).isFalse();
-        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+        assertThat(hasResult(core.onAck(0, true))).isFalse();
+        assertThat(hasResult(core.onAck(2, true))).isTrue();
     }
 
     @Test
@@ -77,7 +77,7 @@ class TargetQuorumTest {
                 new ConsistencyLevel(2, 0, true, false),
                 new PreferenceList(ReplicaSet.of(0), ReplicaSet.of(0, 1, 2), 0, new int[0], node -> true));
         core.start();
-        assertThat(isAnswered(core.onAck(0, true))).isFalse();
-        assertThat(isAnswered(core.onAck(2, true))).isTrue();
+        assertThat(hasResult(core.onAck(0, true))).isFalse();
+        assertThat(hasResult(core.onAck(2, true))).isTrue();
     }
 }

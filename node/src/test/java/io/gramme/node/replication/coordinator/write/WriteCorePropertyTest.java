@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The core beside a twin that works everything out anew from what has happened. */
+/** Compares the core with a model that recomputes everything from the history of events. */
 class WriteCorePropertyTest {
     private static final int SEEDS = 20_000;
 
@@ -34,7 +34,7 @@ class WriteCorePropertyTest {
         LOST
     }
 
-    /** One write: who owns, who may stand in, who is there. */
+    /** One write: its owners, its fallbacks and the reachable nodes. */
     private record Case(
             ConsistencyLevel level, List<Integer> row, int self, List<Integer> fallbacks, Set<Integer> usable) {
         PreferenceList preferences() {
@@ -48,37 +48,37 @@ class WriteCorePropertyTest {
         }
     }
 
-    /** What has happened so far, and what must follow from it. */
+    /** The model: the events so far and the outcome that they require. */
     private static final class Twin {
-        private final Case given;
+        private final Case scenario;
         private final Map<Integer, Set<Integer>> sentFor = new LinkedHashMap<>();
-        private final Map<Integer, Word> words = new LinkedHashMap<>();
-        private final Set<Integer> hintedHere = new HashSet<>();
+        private final Map<Integer, Word> replies = new LinkedHashMap<>();
+        private final Set<Integer> localHints = new HashSet<>();
 
-        Twin(Case given) {
-            this.given = given;
-            if (given.selfIsOwner()) {
-                sentFor.put(given.self, Set.of(given.self));
+        Twin(Case scenario) {
+            this.scenario = scenario;
+            if (scenario.selfIsOwner()) {
+                sentFor.put(scenario.self, Set.of(scenario.self));
             } else {
-                sentFor.put(given.self, new TreeSet<>(given.row));
+                sentFor.put(scenario.self, new TreeSet<>(scenario.row));
             }
         }
 
-        /** @return the answer among the effects, if any */
+        /** @return the result among the effects, if any */
         @Nullable
         QuorumResult apply(List<WriteEffect> effects) {
             QuorumResult result = null;
             for (WriteEffect effect : effects) {
                 assertThat(result).as("an answer comes last").isNull();
                 if (effect instanceof SendToOwner send) {
-                    assertThat(given.row).contains(send.node());
+                    assertThat(scenario.row).contains(send.node());
                     assertThat(sentFor.put(send.node(), Set.of(send.node()))).isNull();
                 } else if (effect instanceof SendToFallback send) {
-                    assertThat(given.level.sloppy()).isTrue();
-                    assertThat(given.fallbacks).contains(send.node());
-                    assertThat(given.usable).contains(send.node());
+                    assertThat(scenario.level.sloppy()).isTrue();
+                    assertThat(scenario.fallbacks).contains(send.node());
+                    assertThat(scenario.usable).contains(send.node());
                     Set<Integer> owners = new TreeSet<>();
-                    for (int owner : send.keptFor()) {
+                    for (int owner : send.hintedFor()) {
                         owners.add(owner);
                     }
                     assertThat(sentFor.put(send.node(), owners))
@@ -86,7 +86,7 @@ class WriteCorePropertyTest {
                             .isNull();
                 } else if (effect instanceof KeepHint hint) {
                     for (int owner : hint.owners()) {
-                        hintedHere.add(owner);
+                        localHints.add(owner);
                     }
                 } else if (effect instanceof Answer answer) {
                     result = answer.result();
@@ -97,14 +97,14 @@ class WriteCorePropertyTest {
 
         List<Integer> pending() {
             return sentFor.keySet().stream()
-                    .filter(node -> !words.containsKey(node))
+                    .filter(node -> !replies.containsKey(node))
                     .toList();
         }
 
         private NaiveTally tally(Word... counted) {
             NaiveTally tally = new NaiveTally();
-            words.forEach((node, word) -> {
-                if (List.of(counted).contains(word)) {
+            replies.forEach((node, reply) -> {
+                if (List.of(counted).contains(reply)) {
                     tally.add(sentFor.get(node));
                 }
             });
@@ -113,138 +113,140 @@ class WriteCorePropertyTest {
 
         private long owners(boolean pendingToo) {
             return sentFor.keySet().stream()
-                    .filter(given.row::contains)
-                    .filter(node -> words.get(node) == Word.ACKED || (pendingToo && !words.containsKey(node)))
+                    .filter(scenario.row::contains)
+                    .filter(node -> replies.get(node) == Word.ACKED || (pendingToo && !replies.containsKey(node)))
                     .count();
         }
 
-        /** Whether owners have been silent for longer than usual. */
+        /** Whether owners have taken longer than usual to reply. */
         boolean slow;
 
         boolean isReached() {
-            return tally(Word.ACKED).count() >= given.level.count() && owners(false) >= given.level.owners();
+            return tally(Word.ACKED).count() >= scenario.level.count() && owners(false) >= scenario.level.owners();
         }
 
         private NaiveTally best(Word... counted) {
             NaiveTally best = tally(counted);
             pending().forEach(node -> best.add(sentFor.get(node)));
-            if (given.level.sloppy()) {
-                given.fallbacks.stream()
-                        .filter(node -> node != given.self && given.usable.contains(node))
+            if (scenario.level.sloppy()) {
+                scenario.fallbacks.stream()
+                        .filter(node -> node != scenario.self && scenario.usable.contains(node))
                         .filter(node -> !sentFor.containsKey(node))
-                        .forEach(node -> best.add(new TreeSet<>(given.row)));
+                        .forEach(node -> best.add(new TreeSet<>(scenario.row)));
             }
             return best;
         }
 
         boolean isImpossible() {
-            return best(Word.ACKED).count() < given.level.count() || owners(true) < given.level.owners();
+            return best(Word.ACKED).count() < scenario.level.count() || owners(true) < scenario.level.owners();
         }
 
-        /** Whether the silent ones that failed may have made it after all. */
+        /** Whether the quorum may have been reached by nodes whose replies were lost. */
         boolean mayBeReached() {
             long owners = sentFor.keySet().stream()
-                    .filter(given.row::contains)
-                    .filter(node -> words.get(node) != Word.REFUSED)
+                    .filter(scenario.row::contains)
+                    .filter(node -> replies.get(node) != Word.REFUSED)
                     .count();
-            return best(Word.ACKED, Word.LOST).count() >= given.level.count() && owners >= given.level.owners();
+            return best(Word.ACKED, Word.LOST).count() >= scenario.level.count() && owners >= scenario.level.owners();
         }
 
-        /** Every owner that did not say that it has the record is somebody's duty. */
+        /** Every owner that did not acknowledge the record must have a hint on some node. */
         void checkHints() {
-            for (int owner : given.row) {
-                boolean has = words.get(owner) == Word.ACKED;
-                boolean kept = hintedHere.contains(owner)
+            for (int owner : scenario.row) {
+                boolean has = replies.get(owner) == Word.ACKED;
+                boolean kept = localHints.contains(owner)
                         || sentFor.entrySet().stream()
-                                .anyMatch(entry -> !given.row.contains(entry.getKey())
+                                .anyMatch(entry -> !scenario.row.contains(entry.getKey())
                                         && entry.getValue().contains(owner)
-                                        && words.get(entry.getKey()) == Word.ACKED);
+                                        && replies.get(entry.getKey()) == Word.ACKED);
                 assertThat(has || kept)
-                        .as("owner %d: %s, sent %s", owner, words, sentFor)
+                        .as("owner %d: %s, sent %s", owner, replies, sentFor)
                         .isTrue();
             }
         }
     }
 
     @Test
-    void answersWhenTheTwinDoesAndLeavesNoOwnerWithoutAHint() {
-        int answered = 0;
+    void completesWhenTheModelDoesAndLeavesNoOwnerWithoutAHint() {
+        int completed = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Choices choices = Choices.seeded(seed);
-            answered += run("seed " + seed, draw(choices), choices) ? 1 : 0;
+            completed += run("seed " + seed, draw(choices), choices) ? 1 : 0;
         }
-        assertThat(answered).isGreaterThan(10_000);
+        assertThat(completed).isGreaterThan(10_000);
     }
 
-    /** Three owners, none or two fallbacks: every word of each, in every order, the deadline at every moment. */
+    /**
+     * Three owners and zero or two fallbacks: every reply of each, in every order, with the deadline at every point.
+     */
     @Test
-    void answersWhenTheTwinDoesInEveryOrderOfEveryWordOfThreeOwners() {
+    void matchesTheModelForAllRepliesOfThreeOwnersInEveryOrder() {
         int runs = 0;
         for (int w = 1; w <= 3; w++) {
             for (List<Integer> fallbacks : List.of(List.<Integer>of(), List.of(10), List.of(10, 11))) {
                 Set<Integer> usable = new TreeSet<>(fallbacks);
                 usable.addAll(List.of(0, 1, 2));
-                Case given = new Case(new ConsistencyLevel(w, 0, true), List.of(0, 1, 2), 0, fallbacks, usable);
+                Case scenario = new Case(new ConsistencyLevel(w, 0, true), List.of(0, 1, 2), 0, fallbacks, usable);
                 Choices.All choices = new Choices.All();
                 do {
-                    run("W=" + w + " run " + runs++, given, choices);
+                    run("W=" + w + " run " + runs++, scenario, choices);
                 } while (choices.advance());
             }
         }
         assertThat(runs).isGreaterThan(10_000);
     }
 
-    private static boolean run(String name, Case given, Choices choices) {
-        WriteCore core = new WriteCore(given.level, given.preferences());
+    private static boolean run(String name, Case scenario, Choices choices) {
+        WriteCore core = new WriteCore(scenario.level, scenario.preferences());
         QuorumResult refusal = core.refusal();
         if (refusal != null) {
             assertThat(refusal.outcome()).isEqualTo(Outcome.NONE);
             return false;
         }
-        Twin twin = new Twin(given);
-        QuorumResult result = twin.apply(core.start());
+        Twin model = new Twin(scenario);
+        QuorumResult result = model.apply(core.start());
         assertThat(result).as("%s: nothing is acknowledged yet", name).isNull();
         boolean late = false;
-        while (!twin.pending().isEmpty()) {
-            List<Integer> pending = twin.pending();
+        while (!model.pending().isEmpty()) {
+            List<Integer> pending = model.pending();
             if (!late && choices.rarely()) {
                 late = true;
-                result = checkDeadline(twin.apply(core.onDeadline()), result);
+                result = checkDeadline(model.apply(core.onDeadline()), result);
             }
-            if (given.row.size() != 3 && choices.rarely()) {
-                twin.slow = true;
-                QuorumResult slow = twin.apply(core.onSlow());
+            if (scenario.row.size() != 3 && choices.rarely()) {
+                model.slow = true;
+                QuorumResult slow = model.apply(core.onSlow());
                 if (result != null) {
                     assertThat(slow).isNull();
                 } else {
                     result = slow;
-                    check(name, twin, result);
+                    check(name, model, result);
                 }
-                pending = twin.pending();
+                pending = model.pending();
                 if (pending.isEmpty()) {
                     break;
                 }
             }
             int node = pending.get(choices.next(pending.size()));
-            Word word = node == given.self ? Word.ACKED : Word.values()[choices.next(3)];
-            twin.words.put(node, word);
+            Word reply = node == scenario.self ? Word.ACKED : Word.values()[choices.next(3)];
+            model.replies.put(node, reply);
             List<WriteEffect> effects =
-                    word == Word.ACKED ? core.onAck(node, true) : core.onFailed(node, "x", word == Word.LOST);
-            QuorumResult now = twin.apply(effects);
+                    reply == Word.ACKED ? core.onAck(node, true) : core.onFailed(node, "x", reply == Word.LOST);
+            QuorumResult now = model.apply(effects);
             if (result != null) {
                 assertThat(now).as("%s: answered twice", name).isNull();
             } else {
                 result = now;
-                check(name, twin, result);
+                check(name, model, result);
             }
         }
         assertThat(core.isSettled()).isTrue();
-        assertThat(result).as("%s: everybody spoke", name).isNotNull();
-        twin.checkHints();
+        assertThat(result).as("%s: all replicas responded", name).isNotNull();
+        model.checkHints();
         return true;
     }
 
-    /** Whoever is silent at the deadline may have stored the record: nobody knows. */
+    /** A node that has not replied by the deadline may have stored the record, so the outcome is unknown. */
     private static QuorumResult checkDeadline(@Nullable QuorumResult now, @Nullable QuorumResult before) {
         if (before != null) {
             assertThat(now).isNull();
@@ -256,19 +258,19 @@ class WriteCorePropertyTest {
         return now;
     }
 
-    private static void check(String name, Twin twin, @Nullable QuorumResult result) {
-        String state = name + ": " + twin.given + " " + twin.sentFor + " " + twin.words;
-        if (twin.isReached()) {
+    private static void check(String name, Twin model, @Nullable QuorumResult result) {
+        String state = name + ": " + model.scenario + " " + model.sentFor + " " + model.replies;
+        if (model.isReached()) {
             assertThat(result).as(state).isNotNull();
             assertThat(result.failure()).as(state).isNull();
-        } else if (twin.isImpossible() && (twin.slow || twin.pending().isEmpty())) {
+        } else if (model.isImpossible() && (model.slow || model.pending().isEmpty())) {
             assertThat(result).as(state).isNotNull();
             boolean ofOwners = result.failure() == Reason.PRIMARIES_UNAVAILABLE;
             long counted =
-                    ofOwners ? twin.owners(false) : twin.tally(Word.ACKED).count();
-            assertThat(result.got()).as(state).isEqualTo((int) counted);
+                    ofOwners ? model.owners(false) : model.tally(Word.ACKED).count();
+            assertThat(result.received()).as(state).isEqualTo((int) counted);
             assertThat(result.failure()).as(state).isIn(Reason.QUORUM_FAILED, Reason.PRIMARIES_UNAVAILABLE);
-            Outcome outcome = twin.mayBeReached() ? Outcome.UNKNOWN : Outcome.PARTIAL;
+            Outcome outcome = model.mayBeReached() ? Outcome.UNKNOWN : Outcome.PARTIAL;
             assertThat(result.outcome()).as(state).isEqualTo(outcome);
         } else {
             assertThat(result).as(state).isNull();

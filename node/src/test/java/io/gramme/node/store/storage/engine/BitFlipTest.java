@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Rotten bits in every type of file: never served, never taken for a key that is not there without saying so. */
+/**
+ * Flips bits in every type of file. Corrupt data is never served, and never appears as a missing key without a report.
+ */
 class BitFlipTest {
     private static final int KEYS = 60;
 
@@ -49,22 +51,22 @@ class BitFlipTest {
     @Test
     void aFlippedBitIsFoundOrHarmless() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles sound = filled(expected);
+        SimFiles intact = filled(expected);
         Randomness randomness = new SeededRandomness(12);
         int found = 0;
-        for (String path : filesIn(sound)) {
+        for (String path : filesIn(intact)) {
             for (int i = 0; i < (path.startsWith("log") ? 12 : 4); i++) {
-                SimFiles rotten = sound.image(Crash.syncedOnly());
-                long offset = (long) (randomness.nextDouble() * rotten.size(path));
-                rotten.flipBit(path, offset, randomness.nextInt(8));
-                EngineOnDisk disk = new EngineOnDisk(rotten, 13);
+                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                long offset = (long) (randomness.nextDouble() * corrupt.size(path));
+                corrupt.flipBit(path, offset, randomness.nextInt(8));
+                EngineOnDisk disk = new EngineOnDisk(corrupt, 13);
                 found += check(disk, expected, path + " at " + offset);
             }
         }
         assertThat(found).isGreaterThan(20);
     }
 
-    /** @return 1 if the damage was told */
+    /** @return 1 if the damage was reported */
     private static int check(EngineOnDisk disk, Map<String, String> expected, String where) {
         List<String> wrong = new ArrayList<>();
         boolean unreadable = false;
@@ -79,32 +81,35 @@ class BitFlipTest {
             }
         }
         disk.loops.settle();
-        boolean told = !disk.logDamage.isEmpty() || !disk.indexDamage.isEmpty();
-        if (!told) {
+        boolean reported = !disk.logDamage.isEmpty() || !disk.indexDamage.isEmpty();
+        if (!reported) {
             assertThat(wrong).as(where).isEmpty();
         }
-        // Even where a lost stretch of log was told, what is served is some version that was acknowledged once.
+        // Even if a lost part of the log was reported, any value served is a version that was once acknowledged.
         wrong.forEach(line -> assertThat(line).as(where).containsPattern("holds (null|a value of some length, round)"));
-        return told || unreadable ? 1 : 0;
+        return reported || unreadable ? 1 : 0;
     }
 
-    /** Lost trees are summed up from the index; a sum that misses what cannot be read would count below none one day. */
+    /**
+     * Lost trees are rebuilt from the index. A tree that omitted unreadable entries would eventually have a negative
+     * count.
+     */
     @Test
-    void treesOfARottenIndexAreNotSummedUpInPart() throws IOException {
+    void buildsNoPartialTreeFromACorruptIndex() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles sound = filled(expected);
+        SimFiles intact = filled(expected);
         Map<Integer, Integer> keys = new TreeMap<>();
         expected.keySet()
                 .forEach(key -> keys.merge(EngineOnDisk.PARTITIONS.of(EngineOnDisk.key(key)), 1, Integer::sum));
         Randomness randomness = new SeededRandomness(16);
         int found = 0;
-        for (String path : filesIn(sound)) {
+        for (String path : filesIn(intact)) {
             for (int i = 0; path.endsWith(".run") && i < 6; i++) {
-                SimFiles rotten = sound.image(Crash.syncedOnly());
-                rotten.delete(path.substring(0, path.lastIndexOf('/')) + "/trees");
-                long offset = (long) (randomness.nextDouble() * rotten.size(path));
-                rotten.flipBit(path, offset, randomness.nextInt(8));
-                EngineOnDisk disk = new EngineOnDisk(rotten, 17);
+                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                corrupt.delete(path.substring(0, path.lastIndexOf('/')) + "/trees");
+                long offset = (long) (randomness.nextDouble() * corrupt.size(path));
+                corrupt.flipBit(path, offset, randomness.nextInt(8));
+                EngineOnDisk disk = new EngineOnDisk(corrupt, 17);
                 found += disk.indexDamage.size();
                 keys.forEach((partition, count) -> assertThat(disk.engine
                                 .trees(Groups.shardOf(Groups.ofPartition(partition), 2))
@@ -123,24 +128,27 @@ class BitFlipTest {
                 : "null";
     }
 
-    /** A start after an unclean stop reads the log; one bad sector of it must not keep the node from starting for ever. */
+    /**
+     * A start after an unclean stop replays the log. One bad sector must not permanently prevent the node from
+     * starting.
+     */
     @Test
-    void aSectorOfTheLogThatTheDiskDoesNotGiveIsDamageNotTheEnd() throws IOException {
+    void anUnreadableLogSectorIsDamageAndNotFatal() throws IOException {
         Map<String, String> expected = new TreeMap<>();
-        SimFiles sound = filled(expected);
+        SimFiles intact = filled(expected);
         List<String> segments =
-                sound.list("log").stream().map(name -> "log/" + name).toList();
+                intact.list("log").stream().map(name -> "log/" + name).toList();
         for (String path : segments) {
-            for (long bad = 0; bad < sound.size(path); bad += 4096) {
+            for (long bad = 0; bad < intact.size(path); bad += 4096) {
                 long sector = bad;
-                SimFiles rotten = sound.image(Crash.syncedOnly());
-                rotten.inject(new DiskFaults() {
+                SimFiles corrupt = intact.image(Crash.syncedOnly());
+                corrupt.inject(new DiskFaults() {
                     @Override
                     public boolean failsRead(String read, long position, long bytes) {
                         return read.equals(path) && position < sector + 4096 && position + bytes > sector;
                     }
                 });
-                EngineOnDisk disk = new EngineOnDisk(rotten, 18);
+                EngineOnDisk disk = new EngineOnDisk(corrupt, 18);
                 check(disk, expected, path + " without the sector at " + bad);
                 assertThat(disk.fatal).isEmpty();
             }
@@ -148,7 +156,7 @@ class BitFlipTest {
     }
 
     @Test
-    void aSectorThatTheDiskDoesNotGiveTakesNoRecordsOfTheNextOne() throws IOException {
+    void anUnreadableSectorLosesNoRecordsOfTheNextOne() throws IOException {
         EngineSettings settings = EngineSettings.of(
                 EngineOnDisk.PARTITIONS, EngineOnDisk.settings(2).treeKey(), 2);
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 19, settings);
@@ -160,17 +168,17 @@ class BitFlipTest {
                 beyond.add("k" + i);
             }
         }
-        SimFiles rotten = disk.files.crash(Crash.syncedOnly());
-        rotten.inject(new DiskFaults() {
+        SimFiles corrupt = disk.files.crash(Crash.syncedOnly());
+        corrupt.inject(new DiskFaults() {
             @Override
             public boolean failsRead(String read, long position, long bytes) {
                 return read.startsWith("log/") && position < 12288 && position + bytes > 8192;
             }
         });
-        EngineOnDisk next = new EngineOnDisk(rotten, 20, settings);
+        EngineOnDisk next = new EngineOnDisk(corrupt, 20, settings);
         assertThat(next.logDamage).isNotEmpty();
-        rotten.inject(DiskFaults.NONE);
-        // One record may reach into the sector from before.
+        corrupt.inject(DiskFaults.NONE);
+        // One record may begin before the sector and extend into it.
         assertThat(beyond.stream().filter(key -> next.get(key) == null)).hasSizeLessThan(2);
     }
 

@@ -24,7 +24,7 @@ class ChangeLogTest {
     private EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
     private final Map<String, String> copy = new TreeMap<>();
     private final List<String> seen = new ArrayList<>();
-    private LogPlace place = LogPlace.BEGINNING;
+    private LogPlace position = LogPlace.BEGINNING;
 
     private static Map.Entry<String, String> entryOf(Frame frame) {
         String value = new String(frame.recordBytes(), StandardCharsets.UTF_8).strip();
@@ -34,16 +34,16 @@ class ChangeLogTest {
     /** Reads one step, interleaved with whatever else the engine has queued. Returns whether the end was reached. */
     private boolean step() {
         List<ChangeLog.Step<Map.Entry<String, String>>> steps = new ArrayList<>();
-        disk.engine.changes().read(place, ChangeLogTest::entryOf, steps::add);
+        disk.engine.changes().read(position, ChangeLogTest::entryOf, steps::add);
         while (steps.isEmpty()) {
-            disk.loops.turn();
+            disk.loops.runOne();
         }
         for (Map.Entry<String, String> change : steps.get(0).changes()) {
             copy.put(change.getKey(), change.getValue());
             seen.add(change.getKey());
         }
-        place = steps.get(0).next();
-        return place.position() == steps.get(0).end();
+        position = steps.get(0).next();
+        return position.position() == steps.get(0).end();
     }
 
     private void catchUp() {
@@ -65,7 +65,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void aReaderThatKeepsUpIsNotShownWhatCompactionMoves() {
+    void aReaderThatKeepsUpSkipsFramesMovedByCompaction() {
         disk.put("cold", "1");
         for (int i = 0; i < 200; i++) {
             overwrite(1);
@@ -96,13 +96,13 @@ class ChangeLogTest {
         assertThat(seen).doesNotContain("missed");
         catchUp();
         assertThat(seen).containsOnlyOnce("before", "missed");
-        assertThat(place.gapStart()).isEqualTo(LogPlace.NO_GAP);
+        assertThat(position.gapStart()).isEqualTo(LogPlace.NO_GAP);
     }
 
     @Test
-    void aPlaceBeyondTheEndStartsAgain() {
+    void aPositionBeyondTheEndRestartsFromTheBeginning() {
         disk.put("k", "1");
-        place = LogPlace.at(LogPosition.of(9, 100));
+        position = LogPlace.at(LogPosition.of(9, 100));
         catchUp();
 
         assertThat(seen).containsExactly("k");
@@ -112,7 +112,7 @@ class ChangeLogTest {
     void aReaderEndsWithTheNewestValueOfEveryKey() {
         for (int seed = 1; seed <= 12; seed++) {
             disk = new EngineOnDisk(SimFiles.empty(), seed);
-            place = LogPlace.BEGINNING;
+            position = LogPlace.BEGINNING;
             copy.clear();
             churn(new SeededRandomness(seed));
             disk.loops.settle();
@@ -130,13 +130,13 @@ class ChangeLogTest {
     private void churn(Randomness random) {
         for (int i = 0; i < 600; i++) {
             disk.put("k" + random.nextInt(1 + random.nextInt(40)), i + PADDING, () -> {});
-            disk.loops.turns(random.nextInt(12));
-            int dice = random.nextInt(200);
-            if (dice == 0) {
+            disk.loops.runSome(random.nextInt(12));
+            int roll = random.nextInt(200);
+            if (roll == 0) {
                 disk = new EngineOnDisk(disk.files.crash(Crash.syncedOnly()), i);
-            } else if (dice < 4) {
+            } else if (roll < 4) {
                 step();
-            } else if (dice < 8) {
+            } else if (roll < 8) {
                 disk.engine.compact((segments, bytes) -> {});
             }
         }

@@ -19,7 +19,7 @@ class CloseDuringFlushTest {
             // The other groups have no new entries, so their flush only advances their log position.
             disk.put("last", "value");
             disk.engine.flush();
-            disk.loops.turns(turns);
+            disk.loops.runSome(turns);
             disk.close();
 
             EngineOnDisk next = new EngineOnDisk(disk.files, turns);

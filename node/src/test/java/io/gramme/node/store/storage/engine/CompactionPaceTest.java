@@ -70,7 +70,7 @@ class CompactionPaceTest {
     }
 
     private long allowedBytes(EngineOnDisk disk) {
-        disk.engine.takeStock();
+        disk.engine.reportSize();
         disk.loops.settle();
         return liveBytes * 5 / 2 + ALLOWED_EXTRA_BYTES;
     }
@@ -121,7 +121,7 @@ class CompactionPaceTest {
         for (int attempt = 0; accepted < 1_000; attempt++) {
             assertThat(attempt).as("attempts").isLessThan(1_000_000);
             accepted += tryPut(disk, Storage.WriteKind.ORDINARY) ? 1 : 0;
-            disk.loops.turns(4);
+            disk.loops.runSome(4);
             peak = Math.max(peak, logBytes());
         }
         assertThat(refusals).contains(StorageMetrics.Refusal.COMPACTION_BEHIND);
@@ -137,7 +137,7 @@ class CompactionPaceTest {
     void acceptsDeletesAndRepairWhileWritersAreLimited() {
         EngineOnDisk disk = open(BackgroundThrottle.UNLIMITED);
         for (int i = 0; i < 2_000 && tryPut(disk, Storage.WriteKind.ORDINARY); i++) {
-            disk.loops.turns(4);
+            disk.loops.runSome(4);
         }
         assertThat(refusals).containsExactly(StorageMetrics.Refusal.COMPACTION_BEHIND);
         assertThat(tryPut(disk, Storage.WriteKind.RELIEF)).isTrue();
@@ -170,9 +170,9 @@ class CompactionPaceTest {
     @Test
     void compactsAtFullSpeedAndLimitsWritersEarlierOnANearlyFullDisk() {
         long unit = 256;
-        CompactionBacklog roomy = new CompactionBacklog(300, 0, 10_000, 100_000, unit);
-        assertThat(roomy.isUrgent()).isFalse();
-        assertThat(roomy.limitsWriters()).isFalse();
+        CompactionBacklog ampleSpace = new CompactionBacklog(300, 0, 10_000, 100_000, unit);
+        assertThat(ampleSpace.isUrgent()).isFalse();
+        assertThat(ampleSpace.limitsWriters()).isFalse();
         CompactionBacklog tight = new CompactionBacklog(300, 0, 10_000, 500, unit);
         assertThat(tight.isUrgent()).isTrue();
         assertThat(tight.limitsWriters()).isFalse();

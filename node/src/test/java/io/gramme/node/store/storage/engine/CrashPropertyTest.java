@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Acknowledged is at most recovered is at most sent: after every prefix of what the engine did to the disk, for torn and
- * reordered unsynced writes. {@code -Dcrash.rounds=N} multiplies the rounds.
+ * The recovered writes include all acknowledged ones and only sent ones. This is checked after every prefix of the
+ * engine's disk operations, with torn and reordered unsynced writes. {@code -Dcrash.rounds=N} multiplies the rounds.
  */
 class CrashPropertyTest {
     private static final int ROUNDS = Integer.getInteger("crash.rounds", 1);
@@ -134,7 +134,7 @@ class CrashPropertyTest {
         }
     }
 
-    /** What was once recovered stays, though the power goes again at once. */
+    /** Recovered data survives an immediate second power loss. */
     private static @Nullable String secondCrash(CrashWorkload workload, EngineOnDisk recovered) {
         var before = workload.contents(recovered);
         EngineOnDisk again = new EngineOnDisk(recovered.files.image(Crash.syncedOnly()), 1);

@@ -17,19 +17,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Crashes that lost or revived data in stores like this one; each by name. */
+/** Specific crash scenarios that lost or resurrected data in similar stores. */
 class CrashStoriesTest {
     private static final String FILLER = "a value that is long enough to fill segments of a few kilobytes soon ";
 
-    /** Steps of background work wait here, so that a test decides when compaction goes on. */
+    /** Queues the steps of background work, so that a test controls when compaction continues. */
     private static final class HeldPace implements BackgroundThrottle {
-        final List<Runnable> held = new ArrayList<>();
+        final List<Runnable> pending = new ArrayList<>();
         boolean holding;
 
         @Override
         public void next(long bytes, Runnable next) {
             if (holding) {
-                held.add(next);
+                pending.add(next);
             } else {
                 next.run();
             }
@@ -51,14 +51,14 @@ class CrashStoriesTest {
         for (long seed = 0; seed < 30; seed++) {
             EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), seed);
             fill(disk, "cold", 10, 0);
-            // One record in each cold segment stays alive while everything around it dies.
+            // One record in each cold segment stays live while all others become obsolete.
             for (int round = 1; round < 12; round++) {
                 fill(disk, "hot", 40, round);
                 // Not settled: these overtake the relocation that runs meanwhile.
                 for (int i = 0; i < 10; i++) {
                     int version = round;
                     disk.put("cold" + i, FILLER + "newer " + version, () -> {});
-                    disk.loops.turns(3);
+                    disk.loops.runSome(3);
                 }
                 disk.flush();
             }
@@ -104,7 +104,8 @@ class CrashStoriesTest {
         disk.loops.settle();
         SimFiles damaged = tornAt(files, before, after);
         EngineOnDisk next = new EngineOnDisk(damaged, 5);
-        // "beyond" was written after "torn" was durable: so this is damage, told as such, and what is readable counts.
+        // "beyond" was written after "torn" was durable, so this is reported as damage, and the readable frames are
+        // kept.
         assertThat(next.logDamage).hasSize(1);
         assertThat(next.get("k")).isEqualTo("beyond");
     }
@@ -148,7 +149,7 @@ class CrashStoriesTest {
         }
     }
 
-    /** Forces fail, so that a commit stays in the page cache and nothing is acknowledged. */
+    /** Makes fsyncs fail, so that a commit stays in the page cache and nothing is acknowledged. */
     private static final class NoForce implements DiskFaults {
         @Override
         public boolean failsForce(String path) {
@@ -167,14 +168,14 @@ class CrashStoriesTest {
     @Test
     void aDamagedRunIsRebuiltAndRemovedKeysStayRemovedThoughTheirRemovalsWereCompacted() throws IOException {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 6);
-        // The old records lie in segments that stay, because most of what is beside them lives.
+        // The old records are in segments that are kept, because most of their other frames are live.
         for (int i = 0; i < 120; i++) {
             disk.put("kept" + i, FILLER + "0/" + i);
             if (i % 6 == 0) {
                 disk.put("gone" + i / 6, FILLER + "0/" + i);
             }
         }
-        // Their removals lie in segments that compaction takes away, because nothing else in them lives.
+        // Their removals are in segments that compaction deletes, because those have no other live frames.
         for (int round = 1; round < 20; round++) {
             fill(disk, "hot", 60, round);
             disk.remove("gone" + round);
@@ -207,7 +208,7 @@ class CrashStoriesTest {
     }
 
     @Test
-    void heldCompactionLeavesTheSourceUntilEveryManifestIsPast() throws IOException {
+    void pausedCompactionKeepsTheSourceUntilEveryManifestIsPastIt() throws IOException {
         HeldPace pace = new HeldPace();
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 8, EngineOnDisk.settings(2), pace);
         fill(disk, "cold", 5, 0);
@@ -224,7 +225,7 @@ class CrashStoriesTest {
                 .isInstanceOf(Storage.HeaderFound.class);
     }
 
-    /** What is committed is in the page cache only, until a segment is full or somebody asks for a force. */
+    /** Commits stay in the page cache until a segment is full or an fsync is requested. */
     private static EngineSettings forcedSeldom(int segmentBytes) {
         LogSettings log = EngineOnDisk.settings(2).log();
         return EngineOnDisk.settings(2)
@@ -239,7 +240,7 @@ class CrashStoriesTest {
                         log.disk()));
     }
 
-    /** The log's fsync fails, as it does where the power goes before it is done. */
+    /** The log's fsync fails, as it does when power is lost before it completes. */
     private static final class NoLogForce implements DiskFaults {
         @Override
         public boolean failsForce(String path) {
@@ -255,12 +256,12 @@ class CrashStoriesTest {
         fill(disk, "cold", 5, 0);
         fill(disk, "hot", 60, 1);
         disk.flush();
-        // When the second segment is full, what lives in the first is copied, but not forced.
+        // When the second segment is full, the live frames of the first are copied, but not synced.
         fill(disk, "hot", 60, 2);
-        assertThat(pace.held).as("the relocation is under way").isNotEmpty();
+        assertThat(pace.pending).as("the relocation is in progress").isNotEmpty();
         disk.files.inject(new NoLogForce());
         pace.holding = false;
-        pace.held.forEach(Runnable::run);
+        pace.pending.forEach(Runnable::run);
         disk.loops.settle();
         assertThat(disk.fatal).as("the copies were to be forced").hasSize(1);
         EngineOnDisk next = powerLoss(disk);
@@ -269,22 +270,22 @@ class CrashStoriesTest {
         }
     }
 
-    /** What a cell says of the log may never be ahead of it (swarm seed 1182). */
+    /** The state in a cell must never be ahead of the log (swarm seed 1182). */
     @Test
-    void whatIsForcedUnderAnIntervalSurvivesAPowerLoss() {
+    void forcedWritesSurviveAPowerLossUnderIntervalSync() {
         for (long seed = 0; seed < 30; seed++) {
             EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), seed, forcedSeldom(64 << 10));
             Key key = EngineOnDisk.key("key");
             disk.put("key", "old");
             boolean[] forced = new boolean[1];
-            // More than two batches, so that the last of them waits for its turn when the force is asked for.
+            // More than two batches, so that the last is still queued when the fsync is requested.
             for (int i = 0; i < 60; i++) {
                 disk.put(Space.LIVE, key, (FILLER + i).getBytes(StandardCharsets.UTF_8), durability -> {});
             }
             disk.put("key", "forced", () -> {});
             disk.storage(key).force(() -> forced[0] = true);
             while (!forced[0]) {
-                assertThat(disk.loops.turn()).as("seed %s", seed).isTrue();
+                assertThat(disk.loops.runOne()).as("seed %s", seed).isTrue();
             }
             SimFiles afterForce = disk.files.crash(Crash.syncedOnly());
             assertThat(new EngineOnDisk(afterForce, 99).get("key"))

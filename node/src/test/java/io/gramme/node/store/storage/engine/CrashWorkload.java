@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Random writes to a few keys, with what was sent and acknowledged and when, and the check after a crash. */
+/** Random writes to a few keys. Records when each was sent and acknowledged, and verifies the disk after a crash. */
 final class CrashWorkload {
     /** One write: value {@code null} for a removal; {@code ackedAt} is the disk's operation count at its ack, or -1. */
     private static final class Sent {
@@ -36,11 +36,11 @@ final class CrashWorkload {
         this.keys = keys;
     }
 
-    /** Some writes, with the loops turning in between by chance. */
+    /** Sends some writes, and randomly runs the loops in between. */
     void run(EngineOnDisk disk, int writes) {
         for (int i = 0; i < writes; i++) {
             writeOne(disk);
-            disk.loops.turns(randomness.nextInt(12));
+            disk.loops.runSome(randomness.nextInt(12));
         }
     }
 
@@ -71,16 +71,16 @@ final class CrashWorkload {
         return value;
     }
 
-    /** Nothing more of what was sent can be acknowledged: the process is gone. */
+    /** Called when the process has died, so that no outstanding write can be acknowledged any more. */
     void forgetUnacknowledged() {
         sent.values().forEach(list -> list.forEach(one -> one.ackedAt = one.ackedAt < 0 ? -1 : 0));
     }
 
     /**
-     * Compares a recovered disk with what was acknowledged and sent before the disk's first {@code operations}
-     * operations.
+     * Compares a recovered disk with the writes that were acknowledged and sent before the disk's first {@code
+     * operations} operations.
      *
-     * @return what is wrong, or {@code null}
+     * @return a description of the violation, or {@code null}
      */
     @Nullable
     String verify(EngineOnDisk recovered, int operations) {
@@ -92,7 +92,7 @@ final class CrashWorkload {
             }
             byte[] found =
                     outcome instanceof Storage.Found there ? there.entry().payload() : null;
-            String wrong = judge(entry.getValue(), found, operations);
+            String wrong = findViolation(entry.getValue(), found, operations);
             if (wrong != null) {
                 return key + " " + wrong;
             }
@@ -100,7 +100,7 @@ final class CrashWorkload {
         return null;
     }
 
-    private static @Nullable String judge(List<Sent> writes, byte @Nullable [] found, int operations) {
+    private static @Nullable String findViolation(List<Sent> writes, byte @Nullable [] found, int operations) {
         int acknowledged = -1;
         boolean match = false;
         for (int i = 0; i < writes.size(); i++) {
@@ -126,7 +126,7 @@ final class CrashWorkload {
                 : new String(value, 0, Math.min(14, value.length), StandardCharsets.UTF_8).trim();
     }
 
-    /** What a disk holds of every key that was ever written. */
+    /** Returns the disk's value of every key that was ever written. */
     Map<String, String> contents(EngineOnDisk disk) {
         Map<String, String> contents = new TreeMap<>();
         for (Key key : sent.keySet()) {

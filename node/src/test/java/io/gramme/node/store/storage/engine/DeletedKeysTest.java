@@ -7,7 +7,7 @@ import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What keys that came and went leave on the disk: nothing, whatever stays beside them. */
+/** Removed keys leave nothing on the disk, regardless of the keys that remain. */
 class DeletedKeysTest {
     private static final String FILLER = "a value that is long enough to fill segments of a few kilobytes soon ";
     private final EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 5);
@@ -37,7 +37,7 @@ class DeletedKeysTest {
     }
 
     @Test
-    void keysThatCameAndWentLeaveNoEntryAndNoFrame() throws IOException {
+    void removedKeysLeaveNoEntryAndNoFrame() throws IOException {
         compact(disk);
         long before = logBytes(disk);
         putAndRemove(1_000);
@@ -49,7 +49,7 @@ class DeletedKeysTest {
     }
 
     @Test
-    void removalsGoThoughTheOldestSegmentsStay() throws IOException {
+    void dropsRemovalsEvenIfTheOldestSegmentsRemain() throws IOException {
         for (int i = 0; i < 400; i++) {
             disk.put("kept" + i, FILLER + i);
         }
@@ -67,7 +67,7 @@ class DeletedKeysTest {
     }
 
     @Test
-    void removalsOfAnEarlierProcessGoToo() {
+    void dropsRemovalsFromBeforeARestart() {
         putAndRemove(500);
         disk.flush();
         EngineOnDisk next = new EngineOnDisk(disk.files.crash(Crash.syncedOnly()), 6);

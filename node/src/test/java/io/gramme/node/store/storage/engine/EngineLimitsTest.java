@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What the engine refuses, and what stops it. */
+/** The requests that the engine rejects, and the faults that stop it. */
 class EngineLimitsTest {
     private static Storage.ReserveOutcome reserve(EngineOnDisk disk, WriteKind kind, int bytes) {
         return disk.storage(EngineOnDisk.key("k")).reserve(kind, bytes);
@@ -67,7 +67,7 @@ class EngineLimitsTest {
     }
 
     @Test
-    void refusesMoreThanMayBeOutstandingAndTakesMoreOnceItIsCommittedOrReleased() {
+    void limitsOutstandingWritesUntilTheyAreCommittedOrReleased() {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         Storage storage = disk.storage(EngineOnDisk.key("k"));
         List<Storage.Reservation> rooms = new ArrayList<>();
@@ -140,7 +140,7 @@ class EngineLimitsTest {
             assertThat(reserve(disk, WriteKind.ORDINARY, 1 << 20))
                     .as("%s MiB", mebibytes)
                     .isInstanceOf(Reserved.class);
-            files.takenByOthers((mebibytes << 20) * 91 / 100);
+            files.setOthersBytes((mebibytes << 20) * 91 / 100);
             disk.loops.pass(1_000);
             assertThat(reserve(disk, WriteKind.ORDINARY, 1)).isEqualTo(new Refused(RefusalReason.DISK_FULL));
             assertThat(reserve(disk, WriteKind.RELIEF, 1)).isInstanceOf(Reserved.class);
@@ -162,19 +162,19 @@ class EngineLimitsTest {
     }
 
     @Test
-    void whatADiskWithoutAnyRoomDoesNotTakeIsWrittenLater() {
+    void dataThatAFullDiskRejectsIsWrittenLater() {
         SimFiles files = SimFiles.empty();
         EngineOnDisk disk = onVolumeOf(files, 400L << 20);
         for (int i = 0; i < 500; i++) {
             disk.put("k" + i, "v".repeat(1_000));
         }
-        files.takenByOthers(400L << 20);
+        files.setOthersBytes(400L << 20);
         disk.engine.flush();
         disk.loops.pass(5_000);
         assertThat(disk.fatal).isEmpty();
         assertThat(disk.get("k77")).hasSize(1_000);
 
-        files.takenByOthers(0);
+        files.setOthersBytes(0);
         disk.loops.pass(5_000);
         assertThat(disk.fatal).isEmpty();
         assertThat(disk.engine.groups())
@@ -184,7 +184,7 @@ class EngineLimitsTest {
     }
 
     @Test
-    void aRunThatItselfTookTheLastRoomIsWrittenLater() {
+    void aRunThatExhaustedTheDiskIsWrittenLater() {
         SimFiles files = SimFiles.empty();
         EngineSettings base = EngineOnDisk.settings(2);
         EngineOnDisk disk = new EngineOnDisk(
@@ -217,16 +217,16 @@ class EngineLimitsTest {
     }
 
     @Test
-    void deletesOnAFullDiskDoNotWriteTheIndexOutAllTheTime() {
+    void deletesOnAFullDiskDoNotFlushTheIndexConstantly() {
         SimFiles files = SimFiles.empty();
         EngineOnDisk disk = onVolumeOf(files, 8L << 30);
         for (int i = 0; i < 6_000; i++) {
             disk.put("k" + i, "v".repeat(100));
         }
-        files.takenByOthers((8L << 30) * 92 / 100);
+        files.setOthersBytes((8L << 30) * 92 / 100);
         disk.loops.pass(2_000);
         for (int i = 0; i < 6_000; i++) {
-            removeForRoom(disk, "k" + i);
+            removeToFreeSpace(disk, "k" + i);
             disk.loops.pass(5);
         }
         assertThat(disk.engine.groups())
@@ -234,14 +234,14 @@ class EngineLimitsTest {
                         .allSatisfy(run -> assertThat(Integer.parseInt(run, 16)).isLessThan(20)));
     }
 
-    private static void removeForRoom(EngineOnDisk disk, String name) {
+    private static void removeToFreeSpace(EngineOnDisk disk, String name) {
         Reserved room = (Reserved) reserve(disk, WriteKind.RELIEF, 0);
         disk.storage(EngineOnDisk.key(name))
                 .remove(room.reservation(), Space.LIVE, EngineOnDisk.key(name), durability -> {});
     }
 
     @Test
-    void aFewDeletesOnAFullDiskGiveTheirRoomBackWithinSeconds() {
+    void aFewDeletesOnAFullDiskFreeTheirSpaceWithinSeconds() {
         EngineOnDisk disk = onVolumeOf(SimFiles.empty(), 48L << 20);
         int stored = 0;
         while (reserve(disk, WriteKind.ORDINARY, 100_000) instanceof Reserved reserved) {
@@ -250,7 +250,7 @@ class EngineLimitsTest {
             disk.loops.pass(5);
         }
         for (int i = 0; i < stored / 2; i++) {
-            removeForRoom(disk, "k" + i);
+            removeToFreeSpace(disk, "k" + i);
         }
         disk.loops.pass(15_000);
         assertThat(reserve(disk, WriteKind.ORDINARY, 100_000)).isInstanceOf(Reserved.class);
@@ -258,7 +258,7 @@ class EngineLimitsTest {
     }
 
     @Test
-    void aDiskThatOthersFillAtAStrokeStopsNoNodeAndLosesNoWrite() {
+    void aDiskSuddenlyFilledByOtherProcessesStopsNoNodeAndLosesNoWrite() {
         for (SyncMode sync : SyncMode.values()) {
             SimFiles files = SimFiles.empty();
             files.capacity(400L << 20);
@@ -266,7 +266,7 @@ class EngineLimitsTest {
             EngineOnDisk disk =
                     new EngineOnDisk(files, 1, small.withLog(small.log().withSync(sync)));
             disk.put("before", "v");
-            files.takenByOthers(400L << 20);
+            files.setOthersBytes(400L << 20);
             List<String> acknowledged = new ArrayList<>();
             disk.put("during", "v", () -> acknowledged.add("during"));
             disk.put("also", "v", () -> acknowledged.add("also"));
@@ -275,7 +275,7 @@ class EngineLimitsTest {
             assertThat(disk.fatal).as("%s", sync).isEmpty();
             assertThat(acknowledged).isEmpty();
 
-            files.takenByOthers(0);
+            files.setOthersBytes(0);
             disk.loops.pass(2_000);
             assertThat(disk.fatal).isEmpty();
             assertThat(acknowledged).containsExactlyInAnyOrder("during", "also");
@@ -286,24 +286,24 @@ class EngineLimitsTest {
     }
 
     @Test
-    void aLargeVolumeChangesNothing() {
+    void aLargeVolumeKeepsTheDefaultSettings() {
         EngineSettings production =
                 EngineSettings.of(new Partitions(32), EngineOnDisk.settings(2).treeKey(), 2);
         assertThat(production.fitting(8L << 30)).isEqualTo(production);
     }
 
     @Test
-    void whatOthersWriteIsNoticedWithinASecondWithoutAnyWriteOfItsOwn() {
+    void detectsExternalDiskUseWithinASecondWhileIdle() {
         SimFiles files = SimFiles.empty();
         EngineOnDisk disk = onVolumeOf(files, 8L << 30);
         disk.put("k", "v");
         disk.loops.pass(10_000);
         assertThat(reserve(disk, WriteKind.ORDINARY, 1)).isInstanceOf(Reserved.class);
 
-        files.takenByOthers(8L << 30);
+        files.setOthersBytes(8L << 30);
         disk.loops.pass(1_000);
         assertThat(reserve(disk, WriteKind.ORDINARY, 1)).isEqualTo(new Refused(RefusalReason.DISK_FULL));
-        files.takenByOthers(0);
+        files.setOthersBytes(0);
         disk.loops.pass(1_000);
         assertThat(reserve(disk, WriteKind.ORDINARY, 1)).isInstanceOf(Reserved.class);
     }
@@ -354,10 +354,10 @@ class EngineLimitsTest {
         LogSettings log = EngineOnDisk.settings(2).log().withSync(SyncMode.INTERVAL);
         SimFiles files = SimFiles.empty();
         EngineOnDisk disk = new EngineOnDisk(files, 1, EngineOnDisk.settings(2).withLog(log));
-        List<Storage.Durability> told = new ArrayList<>();
-        disk.put(Space.LIVE, EngineOnDisk.key("k"), new byte[] {'v'}, told::add);
+        List<Storage.Durability> reported = new ArrayList<>();
+        disk.put(Space.LIVE, EngineOnDisk.key("k"), new byte[] {'v'}, reported::add);
         disk.loops.settle();
-        assertThat(told).containsExactly(Storage.Durability.BUFFERED);
+        assertThat(reported).containsExactly(Storage.Durability.BUFFERED);
         assertThat(new EngineOnDisk(files.image(Crash.syncedOnly()), 2).get("k"))
                 .isNull();
         disk.loops.pass(10);
@@ -365,19 +365,19 @@ class EngineLimitsTest {
                 .isEqualTo("v");
     }
 
-    /** Peers remember what they are told, and take a disk with less for an older copy (swarm seed 13173). */
+    /** Peers remember the reported log end, and treat a disk with a shorter log as an older copy (swarm seed 13173). */
     @Test
-    void underAnIntervalNoMoreOfTheLogIsToldThanALossOfPowerLeaves() {
+    void intervalSyncReportsOnlyALogEndThatSurvivesAPowerLoss() {
         LogSettings log = EngineOnDisk.settings(1).log().withSync(SyncMode.INTERVAL);
         SimFiles files = SimFiles.empty();
         EngineOnDisk disk = new EngineOnDisk(files, 1, EngineOnDisk.settings(1).withLog(log));
         for (int i = 0; i < 20; i++) {
             disk.put(Space.LIVE, EngineOnDisk.key("k"), new byte[] {'v'}, durability -> {});
             disk.loops.settle();
-            long told = disk.engine.syncedEnd();
+            long syncedEnd = disk.engine.syncedEnd();
             assertThat(new EngineOnDisk(files.image(Crash.syncedOnly()), 2, EngineOnDisk.settings(1))
                             .engine.openedEnd())
-                    .isGreaterThanOrEqualTo(told);
+                    .isGreaterThanOrEqualTo(syncedEnd);
             disk.loops.pass(3);
         }
         assertThat(disk.engine.syncedEnd()).isGreaterThan(disk.engine.openedEnd());
@@ -413,7 +413,7 @@ class EngineLimitsTest {
     }
 
     @Test
-    void nothingIsServedOrTakenAfterTheClose() {
+    void rejectsReadsAndWritesAfterClose() {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         disk.put("k", "v");
         disk.close();

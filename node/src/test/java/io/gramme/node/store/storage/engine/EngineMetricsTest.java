@@ -13,12 +13,12 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the engine tells its meter, as people read it: every figure of the store is set by what it is about. */
+/** The engine's metrics as operators see them: each storage metric is updated by the event that it measures. */
 class EngineMetricsTest {
     private final DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "1", "c");
     private final SimFiles files = SimFiles.empty();
 
-    /** Each look at it takes a millisecond. */
+    /** Each reading of this clock advances it by a millisecond. */
     private static final class TickingClock implements Clock {
         private long nanos;
 
@@ -52,8 +52,8 @@ class EngineMetricsTest {
         return Double.parseDouble(lines.get(0).substring(sample.length() + 1));
     }
 
-    private void takeStock(EngineOnDisk disk) {
-        disk.engine.takeStock();
+    private void refreshGauges(EngineOnDisk disk) {
+        disk.engine.reportSize();
         disk.loops.settle();
     }
 
@@ -104,7 +104,7 @@ class EngineMetricsTest {
     }
 
     @Test
-    void runsAndCompactionAreCountedAndTheStockIsRight() {
+    void countsRunsAndCompactionAndReportsCorrectGauges() {
         EngineOnDisk disk = engine(EngineOnDisk.settings(2));
         for (int round = 0; round < 30; round++) {
             for (int i = 0; i < 40; i++) {
@@ -112,7 +112,7 @@ class EngineMetricsTest {
             }
         }
         disk.flush();
-        takeStock(disk);
+        refreshGauges(disk);
         assertThat(value("gramme_index_run_build_seconds_count")).isPositive();
         assertThat(value("gramme_index_run_entries_total")).isGreaterThanOrEqualTo(40);
         assertThat(value("gramme_compaction_bytes_total{direction=\"read\"}")).isPositive();
@@ -126,12 +126,12 @@ class EngineMetricsTest {
         for (int i = 0; i < 10; i++) {
             disk.remove("k" + i);
         }
-        takeStock(disk);
+        refreshGauges(disk);
         assertThat(value("gramme_storage_keys")).isEqualTo(30);
     }
 
     @Test
-    void whatCannotBeReadAndWhatIsRefusedIsCounted() throws IOException {
+    void countsReadFailuresAndRejections() throws IOException {
         EngineOnDisk disk = engine(EngineOnDisk.settings(2));
         disk.put("k", "v");
         disk.files.flipBit("log/0000000001.seg", disk.files.size("log/0000000001.seg") - 40, 5);

@@ -117,7 +117,7 @@ final class EngineOnDisk {
 
     void put(Space space, Key key, byte[] payload, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.write(awaitRoom(storage, payload.length), space, key, entry(payload), onDurable);
+        storage.write(awaitReservation(storage, payload.length), space, key, entry(payload), onDurable);
     }
 
     void put(String name, String value, Runnable onDurable) {
@@ -132,7 +132,7 @@ final class EngineOnDisk {
 
     void remove(Space space, Key key, Storage.OnDurable onDurable) {
         Storage storage = storage(key);
-        storage.remove(awaitRoom(storage, 0), space, key, onDurable);
+        storage.remove(awaitReservation(storage, 0), space, key, onDurable);
     }
 
     void remove(String name) {
@@ -141,10 +141,10 @@ final class EngineOnDisk {
     }
 
     /** Reserves space like a client that retries: the engine runs for as long as it reports overload. */
-    private Storage.Reservation awaitRoom(Storage storage, int bytes) {
+    private Storage.Reservation awaitReservation(Storage storage, int bytes) {
         Storage.ReserveOutcome overloaded = new Storage.Refused(Storage.RefusalReason.OVERLOADED);
         Storage.ReserveOutcome outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
-        while (outcome.equals(overloaded) && loops.turn()) {
+        while (outcome.equals(overloaded) && loops.runOne()) {
             outcome = storage.reserve(Storage.WriteKind.ORDINARY, bytes);
         }
         return outcome instanceof Storage.Reserved reserved ? reserved.reservation() : reserve(storage, bytes);
@@ -193,7 +193,7 @@ final class EngineOnDisk {
 
     private void putWithFlags(Key key, int flags) {
         Storage.Entry entry = new Storage.Entry(new Header(++versions, flags, versions, 0), new byte[] {1});
-        storage(key).write(awaitRoom(storage(key), 1), Space.LIVE, key, entry, durability -> {});
+        storage(key).write(awaitReservation(storage(key), 1), Space.LIVE, key, entry, durability -> {});
     }
 
     /** Completes the name index of every shard, and returns the number of entries examined. */

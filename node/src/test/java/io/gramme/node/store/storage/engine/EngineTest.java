@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class EngineTest {
     @Test
-    void readsWhatWasWrittenAtOnceAndTellsWhenItIsDurable() {
+    void aWriteIsReadableImmediatelyAndReportedWhenDurable() {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         List<String> durable = new ArrayList<>();
         disk.put("k", "v", () -> durable.add("k"));
@@ -50,7 +50,7 @@ class EngineTest {
     }
 
     @Test
-    void theSpaceOfOverwrittenRecordsComesBack() throws Exception {
+    void reclaimsTheSpaceOfOverwrittenRecords() throws Exception {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 5);
         for (int round = 0; round < 100; round++) {
             for (int i = 0; i < 50; i++) {
@@ -69,7 +69,7 @@ class EngineTest {
     }
 
     @Test
-    void spacesAreApart() {
+    void keySpacesAreIndependent() {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         disk.put(Space.LIVE, EngineOnDisk.key("k"), new byte[] {1}, durability -> {});
         disk.put(Space.HINT, EngineOnDisk.key("k"), new byte[] {2}, durability -> {});

@@ -31,7 +31,7 @@ class EngineTwinTest {
     private static final int KEYS = 300;
 
     private final Randomness randomness = new SeededRandomness(SEED);
-    private final TreeMap<byte[], byte[]> twin = new TreeMap<>(IndexKey::compare);
+    private final TreeMap<byte[], byte[]> model = new TreeMap<>(IndexKey::compare);
     private EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), SEED);
 
     @Test
@@ -57,22 +57,22 @@ class EngineTwinTest {
             case 0, 1 -> compareOne(space, key, indexKey);
             case 2 -> {
                 disk.remove(space, key, durability -> {});
-                twin.remove(indexKey);
+                model.remove(indexKey);
             }
             case 3 -> compareScan(space, EngineOnDisk.PARTITIONS.of(key), randomness.nextInt(2) == 0 ? null : key);
             default -> {
                 byte[] value = Arrays.copyOf(
                         ("value " + number).getBytes(StandardCharsets.UTF_8), 12 + randomness.nextInt(60));
                 disk.put(space, key, value, durability -> {});
-                twin.put(indexKey, value);
+                model.put(indexKey, value);
             }
         }
-        disk.loops.turns(randomness.nextInt(14));
+        disk.loops.runSome(randomness.nextInt(14));
     }
 
     private void compareOne(Space space, Key key, byte[] indexKey) {
         Storage.ReadOutcome outcome = disk.storage(key).read(space, key);
-        byte[] expected = twin.get(indexKey);
+        byte[] expected = model.get(indexKey);
         if (expected == null) {
             assertThat(outcome).isEqualTo(Storage.Absent.ABSENT);
         } else {
@@ -88,7 +88,7 @@ class EngineTwinTest {
                 ? IndexKey.partitionBound(space, partition)
                 : IndexKey.after(IndexKey.of(EngineOnDisk.PARTITIONS, space, after));
         List<String> expected = new ArrayList<>();
-        twin.subMap(from, IndexKey.partitionBound(space, partition + 1))
+        model.subMap(from, IndexKey.partitionBound(space, partition + 1))
                 .forEach((key, value) -> expected.add(IndexKey.key(key) + "=" + Arrays.hashCode(value)));
         List<String> found = new ArrayList<>();
         try (Storage.Cursor cursor = disk.storage(partition).scan(space, partition, after)) {
@@ -116,7 +116,7 @@ class EngineTwinTest {
         for (int partition = 0; partition < EngineOnDisk.PARTITIONS.count(); partition++) {
             sums.put(partition, PartitionTree.standalone(EngineOnDisk.PARTITIONS.fanout(), new TreeKey(1, 2)));
         }
-        twin.forEach((key, value) -> {
+        model.forEach((key, value) -> {
             if (IndexKey.spaceCode(key) == Space.LIVE.code()) {
                 sums.get(IndexKey.partition(key))
                         .add(
@@ -138,7 +138,7 @@ class EngineTwinTest {
         });
     }
 
-    /** Whoever goes from occupied leaf to occupied leaf meets every key. */
+    /** Iterating over the occupied leaves visits every key. */
     private void compareOccupied(int partition, PartitionTree sum) {
         int leaves = EngineOnDisk.PARTITIONS.leaves();
         int from = randomness.nextInt(leaves);

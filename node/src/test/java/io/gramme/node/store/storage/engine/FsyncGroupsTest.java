@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How many writes share an fsync: the loop goes on while the writer waits for the disk. */
+/** How many writes share an fsync. The loop keeps running while the writer waits for the disk. */
 class FsyncGroupsTest {
     private final SimFiles files = SimFiles.empty();
     private final VirtualLoops shard = new VirtualLoops(new SeededRandomness(1));
     private final VirtualLoops writer = new VirtualLoops(new SeededRandomness(1));
-    private final List<String> told = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
 
     private Storage open() throws IOException {
         SerialExecutor log = writer.executor();
@@ -32,7 +32,7 @@ class FsyncGroupsTest {
                 directory -> new MapDbRuns(files, directory),
                 BackgroundThrottle.UNLIMITED,
                 EngineEvents.NONE,
-                (message, cause) -> told.add(message),
+                (message, cause) -> events.add(message),
                 EngineMeter.NONE,
                 Runnable::run);
         return Engine.open(EngineOnDisk.settings(1), ports).storage(0);
@@ -44,17 +44,17 @@ class FsyncGroupsTest {
                 Space.LIVE,
                 EngineOnDisk.key(name),
                 EngineOnDisk.entry(new byte[1]),
-                durability -> told.add(name));
+                durability -> events.add(name));
         shard.settle();
     }
 
-    /** The writer does all it can before the loop hears of any of it. */
+    /** The writer runs all its tasks before the loop receives any result. */
     private void settle() {
         boolean busy = true;
         while (busy) {
-            busy = writer.turn();
+            busy = writer.runOne();
             writer.settle();
-            busy |= shard.turn();
+            busy |= shard.runOne();
             shard.settle();
         }
     }
@@ -65,7 +65,7 @@ class FsyncGroupsTest {
         settle();
         List<String> forces = new ArrayList<>();
         files.slowDown(new SlowForces(() -> {
-            forces.add("fsync of what was there before " + told);
+            forces.add("fsync of what was there before " + events);
             if (forces.size() == 1) {
                 put(storage, "b");
                 put(storage, "c");
@@ -74,11 +74,11 @@ class FsyncGroupsTest {
         }));
         put(storage, "a");
         settle();
-        assertThat(told).containsExactly("a", "b", "c", "d");
+        assertThat(events).containsExactly("a", "b", "c", "d");
         assertThat(forces).containsExactly("fsync of what was there before []", "fsync of what was there before [a]");
     }
 
-    /** Lets something happen while a segment is forced. */
+    /** Runs an action during a segment's fsync. */
     private record SlowForces(Runnable meanwhile) implements DiskLatency {
         @Override
         public void onAccess(Access access, String path, long bytes) {

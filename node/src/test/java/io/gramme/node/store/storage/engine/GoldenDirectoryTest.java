@@ -173,7 +173,7 @@ class GoldenDirectoryTest {
     }
 
     private static RegionScene twoRegions() {
-        return RegionScene.found("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
+        return RegionScene.bootstrap("eu:1,us:1", Duration.ofMillis(100), Map.of("replication.n", "1"));
     }
 
     /** Two nodes that were killed during a cut, each with a write that the other lacks. */

@@ -16,24 +16,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexEntryCacheTest {
-    /** More than there are slots, so that keys push each other out. */
+    /** More keys than slots, so that keys evict each other. */
     private static final int KEYS = 3_000;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void whatIsGivenIsWhatTheIndexSays(long seed) {
+    void everyHitMatchesTheIndex(long seed) {
         Random random = new Random(seed);
         IndexEntryCache hot = new IndexEntryCache();
         List<IndexLookup> index = new ArrayList<>();
         for (int i = 0; i < KEYS; i++) {
             index.add(IndexLookup.Missing.MISSING);
         }
-        int given = 0;
+        int hits = 0;
         for (int step = 0; step < 50_000; step++) {
             int key = random.nextInt(KEYS);
             IndexLookup known = hot.get(bytes(key));
             if (known != null) {
-                given++;
+                hits++;
                 assertThat(known).as("key %d at step %d", key, step).isEqualTo(index.get(key));
             }
             if (random.nextInt(3) == 0) {
@@ -46,7 +46,7 @@ class IndexEntryCacheTest {
                 hot.asked(bytes(key), index.get(key));
             }
         }
-        assertThat(given).as("seed %d", seed).isGreaterThan(1_000);
+        assertThat(hits).as("seed %d", seed).isGreaterThan(1_000);
     }
 
     private static byte[] bytes(int key) {

@@ -83,7 +83,7 @@ class NameIndexTest {
                     names().fill(1 + random.nextInt(8));
                 }
                 for (int turns = random.nextInt(12); turns > 0; turns--) {
-                    disk.loops.turn();
+                    disk.loops.runOne();
                 }
                 if (i % 40 == 20) {
                     requireNamesMatch();
@@ -190,12 +190,12 @@ class NameIndexTest {
     void theFillWaitsWhileTheDiskIsNearlyFull() {
         putPlainKeys(100);
         disk.files.capacity(1L << 30);
-        disk.files.takenByOthers((1L << 30) - (8 << 20));
+        disk.files.setOthersBytes((1L << 30) - (8 << 20));
         disk.loops.pass(2_000);
         disk.put("k0", "clients can still write");
         assertThat(names().fill(1_000)).isEqualTo(new Names.Fill(0, false));
 
-        disk.files.takenByOthers(0);
+        disk.files.setOthersBytes(0);
         disk.loops.pass(2_000);
         assertThat(names().fill(1_000).finished()).isTrue();
     }

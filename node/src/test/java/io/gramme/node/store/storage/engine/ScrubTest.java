@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What rots while nobody reads it is found by the scrub. */
+/** The scrub finds corruption in data that is never read. */
 class ScrubTest {
     private final EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 21);
 
@@ -27,7 +27,7 @@ class ScrubTest {
     }
 
     @Test
-    void aSoundStoreHasNothingToTell() {
+    void reportsNothingForAnIntactStore() {
         fill();
         scrub();
         assertThat(disk.logDamage).isEmpty();
@@ -36,9 +36,9 @@ class ScrubTest {
     }
 
     @Test
-    void aRottenFrameThatNoKeyPointsToIsFoundOnce() throws IOException {
+    void findsACorruptUnreferencedFrameOnce() throws IOException {
         fill();
-        // The first frames of the first segment were overwritten long since.
+        // The first frames of the first segment were overwritten long ago.
         disk.files.flipBit("log/0000000001.seg", 200, 3);
         scrub();
         assertThat(disk.logDamage).hasSize(1);
@@ -48,7 +48,7 @@ class ScrubTest {
     }
 
     @Test
-    void aRottenPageOfARunInUseIsFound() throws IOException {
+    void findsACorruptPageOfARunInUse() throws IOException {
         fill();
         List<String> runs = new ArrayList<>();
         for (int group = 0; group < Groups.COUNT; group++) {

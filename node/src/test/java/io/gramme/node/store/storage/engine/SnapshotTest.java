@@ -34,7 +34,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotHoldsWhatWasDurableAndIsNotChangedByWhatComesLater() throws IOException {
+    void aSnapshotHoldsTheDurableDataAndIgnoresLaterChanges() throws IOException {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 1);
         fill(disk, 0);
         fill(disk, 1);
@@ -84,7 +84,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aRottenOrIncompleteSnapshotIsNotRestored() throws IOException {
+    void aCorruptOrIncompleteSnapshotIsNotRestored() throws IOException {
         EngineOnDisk disk = new EngineOnDisk(SimFiles.empty(), 4);
         fill(disk, 0);
         take(disk, "s");

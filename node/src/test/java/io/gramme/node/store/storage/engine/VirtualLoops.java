@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Several serial executors on one thread: which one turns next is chance, each keeps its own order. */
+/**
+ * Several serial executors on one thread. The next executor is chosen randomly, and each keeps the order of its tasks.
+ */
 final class VirtualLoops {
     private final Randomness randomness;
     private final List<ArrayDeque<Runnable>> queues = new ArrayList<>();
@@ -50,8 +52,8 @@ final class VirtualLoops {
         };
     }
 
-    /** Runs one task of one executor; {@code false} when none waits. */
-    boolean turn() {
+    /** Runs one task of one executor; returns {@code false} if none is queued. */
+    boolean runOne() {
         ArrayDeque<Runnable> queue = pick();
         if (queue == null) {
             return false;
@@ -77,20 +79,20 @@ final class VirtualLoops {
         throw new IllegalStateException("unreachable");
     }
 
-    void turns(int most) {
-        for (int i = 0; i < most && turn(); i++) {
+    void runSome(int maxTasks) {
+        for (int i = 0; i < maxTasks && runOne(); i++) {
             continue;
         }
     }
 
-    /** Runs everything that waits, but no timer. */
+    /** Runs all queued tasks, but no timer. */
     void settle() {
-        while (turn()) {
+        while (runOne()) {
             continue;
         }
     }
 
-    /** Lets virtual time pass, with everything that falls due. */
+    /** Advances virtual time and runs everything that becomes due. */
     void pass(long millis) {
         long until = now + millis;
         settle();

@@ -32,9 +32,9 @@ class KeyFilterTest {
         Random random = new Random(4);
         KeyFilter filter = KeyFilter.empty(2_000);
         int added = 0;
-        int asked = 0;
+        int lookups = 0;
         int wrong = 0;
-        while (asked < 2_000) {
+        while (lookups < 2_000) {
             byte[] key = key(random.nextInt());
             if (IndexKey.partition(key) != 3) {
                 continue;
@@ -44,10 +44,10 @@ class KeyFilterTest {
                 added++;
             } else {
                 wrong += filter.mayContain(key) ? 1 : 0;
-                asked++;
+                lookups++;
             }
         }
-        assertThat(wrong / (double) asked).isLessThan(0.03);
+        assertThat(wrong / (double) lookups).isLessThan(0.03);
     }
 
     private static byte[] key(int number) {

@@ -20,8 +20,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A process that takes the content of an index run away under its own feet and goes on asking. Cutting a mapped file short
- * makes its pages as unreadable as a bad sector does.
+ * A process that truncates one of its own index runs and keeps querying it. Truncating a mapped file makes its pages as
+ * unreadable as a bad sector does.
  */
 final class LostPages {
     private static final int WARMING = 200_000;
@@ -35,18 +35,18 @@ final class LostPages {
         this.directory = directory;
     }
 
-    /** When the content goes. */
+    /** When the file is truncated. */
     enum Moment {
-        /** No page has been looked at since the run was opened. */
+        /** No page has been read since the run was opened. */
         BEFORE_THE_FIRST_LOOK,
-        /** All pages were found sound, and what reads them is compiled. */
+        /** All pages have been verified, and the code that reads them is JIT-compiled. */
         AFTER_MANY_READS
     }
 
     /**
-     * Prints what came of it.
+     * Prints the outcome.
      *
-     * @param arguments a directory, the {@link Moment}, the suffix of the file to cut, the number of keys
+     * @param arguments a directory, the {@link Moment}, the suffix of the file to truncate, the number of keys
      */
     public static void main(String[] arguments) throws Exception {
         LostPages lost = new LostPages(Path.of(arguments[0]), Integer.parseInt(arguments[3]));
@@ -105,10 +105,10 @@ final class LostPages {
 
     private IndexCursor.Step scan(IndexGroup group) {
         try (IndexCursor cursor = group.scan(new byte[0], null)) {
-            var wanted = expected.entrySet().iterator();
+            var remaining = expected.entrySet().iterator();
             IndexCursor.Step step = cursor.next();
             while (step == IndexCursor.Step.ENTRY) {
-                if (!cursor.entry().equals(wanted.next().getValue())) {
+                if (!cursor.entry().equals(remaining.next().getValue())) {
                     throw new AssertionError("a scan gave a wrong entry");
                 }
                 step = cursor.next();

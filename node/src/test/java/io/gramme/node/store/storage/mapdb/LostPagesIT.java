@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a disk no longer gives of an index run is damage to that run, not the end of the process. */
+/** Unreadable pages of an index run count as damage to that run and must not crash the process. */
 class LostPagesIT {
     @TempDir
     Path directory;
 
     @Test
-    void pagesThatWereNeverLookedAt() throws Exception {
+    void survivesTheLossOfPagesThatWereNeverRead() throws Exception {
         assertThat(played(Moment.BEFORE_THE_FIRST_LOOK, RunFormat.RUN_SUFFIX))
                 .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
     }
 
     @Test
-    void pagesThatWereSoundBefore() throws Exception {
+    void survivesTheLossOfVerifiedPages() throws Exception {
         assertThat(played(Moment.AFTER_MANY_READS, RunFormat.RUN_SUFFIX))
                 .isEqualTo("right false, damaged true, wrong 0, scan DAMAGED");
     }
@@ -41,7 +41,7 @@ class LostPagesIT {
         return played(moment, suffix, 2_000);
     }
 
-    /** In a process of its own, since this one wants to live. */
+    /** Runs in a separate process, so that a crash cannot end the test's JVM. */
     private String played(Moment moment, String suffix, int keys) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -56,8 +56,8 @@ class LostPagesIT {
                         String.valueOf(keys))
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertThat(process.waitFor()).as(said).isZero();
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 }

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A byte that changed under a run is found: no wrong entry, no false miss, nothing skipped in a scan. */
+/** A changed byte in a run is detected: no wrong entry, no false miss, nothing skipped in a scan. */
 class RunDamageTest {
     private static final String RUN = "00000000";
     private static final String PAGES = "index/00000000.run";
@@ -58,7 +58,7 @@ class RunDamageTest {
         long size = pristine.size(PAGES);
         for (int trial = 0; trial < 120; trial++) {
             long offset = trial < 80 ? trial : (long) (random.nextDouble() * size);
-            IndexDamage damage = requireFound(PAGES, offset, trial % 8);
+            IndexDamage damage = requireDetected(PAGES, offset, trial % 8);
             assertThat(damage.page()).isEqualTo((int) (offset / RunFormat.PAGE_BYTES));
         }
     }
@@ -68,13 +68,16 @@ class RunDamageTest {
         long size = pristine.size(SIDE);
         for (int trial = 0; trial < 120; trial++) {
             long offset = trial < 60 ? trial : trial < 80 ? size - 1 - (trial - 60) : random.nextInt((int) size);
-            IndexDamage damage = requireFound(SIDE, offset, trial % 8);
+            IndexDamage damage = requireDetected(SIDE, offset, trial % 8);
             assertThat(damage.page()).isEqualTo(IndexDamage.WHOLE_RUN);
         }
     }
 
-    /** Every key is answered rightly or with the damage, somewhere with the damage, in gets, scans and the scrub alike. */
-    private IndexDamage requireFound(String path, long offset, int bit) throws Exception {
+    /**
+     * Every key yields its correct entry or a damage report, and at least one yields a report, in gets, scans and the
+     * scrub.
+     */
+    private IndexDamage requireDetected(String path, long offset, int bit) throws Exception {
         SimFiles files = pristine.image(Crash.everything());
         files.flipBit(path, offset, bit);
         IndexGroup group = IndexGroup.open(runs(files), MergePolicy.DEFAULT, List.of(RUN));
@@ -97,9 +100,9 @@ class RunDamageTest {
 
     private void requireScanStops(IndexGroup group) {
         try (IndexCursor cursor = group.scan(new byte[0], null)) {
-            var wanted = expected.entrySet().iterator();
+            var remaining = expected.entrySet().iterator();
             while (cursor.next() == IndexCursor.Step.ENTRY) {
-                Map.Entry<byte[], IndexEntry> next = wanted.next();
+                Map.Entry<byte[], IndexEntry> next = remaining.next();
                 assertThat(cursor.key()).isEqualTo(next.getKey());
                 assertThat(cursor.entry()).isEqualTo(next.getValue());
             }

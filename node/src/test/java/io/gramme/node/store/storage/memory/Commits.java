@@ -3,7 +3,7 @@ package io.gramme.node.store.storage.memory;
 import java.io.IOException;
 import java.util.List;
 
-/** Where a batch of changes becomes durable; called on the writer, one batch at a time. */
+/** Makes a batch of changes durable. Called on the writer, one batch at a time. */
 @FunctionalInterface
 interface Commits {
     /**

@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor that looks up the next key at each step, so that it lives with any change in between. */
+/** A cursor that looks up the next key at each step, so that it tolerates any change in between. */
 final class MapCursor implements Cursor {
     private final NavigableMap<byte[], Entry> records;
     private final Function<byte[], ReadOutcome> reads;

@@ -20,9 +20,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Storage as a sorted map, for one shard loop. Changes are applied at once and committed in batches on the writer: one
- * batch is under way, the next gathers. Without files the "disk" is a second map, which {@link #restarted} hands to the
- * next process; with files it is a journal.
+ * Storage as a sorted map, for one shard loop. Changes are applied immediately and committed in batches on the writer:
+ * one batch is in flight while the next accumulates. Without files the "disk" is a second map, which {@link #restarted}
+ * passes to the next process; with files it is a journal.
  */
 public final class MemoryStorage implements Storage {
     private static final double WATERMARK = 0.9;
@@ -49,14 +49,14 @@ public final class MemoryStorage implements Storage {
     public record Loops(SerialExecutor shard, SerialExecutor writer, FatalHandler fatal) {}
 
     /**
-     * How much a store takes.
+     * The limits of a store.
      *
      * @param maxPayloadBytes largest record
      * @param maxOutstanding reservations and uncommitted changes
      * @param capacityBytes payload bytes of all records; ordinary writes are refused above 90 % of it
      */
     public record Limits(int maxPayloadBytes, int maxOutstanding, long capacityBytes) {
-        /** 64 MiB a record, 100 000 outstanding, no limit to all together. */
+        /** 64 MiB per record, 100 000 outstanding, and unlimited capacity. */
         public static final Limits GENEROUS = new Limits(64 << 20, 100_000, Long.MAX_VALUE);
     }
 
@@ -75,7 +75,7 @@ public final class MemoryStorage implements Storage {
         this.payloadBytes = payloadBytesOf(records);
     }
 
-    /** A store that holds what the files' journal holds, and goes on writing it. */
+    /** Returns a store that replays the journal in the given files and appends to it. */
     public MemoryStorage(Partitions partitions, Loops loops, Limits limits, Files files) throws IOException {
         this.partitions = partitions;
         this.loops = loops;
@@ -86,9 +86,11 @@ public final class MemoryStorage implements Storage {
         this.payloadBytes = payloadBytesOf(records);
     }
 
-    /** The store of the next process, of what was committed; this one, without files, is dead from now on. */
+    /**
+     * Returns the next process's store, with the committed records. This store, which has no files, becomes unusable.
+     */
     public MemoryStorage restarted(Loops newLoops) {
-        Invariants.check(!(commits instanceof Journal), "a store with files is opened anew from them");
+        Invariants.check(!(commits instanceof Journal), "a store with files is reopened from them");
         stopped = true;
         return new MemoryStorage(partitions, newLoops, limits, new TreeMap<>(durable));
     }
@@ -271,7 +273,7 @@ public final class MemoryStorage implements Storage {
         return map.values().stream().mapToLong(entry -> entry.payload().length).sum();
     }
 
-    /** Changes that are committed together, the keys they touch, and who waits for them. */
+    /** Changes that are committed together, their keys and their callbacks. */
     private static final class Batch {
         private final List<Change> changes = new ArrayList<>();
         private final TreeSet<byte[]> keys = new TreeSet<>(IndexKey::compare);

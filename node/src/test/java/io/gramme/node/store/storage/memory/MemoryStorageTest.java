@@ -49,7 +49,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    void readsAtOnceWhatIsDurableOnlyLater() {
+    void aWriteIsReadableBeforeItIsDurable() {
         MemoryStorage store = inMemory();
         put(store, "a", "1");
         assertThat(text(store, "a")).isEqualTo("1");
@@ -61,11 +61,11 @@ class MemoryStorageTest {
     }
 
     @Test
-    void tellsOthersWhenTheNewestRecordOfAKeyIsSafe() {
+    void notifiesWaitersWhenTheNewestRecordOfAKeyIsDurable() {
         MemoryStorage store = inMemory();
         assertThat(store.settled(Space.LIVE, key("a"), durability -> durable.add("never")))
                 .isEqualTo(Durability.DURABLE);
-        put(store, "a", "under way");
+        put(store, "a", "in flight");
         put(store, "b", "gathering");
         assertThat(store.settled(Space.LIVE, key("a"), durability -> durable.add("waited for a")))
                 .isNull();
@@ -81,7 +81,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    void aRestartKeepsWhatWasCommittedAndLosesTheRest() {
+    void aRestartKeepsOnlyCommittedChanges() {
         MemoryStorage store = inMemory();
         put(store, "a", "1");
         loop.runUntilIdle(10);
@@ -93,7 +93,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    void everyCrashOfTheJournalKeepsWhatWasAcknowledgedAndInventsNothing() throws IOException {
+    void everyJournalCrashKeepsAcknowledgedWritesAndAddsNoPhantoms() throws IOException {
         SimFiles files = SimFiles.recording();
         MemoryStorage store = onFiles(files);
         List<Integer> acknowledgedAt = new ArrayList<>();
@@ -124,7 +124,7 @@ class MemoryStorageTest {
         loop.runUntilIdle(10);
         files = files.crash(new Crash.Prefix(0, 3));
         store = onFiles(files);
-        store.remove(room(store, 0), Space.LIVE, key("a"), durability -> durable.add("removed a"));
+        store.remove(reserve(store, 0), Space.LIVE, key("a"), durability -> durable.add("removed a"));
         loop.runUntilIdle(10);
         assertThat(durable).containsExactly("a", "b", "removed a");
         files = files.crash(Crash.syncedOnly());
@@ -171,7 +171,7 @@ class MemoryStorageTest {
     }
 
     @Test
-    void aCursorLivesWithChangesInBetween() {
+    void aCursorToleratesChangesBetweenSteps() {
         MemoryStorage store = inMemory();
         for (int i = 0; i < 500; i++) {
             put(store, "k" + i, "x");
@@ -181,7 +181,7 @@ class MemoryStorageTest {
         while (cursor.next()) {
             Key key = cursor.key();
             seen.add(key);
-            store.remove(room(store, 0), Space.LIVE, key, durability -> {});
+            store.remove(reserve(store, 0), Space.LIVE, key, durability -> {});
             assertThat(cursor.read()).isEqualTo(Storage.Absent.ABSENT);
             assertThat(cursor.header()).isEqualTo(HEADER);
         }
@@ -194,8 +194,8 @@ class MemoryStorageTest {
     void refusesAtEachOfItsBounds() {
         MemoryStorage store = new MemoryStorage(PARTITIONS, loops, new MemoryStorage.Limits(60, 2, 100));
         assertThat(store.reserve(WriteKind.ORDINARY, 61)).isEqualTo(new Refused(RefusalReason.TOO_LARGE));
-        Reservation first = room(store, 50);
-        Reservation second = room(store, 50);
+        Reservation first = reserve(store, 50);
+        Reservation second = reserve(store, 50);
         assertThat(store.reserve(WriteKind.ORDINARY, 1)).isEqualTo(new Refused(RefusalReason.OVERLOADED));
         store.release(second);
         store.write(first, Space.LIVE, key("a"), new Entry(HEADER, new byte[50]), durability -> {});
@@ -216,14 +216,14 @@ class MemoryStorageTest {
 
     private void put(MemoryStorage store, String name, String value) {
         byte[] payload = value.getBytes(StandardCharsets.UTF_8);
-        Reservation room = room(store, payload.length);
+        Reservation room = reserve(store, payload.length);
         store.write(room, Space.LIVE, key(name), new Entry(HEADER, payload), durability -> {
             assertThat(durability).isEqualTo(Durability.DURABLE);
             durable.add(name);
         });
     }
 
-    private static Reservation room(MemoryStorage store, int bytes) {
+    private static Reservation reserve(MemoryStorage store, int bytes) {
         return ((Reserved) store.reserve(WriteKind.ORDINARY, bytes)).reservation();
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A store with trees beside it, which follow each change at once; and with keys whose records cannot be read. */
+/** A store with Merkle trees that are updated on each change. It can make the records of chosen keys unreadable. */
 public final class TreedStorage implements Storage, Trees {
     private final Storage behind;
     private final Partitions partitions;
