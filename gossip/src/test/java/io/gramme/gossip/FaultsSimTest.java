@@ -256,7 +256,8 @@ class FaultsSimTest {
 
             assertThat(cluster.nodes.stream().flatMap(each -> each.identityEffects.stream()))
                     .noneMatch(effect -> effect instanceof Effect.IdentityConflict conflict
-                            && conflict.verdict() == Effect.Verdict.REFUSED);
+                            && conflict.known().nonce()
+                                    == conflict.joiningNode().nonce());
         }
     }
 
