@@ -50,7 +50,14 @@ final class Member {
 
     MemberView view() {
         return new MemberView(
-                process, incarnation, state, meta, marks, sinceMillis, pingHistory.link(), pingHistory.areMissing());
+                process,
+                incarnation,
+                state,
+                meta,
+                marks,
+                sinceMillis,
+                pingHistory.link(),
+                pingHistory.isUnresponsive());
     }
 
     FullState.Entry entry() {

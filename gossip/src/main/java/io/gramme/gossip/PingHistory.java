@@ -115,13 +115,13 @@ final class PingHistory {
     }
 
     /** Whether more samples are needed to classify the link. */
-    boolean areTooFew() {
+    boolean needsMoreProbes() {
         LinkState link = link();
         return link == LinkState.LOSSY || (link == LinkState.GOOD && lostInRow() > 0);
     }
 
     /** Whether the latest ping had no response and no packet has arrived from the member after it. */
-    boolean areMissing() {
+    boolean isUnresponsive() {
         return missing;
     }
 

@@ -151,7 +151,7 @@ final class Prober {
             return;
         }
         for (Member member : members.all()) {
-            if (member.state == MemberState.ALIVE && !member.pingHistory.areMissing() && !isFollowed(member)) {
+            if (member.state == MemberState.ALIVE && !member.pingHistory.isUnresponsive() && !hasLinkProbe(member)) {
                 pingLink(member, now, 1);
             }
         }
@@ -178,7 +178,7 @@ final class Prober {
                 member.pingHistory.onLateAck(sequence);
             } else if (responder.equals(probe.target)) {
                 member.pingHistory.onAck();
-                follow(probe, member, now);
+                scheduleLinkProbe(probe, member, now);
             }
         }
         return probe == null ? null : onUdp(probe, responder, now);
@@ -229,14 +229,14 @@ final class Prober {
             // Every other member pings this process within two passes over the member list.
             long passMillis = 2L * (members.size() - 1) * local.config.probeIntervalMillis();
             member.pingHistory.onDetour(probe.sequence, overTcp, now, passMillis);
-            follow(probe, member, now);
+            scheduleLinkProbe(probe, member, now);
         }
     }
 
     /** Schedules the next link probe, if the link's state is still uncertain. */
-    private void follow(Probe before, Member member, long now) {
+    private void scheduleLinkProbe(Probe before, Member member, long now) {
         int left = before.ofLink - 1;
-        if (before.ofLink == 0 && member.pingHistory.areTooFew() && !isFollowed(member)) {
+        if (before.ofLink == 0 && member.pingHistory.needsMoreProbes() && !hasLinkProbe(member)) {
             left = PingHistory.WINDOW - 1;
         }
         if (left > 0) {
@@ -244,7 +244,7 @@ final class Prober {
         }
     }
 
-    private boolean isFollowed(Member member) {
+    private boolean hasLinkProbe(Member member) {
         return probes.values().stream().anyMatch(probe -> probe.ofLink > 0 && probe.target.equals(member.process));
     }
 

@@ -5,7 +5,7 @@ package io.gramme.gossip;
  * evidence of a restored disk or a duplicate identity.
  */
 final class Refutation {
-    private static final long QUIET_MILLIS = 30_000;
+    private static final long ALARM_INTERVAL_MILLIS = 30_000;
 
     private final Local local;
     private final Disseminator disseminator;
@@ -27,7 +27,7 @@ final class Refutation {
         if (delta.process().isCloneOf(local.process)) {
             conflict(delta.process(), now);
         } else if (delta.process().equals(local.process)) {
-            accused(delta);
+            onStateAboutSelf(delta);
         }
     }
 
@@ -40,9 +40,10 @@ final class Refutation {
         }
     }
 
-    private void accused(Delta delta) {
-        boolean own = delta.state() == MemberState.ALIVE || (delta.state() == MemberState.LEFT && local.leaving);
-        if (own ? delta.incarnation() <= local.incarnation : local.leaving) {
+    private void onStateAboutSelf(Delta delta) {
+        boolean matchesLocalState =
+                delta.state() == MemberState.ALIVE || (delta.state() == MemberState.LEFT && local.leaving);
+        if (matchesLocalState ? delta.incarnation() <= local.incarnation : local.leaving) {
             return;
         }
         if (delta.incarnation() < local.incarnation) {
@@ -72,7 +73,7 @@ final class Refutation {
 
     /** Raises a rate-limited alarm that another process is using this process's identity. */
     void conflict(ProcessId other, long now) {
-        if (now - lastConflictMillis >= QUIET_MILLIS) {
+        if (now - lastConflictMillis >= ALARM_INTERVAL_MILLIS) {
             lastConflictMillis = now;
             local.outbox.add(new Effect.IdentityConflict(local.process, other, Effect.Verdict.REFUSED));
         }

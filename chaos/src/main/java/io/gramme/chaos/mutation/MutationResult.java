@@ -5,14 +5,20 @@ import java.util.List;
 /**
  * The result of one mutation: a line of the results file.
  *
- * @param patch the fingerprint of the tested patch
+ * @param patchFingerprint the fingerprint of the tested patch
  * @param commit the commit that it was tested on
- * @param hunt the scenario or test that detected it; empty if none did
+ * @param check the scenario or test that detected it; empty if none did
  * @param caught the result of the last run
  * @param message the failure message, or the reason that there is no verdict
  */
 record MutationResult(
-        String name, String patch, String commit, State state, String hunt, MutationRunResult caught, String message) {
+        String name,
+        String patchFingerprint,
+        String commit,
+        State state,
+        String check,
+        MutationRunResult caught,
+        String message) {
     private static final String TAB = "\t";
     private static final int FIELDS = 9;
 
@@ -36,7 +42,7 @@ record MutationResult(
         return name + ": "
                 + switch (state) {
                     case NOTICED ->
-                        "detected after " + caught.runs() + " runs of " + hunt + ", " + seconds() + " s: " + message;
+                        "detected after " + caught.runs() + " runs of " + check + ", " + seconds() + " s: " + message;
                     case SURVIVED -> "SURVIVED " + seconds() + " s";
                     case BROKEN -> "BROKEN: " + message;
                 };
@@ -51,10 +57,10 @@ record MutationResult(
         return String.join(
                 TAB,
                 name,
-                patch,
+                patchFingerprint,
                 commit,
                 state.name(),
-                hunt,
+                check,
                 caught.runs() + "",
                 caught.seed() + "",
                 caught.cpuMillis() + "",

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The results file: the latest verdict of every mutation, sorted by name. Rewritten after each verdict. */
 final class Results {
-    private static final String HEAD = "# mutation, patch, commit, state, hunt, runs, seed, cpu-ms, said";
+    private static final String HEADER = "# mutation, patch, commit, state, hunt, runs, seed, cpu-ms, said";
 
     private final Path file;
     private final SortedMap<String, MutationResult> rows = new TreeMap<>();
@@ -46,7 +46,7 @@ final class Results {
         return row != null
                 && row.state() != MutationResult.State.BROKEN
                 && row.commit().equals(commit)
-                && row.patch().equals(mutation.fingerprint());
+                && row.patchFingerprint().equals(mutation.fingerprint());
     }
 
     void put(MutationResult row) throws IOException {
@@ -63,7 +63,7 @@ final class Results {
 
     private void write() throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add(HEAD);
+        lines.add(HEADER);
         rows.values().forEach(row -> lines.add(row.toLine()));
         Path absolute = file.toAbsolutePath();
         Path next = absolute.resolveSibling(absolute.getFileName() + ".next");

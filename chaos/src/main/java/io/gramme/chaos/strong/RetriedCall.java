@@ -124,7 +124,7 @@ final class RetriedCall {
         boolean repeat = id != null && unresolved > 0;
         int budget = random.nextInt(8) == 0 ? 20 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         StrongRequest.Attempt attempt =
-                id == null ? StrongRequest.Attempt.ONLY : new StrongRequest.Attempt(id, since, repeat);
+                id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, since, repeat);
         StrongRequest request = new StrongRequest(key, command, attempt, budget, "strong", new Phases());
         unresolved++;
         waiting = true;

@@ -67,7 +67,7 @@ class CampaignIT {
         MutationResult result =
                 campaign.hunt(withDetectors(mutation, "scenario owners-not-found", "scenario a-hint-is-a-vote"));
         assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
-        assertThat(result.hunt()).isEqualTo("a-hint-is-a-vote");
+        assertThat(result.check()).isEqualTo("a-hint-is-a-vote");
         assertThat(result.caught().seed()).isEqualTo(1);
         assertThat(result.message()).startsWith("a-hint-is-a-vote: ");
         assertThat(MutationResult.ofLine(result.toLine()).toLine()).isEqualTo(result.toLine());
@@ -79,7 +79,7 @@ class CampaignIT {
         MutationResult result =
                 campaign.hunt(withDetectors(mutation, "test chaos/io.gramme.chaos.linear.RingRegisterSimTest"));
         assertThat(result.state()).as(result.progress()).isEqualTo(MutationResult.State.NOTICED);
-        assertThat(result.hunt()).isEqualTo("RingRegisterSimTest");
+        assertThat(result.check()).isEqualTo("RingRegisterSimTest");
     }
 
     @Test

@@ -27,7 +27,7 @@ final class StreamWriter {
     private final Turn callerFlush = new Turn(false);
     private final Turn wireFlush = new Turn(true);
     /** Whether a write is running or scheduled. Stays true after a failure. */
-    private boolean writes;
+    private boolean flushPending;
     /** The bytes written to the socket, and the number of those known to have arrived. */
     private long written;
 
@@ -88,12 +88,12 @@ final class StreamWriter {
     }
 
     private synchronized boolean claimFlush() {
-        return !writes && hasMore();
+        return !flushPending && updateFlushPending();
     }
 
-    private synchronized boolean hasMore() {
-        writes = frames.length() > 0;
-        return writes;
+    private synchronized boolean updateFlushPending() {
+        flushPending = frames.length() > 0;
+        return flushPending;
     }
 
     private synchronized byte @Nullable [] take(boolean mayBlock) {
@@ -130,7 +130,7 @@ final class StreamWriter {
                         return;
                     }
                     out.write(bytes);
-                } while (hasMore());
+                } while (updateFlushPending());
             } catch (IOException | RuntimeException | Error broken) {
                 // Any failure, even an OutOfMemoryError, stops all writing, so the stream must close.
                 fail(broken);

@@ -26,17 +26,17 @@ import java.util.Optional;
 record StartChecks(List<Fault> faults, List<String> warnings) {
     static StartChecks of(GrammeConfig config) {
         StartChecks checks = new StartChecks(new ArrayList<>(), new ArrayList<>());
-        checks.directory(config.node().dataDir());
-        checks.listener("listen.data", config.listen().data());
-        checks.listener("listen.admin", config.listen().admin());
-        checks.listener("listen.peer", config.listen().peer());
+        checks.checkDirectory(config.node().dataDir());
+        checks.checkListener("listen.data", config.listen().data());
+        checks.checkListener("listen.admin", config.listen().admin());
+        checks.checkListener("listen.peer", config.listen().peer());
         if (config.tls().isOn() || config.cluster().secret().isPresent()) {
             checks.provider().ifPresent(provider -> checks.certificate(config.tls(), provider));
         }
         return checks;
     }
 
-    private void directory(String name) {
+    private void checkDirectory(String name) {
         try {
             Path existing = Path.of(name).toAbsolutePath();
             while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
@@ -53,7 +53,7 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
         }
     }
 
-    private void listener(String key, Address address) {
+    private void checkListener(String key, Address address) {
         try (Socket socket = new Socket()) {
             socket.bind(new InetSocketAddress(address.host(), 0));
         } catch (IOException foreign) {
@@ -75,9 +75,9 @@ record StartChecks(List<Fault> faults, List<String> warnings) {
         if (!tls.isOn()) {
             return;
         }
-        List<String> changed = new ArrayList<>();
-        Optional<TlsFiles> files = TlsFiles.read(tls, Main::text, changed);
-        changed.forEach(problem -> faults.add(new Fault("tls", "", "", problem)));
+        List<String> problems = new ArrayList<>();
+        Optional<TlsFiles> files = TlsFiles.read(tls, Main::text, problems);
+        problems.forEach(problem -> faults.add(new Fault("tls", "", "", problem)));
         try {
             if (files.isPresent()) {
                 ServerContext.of(files.get().credentials(), files.get().clientCa(), provider);

@@ -367,7 +367,7 @@ class ClusterRestoreSimTest {
         assertThat(again.node
                         .identity()
                         .current()
-                        .isSilentAfter(again.knownRing().epoch().packed()))
+                        .mustAbstainAfter(again.knownRing().epoch().packed()))
                 .as("it votes before a ring names it again")
                 .isTrue();
     }

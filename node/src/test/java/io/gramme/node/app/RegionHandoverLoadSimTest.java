@@ -120,7 +120,7 @@ class RegionHandoverLoadSimTest {
         StrongRequest request = new StrongRequest(
                 Key.of("b", "c" + counter).strong(),
                 StrongCommands.add(1),
-                StrongRequest.Attempt.ONLY,
+                StrongRequest.Attempt.NO_RETRY,
                 2_000,
                 "test",
                 new Phases());

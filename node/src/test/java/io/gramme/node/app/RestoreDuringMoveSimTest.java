@@ -135,8 +135,8 @@ class RestoreDuringMoveSimTest {
 
     private void keepAdding(Key key, List<StrongResult> results) {
         Node node = nodes.get(0).node;
-        StrongRequest add =
-                new StrongRequest(key, StrongCommand.add(1, 0), StrongRequest.Attempt.ONLY, 2_000, "add", new Phases());
+        StrongRequest add = new StrongRequest(
+                key, StrongCommand.add(1, 0), StrongRequest.Attempt.NO_RETRY, 2_000, "add", new Phases());
         nodes.get(0)
                 .ports
                 .control()

@@ -18,7 +18,7 @@ class SlowMemberSimTest {
     }
 
     @Test
-    void onlyTwoMembersPollDuringALongMove() throws IOException {
+    void boundsThePollRateDuringAStalledJoin() throws IOException {
         SlowMemberMoves.Traffic traffic = new SlowMemberMoves(NODES, 32).stall(Duration.ofSeconds(120));
         assertThat(traffic.polls() / traffic.seconds()).isBetween(1.0, 2.0 * NODES);
     }

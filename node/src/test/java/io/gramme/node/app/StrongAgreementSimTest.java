@@ -124,7 +124,7 @@ class StrongAgreementSimTest {
     void aPromiseOutlastsARestartAndAYear() {
         a.apply(put("v"));
         Rule late = scene.wire.hold(Accept.class).from(a);
-        a.begin(scene.key, put("x"), Attempt.ONLY, 200).await(RequestFailure.class);
+        a.begin(scene.key, put("x"), Attempt.NO_RETRY, 200).await(RequestFailure.class);
         scene.without(a, () -> b.apply(scene.otherKey(), put("v")));
         scene.stepClocks(Duration.ofDays(365));
         scene.run(Duration.ofSeconds(5));

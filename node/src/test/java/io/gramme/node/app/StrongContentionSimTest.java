@@ -120,7 +120,7 @@ class StrongContentionSimTest {
         scene.a.apply(add(1));
         Rule stalled = scene.wire.hold(Accept.class);
         Call first = scene.a.begin(add(1));
-        scene.a.begin(scene.key, add(10), Attempt.ONLY, 100).await(RequestFailure.class);
+        scene.a.begin(scene.key, add(10), Attempt.NO_RETRY, 100).await(RequestFailure.class);
 
         stalled.end();
         first.await(Applied.class);

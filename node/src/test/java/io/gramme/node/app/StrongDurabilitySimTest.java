@@ -101,9 +101,9 @@ class StrongDurabilitySimTest {
         scene.run(Duration.ofSeconds(1));
         assertTakes(scene.a.begin(GET), trip);
         assertTakes(scene.a.begin(create("x")), trip);
-        assertTakes(scene.a.begin(scene.otherKey(), GET, Attempt.ONLY, 1_000), trip);
+        assertTakes(scene.a.begin(scene.otherKey(), GET, Attempt.NO_RETRY, 1_000), trip);
         assertTakes(
-                scene.a.begin(scene.otherKey(), put("v"), Attempt.ONLY, 1_000),
+                scene.a.begin(scene.otherKey(), put("v"), Attempt.NO_RETRY, 1_000),
                 trip.multipliedBy(2).plus(FSYNC));
     }
 

@@ -126,7 +126,7 @@ final class StrongNode {
     }
 
     Call begin(StrongCommand command) {
-        return begin(command, Attempt.ONLY);
+        return begin(command, Attempt.NO_RETRY);
     }
 
     Applied apply(StrongCommand command) {
@@ -134,7 +134,7 @@ final class StrongNode {
     }
 
     Applied apply(Key key, StrongCommand command) {
-        return begin(key, command, Attempt.ONLY, BUDGET_MILLIS).await(Applied.class);
+        return begin(key, command, Attempt.NO_RETRY, BUDGET_MILLIS).await(Applied.class);
     }
 
     Refusal refuse(StrongCommand command) {
@@ -155,7 +155,7 @@ final class StrongNode {
     }
 
     void strand(StrongCommand command) {
-        strand(command, Attempt.ONLY);
+        strand(command, Attempt.NO_RETRY);
     }
 
     String get() {

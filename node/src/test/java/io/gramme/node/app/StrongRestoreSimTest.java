@@ -49,7 +49,7 @@ class StrongRestoreSimTest {
         scene.wire.drop(StrongMessage.class).between(scene.a, scene.b);
         Rule promise =
                 scene.wire.holdReplies(Prepare.class).from(scene.a).to(scene.c).once();
-        Call late = scene.a.begin(scene.key, swap(first, "x"), Attempt.ONLY, 100_000);
+        Call late = scene.a.begin(scene.key, swap(first, "x"), Attempt.NO_RETRY, 100_000);
         scene.until("the promise is in flight", promise::isHolding);
         scene.c.restore(backup);
         scene.untilVoting(scene.c);
@@ -231,7 +231,7 @@ class StrongRestoreSimTest {
         restoreAll(scene, backups);
 
         assertThat(scene.b.apply(acquire("second", 10_000)).number()).isGreaterThan(forgotten);
-        scene.b.begin(scene.otherKey(), create("x"), Attempt.ONLY, 2_000).await(Refused.class);
+        scene.b.begin(scene.otherKey(), create("x"), Attempt.NO_RETRY, 2_000).await(Refused.class);
         assertThat(scene.lossAlarms()).isNotEmpty();
     }
 

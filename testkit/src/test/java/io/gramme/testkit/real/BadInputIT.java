@@ -177,8 +177,8 @@ class BadInputIT {
         String other = Kv.context(kv.put(cluster.node(2), "other", "v"));
         String own = Kv.context(kv.get(cluster.node(1), "mine", ""));
         for (int i = 0; i < own.length(); i += 3) {
-            char turned = own.charAt(i) == 'A' ? 'B' : 'A';
-            String forged = own.substring(0, i) + turned + own.substring(i + 1);
+            char replacement = own.charAt(i) == 'A' ? 'B' : 'A';
+            String forged = own.substring(0, i) + replacement + own.substring(i + 1);
             assertProblem(cluster, putWithContext(forged), 400, "invalid-context");
         }
         assertProblem(cluster, putWithContext(other), 400, "invalid-context");
@@ -207,7 +207,7 @@ class BadInputIT {
     }
 
     @Test
-    void aPeerWithAWrongSecretOrOfAnotherClusterIsRefusedAndCounted(RealCluster cluster) {
+    void refusesAndCountsAPeerWithAWrongSecret(RealCluster cluster) {
         RealNode outsider = cluster.more("stranger").set("cluster.secret", "not the right secret");
         double before = refusals(cluster);
         try {

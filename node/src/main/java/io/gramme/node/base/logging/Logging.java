@@ -32,7 +32,7 @@ public final class Logging {
         SLF4JBridgeHandler.install();
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         configure(context, log, out);
-        NEWEST.follow(context);
+        NEWEST.attachTo(context);
     }
 
     /** The most recent log lines at info level or above, oldest first. Always text, regardless of the log format. */

@@ -21,7 +21,7 @@ final class RecentLogLines extends AppenderBase<ILoggingEvent> {
     private int chars;
 
     /** Attaches this appender to the context. Must be called again after the context is reset. */
-    void follow(LoggerContext context) {
+    void attachTo(LoggerContext context) {
         setContext(context);
         setName("newest");
         start();

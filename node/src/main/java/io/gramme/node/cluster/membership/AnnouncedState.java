@@ -112,7 +112,7 @@ final class AnnouncedState {
                 ? RingVersionId.NONE
                 : GossipConversions.stamp(ring.ring().epoch(), ring.hash());
         boolean silent = ring != null
-                && identity.current().isSilentAfter(ring.ring().epoch().packed());
+                && identity.current().mustAbstainAfter(ring.ring().epoch().packed());
         AnnouncedLocation location = AnnouncedLocation.of(own, ring == null ? null : ring.ring());
         return new Meta(
                 name(ring),

@@ -13,16 +13,16 @@ import java.nio.ByteBuffer;
  *     markers, because a copy of the disk has them too
  * @param counterRangeEnd the end of the counter range: lower actor numbers may have been used in this generation
  * @param votesAfter a packed ring epoch. After a restore, the node votes only if a later ring version names it as a
- *     voter. 0 if never restored; {@link #VOTES_OPEN} until peers have reported their epochs
+ *     voter. 0 if never restored; {@link #PEER_EPOCH_UNKNOWN} until peers have reported their epochs
  */
 public record DiskIdentity(
         NodeId node, long bootCounter, int generation, long run, long counterRangeEnd, long votesAfter) {
     /** The exclusive upper bound of the generation, which occupies 12 bits of an actor. */
     public static final int GENERATIONS = 4096;
     /** Higher than every epoch. */
-    public static final long VOTES_OPEN = Long.MAX_VALUE;
+    public static final long PEER_EPOCH_UNKNOWN = Long.MAX_VALUE;
     /** Half of a generation's 40-bit actor numbers; from here on they are running low. */
-    static final long LOW_FROM = 1L << 39;
+    static final long ROLLOVER_THRESHOLD = 1L << 39;
 
     private static final byte VERSION = 1;
     private static final int BYTES = 1 + 6 * Long.BYTES + Integer.BYTES;
@@ -50,7 +50,7 @@ public record DiskIdentity(
      * starts, a new generation begins.
      */
     DiskIdentity restarted() {
-        boolean low = counterRangeEnd >= LOW_FROM && generation + 1 < GENERATIONS;
+        boolean low = counterRangeEnd >= ROLLOVER_THRESHOLD && generation + 1 < GENERATIONS;
         return new DiskIdentity(
                 node,
                 bootCounter + 1,
@@ -77,13 +77,13 @@ public record DiskIdentity(
 
     /** Records the newest epoch known to the peers. This node may vote again in later epochs. */
     DiskIdentity withPeerEpoch(long newestEpoch) {
-        return votesAfter == VOTES_OPEN
+        return votesAfter == PEER_EPOCH_UNKNOWN
                 ? new DiskIdentity(node, bootCounter, generation, run, counterRangeEnd, newestEpoch)
                 : this;
     }
 
     /** Whether this node must abstain on the successor of that packed epoch, because it may have voted before. */
-    public boolean isSilentAfter(long epoch) {
+    public boolean mustAbstainAfter(long epoch) {
         return epoch <= votesAfter;
     }
 

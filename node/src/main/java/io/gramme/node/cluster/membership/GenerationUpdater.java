@@ -47,7 +47,7 @@ final class GenerationUpdater {
         DiskIdentity now = parts.identity().current();
         boolean isNew = now.bootCounter() == 1;
         raise(
-                new Greatest(now.bootCounter(), now.generation(), isNew ? 0 : DiskIdentity.VOTES_OPEN),
+                new Greatest(now.bootCounter(), now.generation(), isNew ? 0 : DiskIdentity.PEER_EPOCH_UNKNOWN),
                 "this data directory was restored from a snapshot and will be compared with the other"
                         + " owners' replicas");
     }
@@ -77,7 +77,7 @@ final class GenerationUpdater {
      * @param onCollected called once this node knows after which epoch it may vote
      */
     void onTick(long nowMillis, boolean company, long newestEpoch, Runnable onCollected) {
-        if (!company || parts.identity().current().votesAfter() != DiskIdentity.VOTES_OPEN) {
+        if (!company || parts.identity().current().votesAfter() != DiskIdentity.PEER_EPOCH_UNKNOWN) {
             firstContactMillis = -1;
         } else if (firstContactMillis < 0) {
             firstContactMillis = nowMillis;
@@ -92,7 +92,7 @@ final class GenerationUpdater {
      * @param onKnown called once this node knows after which epoch it may vote; synchronously if it already does
      */
     void onAlone(long newestEpoch, Runnable onKnown) {
-        if (parts.identity().current().votesAfter() == DiskIdentity.VOTES_OPEN) {
+        if (parts.identity().current().votesAfter() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
             parts.identity().change(was -> was.withPeerEpoch(newestEpoch), onKnown);
         } else {
             onKnown.run();

@@ -245,7 +245,7 @@ public final class RingRegister {
         Ring ring = known.ring();
         return id.equals(idOf(ring, ring.epoch().next()))
                 && ring.group().contains(ownIndexIn(ring))
-                && !ports.identity().current().isSilentAfter(ring.epoch().packed());
+                && !ports.identity().current().mustAbstainAfter(ring.epoch().packed());
     }
 
     /**
@@ -267,7 +267,7 @@ public final class RingRegister {
     Set<Integer> abstaining(Ring ring) {
         Set<Integer> voters = silent(ring);
         int self = ownIndexIn(ring);
-        if (ring.group().contains(self) && ports.identity().current().votesAfter() == DiskIdentity.VOTES_OPEN) {
+        if (ring.group().contains(self) && ports.identity().current().votesAfter() == DiskIdentity.PEER_EPOCH_UNKNOWN) {
             voters.add(self);
         }
         return voters;
@@ -290,8 +290,8 @@ public final class RingRegister {
     boolean isSilent(Ring ring) {
         long votesAfter = ports.identity().current().votesAfter();
         return !ringStore.isDisputed()
-                && votesAfter != DiskIdentity.VOTES_OPEN
-                && ports.identity().current().isSilentAfter(ring.epoch().packed())
+                && votesAfter != DiskIdentity.PEER_EPOCH_UNKNOWN
+                && ports.identity().current().mustAbstainAfter(ring.epoch().packed())
                 && ownIndexIn(ring) != ClusterView.NOT_JOINED;
     }
 

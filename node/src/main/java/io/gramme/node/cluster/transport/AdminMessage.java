@@ -44,7 +44,13 @@ public sealed interface AdminMessage extends Message {
      * @param records whether to include the records, or only their version hashes
      */
     record ScanNames(
-            int partition, ReplicaSetVersion rows, byte[] from, byte[] to, boolean reverse, int limit, boolean records)
+            int partition,
+            ReplicaSetVersion setVersion,
+            byte[] from,
+            byte[] to,
+            boolean reverse,
+            int limit,
+            boolean records)
             implements AdminMessage, Request {
         /** The maximum length of a bound. */
         public static final int MAX_BOUND_BYTES = 2 * Key.MAX_KEY_BYTES;

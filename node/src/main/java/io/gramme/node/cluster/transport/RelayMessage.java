@@ -4,7 +4,7 @@ import io.gramme.ring.Key;
 
 /**
  * Messages between a coordinator and the gateway of another region, which is an owner of the partition there. In each
- * request, {@code rows} is the version of the receiving region's replica sets.
+ * request, {@code setVersion} is the version of the receiving region's replica sets.
  */
 public sealed interface RelayMessage extends Message {
     /**
@@ -12,7 +12,7 @@ public sealed interface RelayMessage extends Message {
      *
      * @param record the encoded record, opaque to the transport
      */
-    record Relay(int partition, ReplicaSetVersion rows, NamedQuorum quorum, Key key, byte[] record)
+    record Relay(int partition, ReplicaSetVersion setVersion, NamedQuorum quorum, Key key, byte[] record)
             implements RelayMessage, Request {
         public Relay {
             WireLimits.partition(partition);
@@ -32,7 +32,7 @@ public sealed interface RelayMessage extends Message {
      */
     record RelayRead(
             int partition,
-            ReplicaSetVersion rows,
+            ReplicaSetVersion setVersion,
             NamedQuorum quorum,
             boolean consistent,
             long known,

@@ -7,7 +7,7 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * Merges a record into the replica's own and stores the result. The reply is {@link WriteAck}.
      *
-     * @param rows the version of the replica sets that the sender uses
+     * @param setVersion the version of the replica sets that the sender uses
      * @param hintedFor node indices of the owners for which the record is a hint; empty if the receiver is an owner
      * @param needed the W of the client write that the hint counts towards, or 0 if there is none
      * @param targetMissed the write could not reach the target replica set during a ring change
@@ -15,7 +15,7 @@ public sealed interface ReplicaMessage extends Message {
      */
     record ReplicaWrite(
             int partition,
-            ReplicaSetVersion rows,
+            ReplicaSetVersion setVersion,
             WriteKind kind,
             int[] hintedFor,
             int needed,
@@ -120,18 +120,18 @@ public sealed interface ReplicaMessage extends Message {
     /**
      * Reads a key from a replica. The reply is a {@link ReadReply}.
      *
-     * @param rows the version of the replica sets that the sender uses
+     * @param setVersion the version of the replica sets that the sender uses
      * @param known with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
      */
-    record ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, long known, Key key)
+    record ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, long known, Key key)
             implements ReplicaMessage, Request {
         public ReplicaRead {
             WireLimits.partition(partition);
         }
 
         /** Creates a read for a sender that has no record to compare. */
-        public ReplicaRead(int partition, ReplicaSetVersion rows, ReadMode mode, Key key) {
-            this(partition, rows, mode, 0, key);
+        public ReplicaRead(int partition, ReplicaSetVersion setVersion, ReadMode mode, Key key) {
+            this(partition, setVersion, mode, 0, key);
         }
     }
 

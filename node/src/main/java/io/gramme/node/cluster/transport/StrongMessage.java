@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface StrongMessage extends Message {
     /** A request to the owners of exactly these replica sets, in this term. */
     sealed interface ToOwner extends StrongMessage, Request {
-        ReplicaSetVersion rows();
+        ReplicaSetVersion setVersion();
     }
 
     /**
@@ -19,7 +19,7 @@ public sealed interface StrongMessage extends Message {
      */
     record Prepare(
             int partition,
-            ReplicaSetVersion rows,
+            ReplicaSetVersion setVersion,
             StrongBallot ballot,
             @Nullable Key key) implements ToOwner {
         public Prepare {
@@ -45,7 +45,8 @@ public sealed interface StrongMessage extends Message {
      *
      * @param relief whether the record adds no data, and so may be stored above the disk watermark
      */
-    record Accept(int partition, ReplicaSetVersion rows, Key key, byte[] record, boolean relief) implements ToOwner {
+    record Accept(int partition, ReplicaSetVersion setVersion, Key key, byte[] record, boolean relief)
+            implements ToOwner {
         public Accept {
             WireLimits.partition(partition);
             WireLimits.body(record);
@@ -60,7 +61,7 @@ public sealed interface StrongMessage extends Message {
      *
      * @param versionHash {@link #NOTHING} asks whether the owner has no record
      */
-    record Peek(int partition, ReplicaSetVersion rows, Key key, long versionHash) implements ToOwner {
+    record Peek(int partition, ReplicaSetVersion setVersion, Key key, long versionHash) implements ToOwner {
         public static final long NOTHING = 0;
 
         public Peek {
@@ -75,7 +76,8 @@ public sealed interface StrongMessage extends Message {
      *
      * @param relayed whether the sender received it from another node, in which case it is not forwarded again
      */
-    record Propose(int partition, ReplicaSetVersion rows, Key key, byte[] body, boolean relayed) implements ToOwner {
+    record Propose(int partition, ReplicaSetVersion setVersion, Key key, byte[] body, boolean relayed)
+            implements ToOwner {
         public Propose {
             WireLimits.partition(partition);
             WireLimits.body(body);

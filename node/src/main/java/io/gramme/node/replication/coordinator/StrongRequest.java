@@ -31,7 +31,7 @@ public record StrongRequest(
      */
     public record Attempt(@Nullable RequestId id, @Nullable Long since, boolean repeat) {
         /** For reads, and for changes that the client does not retry. */
-        public static final Attempt ONLY = new Attempt(null, null, false);
+        public static final Attempt NO_RETRY = new Attempt(null, null, false);
     }
 
     @Override
@@ -46,7 +46,7 @@ public record StrongRequest(
 
     @Override
     public StrongResult failed(RequestFailure failure) {
-        boolean open = command.isChange() && attempt.repeat();
-        return open ? failure.withOutcome(Outcome.UNKNOWN) : failure;
+        boolean mayBeApplied = command.isChange() && attempt.repeat();
+        return mayBeApplied ? failure.withOutcome(Outcome.UNKNOWN) : failure;
     }
 }

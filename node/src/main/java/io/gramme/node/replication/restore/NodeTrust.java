@@ -164,7 +164,7 @@ public final class NodeTrust {
         }
         long restoredAt = identity.votesAfter();
         boolean returned = restoredAt > 0
-                && restoredAt != DiskIdentity.VOTES_OPEN
+                && restoredAt != DiskIdentity.PEER_EPOCH_UNKNOWN
                 && Epoch.unpack(restoredAt).term() < ring.epoch().term();
         forEachShard(trust -> {
             trust.restoredAt(restoredAt);

@@ -61,7 +61,7 @@ public final class ShardTrust implements ReplicaTrust {
     private int reportedUntrusted;
     private boolean returned;
     private boolean returnedLate;
-    private long restoredAt = DiskIdentity.VOTES_OPEN;
+    private long restoredAt = DiskIdentity.PEER_EPOCH_UNKNOWN;
     private boolean stopped;
 
     /**

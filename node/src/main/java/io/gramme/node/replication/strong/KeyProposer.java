@@ -138,7 +138,7 @@ final class KeyProposer {
         base = null;
         parts.metrics().prepared();
         List<Promise> promises = new ArrayList<>();
-        new Round(parts, route, new Prepare(route.partition(), route.rows(), own, key), failure -> {
+        new Round(parts, route, new Prepare(route.partition(), route.setVersion(), own, key), failure -> {
                     KeyRecord highest = failure == null ? highest(promises) : null;
                     if (highest == null) {
                         fail(failure == null ? Obstacle.NO_MAJORITY : failure);
@@ -244,7 +244,8 @@ final class KeyProposer {
         KeyRecord record = batch.record();
         base = record;
         parts.metrics().proposed(batched.size());
-        Accept accept = new Accept(route.partition(), route.rows(), key, RecordCodec.encode(record), !batch.addsData());
+        Accept accept =
+                new Accept(route.partition(), route.setVersion(), key, RecordCodec.encode(record), !batch.addsData());
         Round round = new Round(parts, route, accept, failure -> {
             if (failure == null) {
                 finish();

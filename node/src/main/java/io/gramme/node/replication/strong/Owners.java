@@ -192,7 +192,7 @@ final class Owners {
         }
         peer.probing = true;
         peer.nextProbeNanos = now + PROBE_NANOS;
-        Peek peek = new Peek(route.partition(), route.rows(), key, Peek.NOTHING);
+        Peek peek = new Peek(route.partition(), route.setVersion(), key, Peek.NOTHING);
         send(route, node, peek, shard.settings.replicaMillis(), new Shard.OnAnswer() {
             @Override
             public void onReply(Reply reply) {

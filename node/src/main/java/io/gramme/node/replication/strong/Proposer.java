@@ -86,6 +86,6 @@ final class Proposer {
             return;
         }
         long versionHash = absent ? Peek.NOTHING : parts.acceptor().records().versionHash(record);
-        new Round(parts, route, new Peek(route.partition(), route.rows(), key, versionHash), onEnd).peek();
+        new Round(parts, route, new Peek(route.partition(), route.setVersion(), key, versionHash), onEnd).peek();
     }
 }

@@ -93,7 +93,7 @@ final class Rejoin {
                         StrongAcceptor.replicaSets(route.ring(), partition),
                         route.view().selfIndex(),
                         parts.shard().ports.randomness().nextLong());
-        Prepare prepare = new Prepare(partition, route.rows(), fresh, null);
+        Prepare prepare = new Prepare(partition, route.setVersion(), fresh, null);
         parts.acceptor().prepare(prepare, own -> {
             if (own instanceof Promise) {
                 Gather.<Integer, Result>each(

@@ -134,7 +134,7 @@ final class StrongAcceptor {
         if (ring == null) {
             return NOT_READY;
         }
-        Epoch theirs = request.rows().ring();
+        Epoch theirs = request.setVersion().ring();
         if (theirs.term() != ring.epoch().term() || theirs.packed() < ring.changedAt(request.partition())) {
             return new Refusal.StaleRing(ring.epoch(), NOTHING);
         }

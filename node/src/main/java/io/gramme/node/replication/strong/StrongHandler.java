@@ -90,9 +90,9 @@ final class StrongHandler {
                             key,
                             part,
                             heldBytes,
-                            () -> replicas.whenCurrent(request.partition(), request.rows(), responder, work));
+                            () -> replicas.whenCurrent(request.partition(), request.setVersion(), responder, work));
         } else {
-            replicas.whenCurrent(request.partition(), request.rows(), responder, work);
+            replicas.whenCurrent(request.partition(), request.setVersion(), responder, work);
         }
     }
 

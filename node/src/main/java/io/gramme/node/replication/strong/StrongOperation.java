@@ -207,8 +207,8 @@ final class StrongOperation implements RequestTimer.Timed {
             }
             parts.shard().ports.metrics().forwarded();
             responses = parts.owners().responses(node);
-            Propose propose =
-                    new Propose(route.partition(), route.rows(), job.key, ProposalCodec.encode(proposal), job.hops > 0);
+            Propose propose = new Propose(
+                    route.partition(), route.setVersion(), job.key, ProposalCodec.encode(proposal), job.hops > 0);
             parts.owners()
                     .send(
                             route,

@@ -77,7 +77,7 @@ final class Tombstones {
         Key key = waiting.keySet().iterator().next();
         StrongCommand command = Invariants.present(waiting.remove(key), "the key is waiting");
         StrongRequest request =
-                new StrongRequest(key, command, StrongRequest.Attempt.ONLY, BUDGET_MILLIS, "purge", new Phases());
+                new StrongRequest(key, command, StrongRequest.Attempt.NO_RETRY, BUDGET_MILLIS, "purge", new Phases());
         shard.prefetcher()
                 .whenCached(
                         key,

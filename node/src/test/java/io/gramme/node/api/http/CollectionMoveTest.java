@@ -76,7 +76,8 @@ class CollectionMoveTest {
             JsonNode page = room.page(owners[2], "values=false&r=3");
             assertThat(page.findValuesAsText("sort")).isEqualTo(ITEMS);
             Set<Epoch> rings = new HashSet<>();
-            room.sent(ScanNames.class).forEach(scan -> rings.add(scan.rows().ring()));
+            room.sent(ScanNames.class)
+                    .forEach(scan -> rings.add(scan.setVersion().ring()));
             repeated |= rings.size() > 1;
         }
 

@@ -73,7 +73,7 @@ class MergeBucketTest {
     }
 
     @Test
-    void documentsWaitForTheFeatureLevel() {
+    void rejectsDocumentsUntilTheUpgradeIsFinalized() {
         SimHttp cluster = upgradedButNotFinalized(3);
         DocumentClient client = DocumentClient.of(cluster, 0);
 

@@ -132,7 +132,7 @@ class RangeLimitsTest {
         room.store(deleted, value(1, "v"), 1);
         room.store(List.of("z"), value(1, "v"), 0, 1);
         room.intercept((node, message) -> message instanceof ScanNames scan
-                ? new ScanNames(scan.partition(), scan.rows(), scan.from(), scan.to(), false, 1, scan.records())
+                ? new ScanNames(scan.partition(), scan.setVersion(), scan.from(), scan.to(), false, 1, scan.records())
                 : message);
 
         JsonNode page = room.page(0, "timeout=1m");

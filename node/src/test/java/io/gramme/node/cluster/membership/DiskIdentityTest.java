@@ -19,7 +19,7 @@ class DiskIdentityTest {
 
     @Test
     void aStartBeginsANewGenerationWhenCountersRunLow() {
-        long low = DiskIdentity.LOW_FROM;
+        long low = DiskIdentity.ROLLOVER_THRESHOLD;
         assertThat(new DiskIdentity(NODE, 5, 3, 4, low - 1, 9).restarted())
                 .isEqualTo(new DiskIdentity(NODE, 6, 3, 5, low - 1, 9));
         assertThat(new DiskIdentity(NODE, 5, 3, 4, low, 9).restarted())

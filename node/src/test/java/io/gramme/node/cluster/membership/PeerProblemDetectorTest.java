@@ -60,7 +60,7 @@ class PeerProblemDetectorTest {
     }
 
     @Test
-    void deadOrForgottenPeersHaveNoConditions() {
+    void deadOrForgottenPeersHaveNoProblems() {
         suspected(PeerProblemDetector.FLAPS, 1_000);
         detector.onLiveness(PEER, Liveness.DEAD, now);
         assertThat(detector.of(PEER, now)).isEmpty();

@@ -17,7 +17,7 @@ class ScheduledRepairSimTest {
 
     private final RepairWorld world = new RepairWorld();
 
-    private void fillTheOthers() {
+    private void fillSurvivingReplicas() {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             for (Key key : world.keys(partition, KEYS)) {
                 world.plant(0, key, RepairWorld.record(1, 1, VALUE));
@@ -26,7 +26,7 @@ class ScheduledRepairSimTest {
         }
     }
 
-    private void runUntilNothingIsDue(List<Integer> nodes) {
+    private void repairAndAssertConverged(List<Integer> nodes) {
         for (int node : nodes) {
             world.repairs.get(node).markAllDue();
             world.repairs.get(node).pause(false);
@@ -52,15 +52,15 @@ class ScheduledRepairSimTest {
 
     @Test
     void aWipedOwnerReceivesEachRecordFromOnePeer() {
-        fillTheOthers();
-        runUntilNothingIsDue(List.of(WIPED));
+        fillSurvivingReplicas();
+        repairAndAssertConverged(List.of(WIPED));
         assertThat(world.repairs.get(WIPED).totals().repaired()).isEqualTo(PARTITIONS * KEYS);
         assertThat(copiesMoved()).isBetween(0.9, 1.1);
     }
 
     @Test
     void postponesASecondOwnerDuringARepairUnlessItIsInSync() {
-        fillTheOthers();
+        fillSurvivingReplicas();
         List<ExchangeResult> first = new ArrayList<>();
         world.repairs.get(0).exchange(0, WIPED, Task.REPAIR, first::add);
         world.cluster.runFor(ExchangeCore.PAUSE_MILLIS / 2);
@@ -76,8 +76,8 @@ class ScheduledRepairSimTest {
 
     @Test
     void aWipedOwnerReceivesFewDuplicatesWhenItsPeersAlsoStartRounds() {
-        fillTheOthers();
-        runUntilNothingIsDue(List.of(0, 1, WIPED));
+        fillSurvivingReplicas();
+        repairAndAssertConverged(List.of(0, 1, WIPED));
         // Two owners that start within one round trip do the same work.
         assertThat(copiesMoved()).isBetween(0.9, 1.5);
     }

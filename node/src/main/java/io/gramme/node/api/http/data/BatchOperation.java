@@ -221,7 +221,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Work work)
             throw new Refused(Problem.invalidParameter("op add requires the member amount, and no other op takes it"));
         }
         if (name.equals("get")) {
-            return new Strong(StrongCommand.GET, StrongRequest.Attempt.ONLY);
+            return new Strong(StrongCommand.GET, StrongRequest.Attempt.NO_RETRY);
         }
         Map<String, String> members = new HashMap<>();
         if (Repeats.isMarked(terms.repeat) && json.has("idempotencyKey")) {

@@ -48,7 +48,7 @@ final class StrongCalls {
     /** Reads a key, repeatedly if the request is a watch. A read that settles the key never waits. */
     void read(HttpExchange exchange, Key key, StrongCommand command, int budgetMillis, Reader reader) {
         Watches.Watch watch = command.kind() == StrongCommand.Kind.GET ? watches.enter(exchange) : null;
-        poll(exchange, request(exchange, key, command, Attempt.ONLY, budgetMillis), reader, watch);
+        poll(exchange, request(exchange, key, command, Attempt.NO_RETRY, budgetMillis), reader, watch);
     }
 
     private void poll(HttpExchange exchange, StrongRequest request, Reader reader, Watches.@Nullable Watch watch) {

@@ -101,7 +101,7 @@ record StrongOptions(
     }
 
     private static StrongOptions invalid(Problem problem) {
-        return new StrongOptions(Preconditions.NONE, 0, Attempt.ONLY, problem);
+        return new StrongOptions(Preconditions.NONE, 0, Attempt.NO_RETRY, problem);
     }
 
     /** Parses a decimal 64-bit number. Returns {@code null} if it is absent, invalid or below the minimum. */

@@ -44,13 +44,13 @@ final class AdminWire {
 
     static void writeScanNames(Output output, ScanNames scan) {
         output.writeVarInt(scan.partition(), true);
-        BoundedInput.writeEpoch(output, scan.rows().ring());
+        BoundedInput.writeEpoch(output, scan.setVersion().ring());
         BoundedInput.writeBytes(output, scan.from());
         BoundedInput.writeBytes(output, scan.to());
         output.writeBoolean(scan.reverse());
         output.writeVarInt(scan.limit(), true);
         output.writeBoolean(scan.records());
-        BoundedInput.writeAgeAtEnd(output, scan.rows());
+        BoundedInput.writeSetAge(output, scan.setVersion());
     }
 
     static ScanNames readScanNames(Input input) {
@@ -61,7 +61,7 @@ final class AdminWire {
         boolean reverse = BoundedInput.flag(input);
         int limit = input.readVarInt(true);
         boolean records = BoundedInput.flag(input);
-        return new ScanNames(partition, BoundedInput.rowsAtEnd(input, ring), from, to, reverse, limit, records);
+        return new ScanNames(partition, BoundedInput.readSetVersion(input, ring), from, to, reverse, limit, records);
     }
 
     static void writeScanned(Output output, Scanned reply) {

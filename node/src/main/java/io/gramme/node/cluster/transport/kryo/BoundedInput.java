@@ -60,7 +60,7 @@ final class BoundedInput {
     }
 
     /** Reads the optional trailing age of the replica sets. Without it, they date from the message's ring. */
-    static ReplicaSetVersion rowsAtEnd(Input input, Epoch ring) {
+    static ReplicaSetVersion readSetVersion(Input input, Epoch ring) {
         if (input.position() == input.limit()) {
             return ReplicaSetVersion.exactly(ring);
         }
@@ -73,8 +73,8 @@ final class BoundedInput {
     }
 
     /** Writes how many ring versions older than the sender's ring the replica sets are; nothing if that is zero. */
-    static void writeAgeAtEnd(Output output, ReplicaSetVersion rows) {
-        long age = rows.ring().number() - rows.since().number();
+    static void writeSetAge(Output output, ReplicaSetVersion setVersion) {
+        long age = setVersion.ring().number() - setVersion.since().number();
         if (age > 0) {
             output.writeVarLong(age, true);
         }

@@ -20,11 +20,11 @@ final class RelayWire {
 
     static void writeRelay(Output output, Relay relay) {
         output.writeVarInt(relay.partition(), true);
-        BoundedInput.writeEpoch(output, relay.rows().ring());
+        BoundedInput.writeEpoch(output, relay.setVersion().ring());
         writeQuorum(output, relay.quorum());
         BoundedInput.writeKey(output, relay.key());
         BoundedInput.writeBytes(output, relay.record());
-        BoundedInput.writeAgeAtEnd(output, relay.rows());
+        BoundedInput.writeSetAge(output, relay.setVersion());
     }
 
     static Relay readRelay(Input input) {
@@ -33,7 +33,7 @@ final class RelayWire {
         NamedQuorum quorum = readQuorum(input);
         Key key = BoundedInput.key(input);
         byte[] record = BoundedInput.body(input);
-        return new Relay(partition, BoundedInput.rowsAtEnd(input, ring), quorum, key, record);
+        return new Relay(partition, BoundedInput.readSetVersion(input, ring), quorum, key, record);
     }
 
     static void writeRelayed(Output output, Relayed reply) {
@@ -46,13 +46,13 @@ final class RelayWire {
 
     static void writeRead(Output output, RelayRead read) {
         output.writeVarInt(read.partition(), true);
-        BoundedInput.writeEpoch(output, read.rows().ring());
+        BoundedInput.writeEpoch(output, read.setVersion().ring());
         writeQuorum(output, read.quorum());
         output.writeBoolean(read.consistent());
         output.writeLong(read.known());
         BoundedInput.writeKey(output, read.key());
         BoundedInput.writeBytes(output, read.readAfter());
-        BoundedInput.writeAgeAtEnd(output, read.rows());
+        BoundedInput.writeSetAge(output, read.setVersion());
     }
 
     static RelayRead readRead(Input input) {
@@ -63,7 +63,8 @@ final class RelayWire {
         long known = input.readLong();
         Key key = BoundedInput.key(input);
         byte[] readAfter = BoundedInput.body(input);
-        return new RelayRead(partition, BoundedInput.rowsAtEnd(input, ring), quorum, consistent, known, key, readAfter);
+        return new RelayRead(
+                partition, BoundedInput.readSetVersion(input, ring), quorum, consistent, known, key, readAfter);
     }
 
     static void writeCopy(Output output, RegionCopy copy) {

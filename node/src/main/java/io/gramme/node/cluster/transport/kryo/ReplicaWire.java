@@ -27,14 +27,14 @@ final class ReplicaWire {
 
     static void writeWrite(Output output, ReplicaWrite write) {
         output.writeVarInt(write.partition(), true);
-        BoundedInput.writeEpoch(output, write.rows().ring());
+        BoundedInput.writeEpoch(output, write.setVersion().ring());
         output.writeByte(write.kind().code());
         writeHintedFor(output, write.hintedFor());
         output.writeVarInt(write.needed(), true);
         output.writeBoolean(write.targetMissed());
         BoundedInput.writeKey(output, write.key());
         BoundedInput.writeBytes(output, write.record());
-        BoundedInput.writeAgeAtEnd(output, write.rows());
+        BoundedInput.writeSetAge(output, write.setVersion());
     }
 
     static ReplicaWrite readWrite(Input input) {
@@ -46,8 +46,8 @@ final class ReplicaWire {
         boolean targetMissed = BoundedInput.flag(input);
         Key key = BoundedInput.key(input);
         byte[] record = BoundedInput.body(input);
-        ReplicaSetVersion rows = BoundedInput.rowsAtEnd(input, ring);
-        return new ReplicaWrite(partition, rows, kind, hintedFor, needed, targetMissed, key, record);
+        ReplicaSetVersion setVersion = BoundedInput.readSetVersion(input, ring);
+        return new ReplicaWrite(partition, setVersion, kind, hintedFor, needed, targetMissed, key, record);
     }
 
     private static void writeHintedFor(Output output, int[] owners) {
@@ -77,13 +77,13 @@ final class ReplicaWire {
 
     static void writeRead(Output output, ReplicaRead read) {
         output.writeVarInt(read.partition(), true);
-        BoundedInput.writeEpoch(output, read.rows().ring());
+        BoundedInput.writeEpoch(output, read.setVersion().ring());
         output.writeByte(read.mode().code());
         if (read.mode() == ReadMode.UNLESS_KNOWN) {
             output.writeLong(read.known());
         }
         BoundedInput.writeKey(output, read.key());
-        BoundedInput.writeAgeAtEnd(output, read.rows());
+        BoundedInput.writeSetAge(output, read.setVersion());
     }
 
     static ReplicaRead readRead(Input input) {
@@ -92,7 +92,7 @@ final class ReplicaWire {
         ReadMode mode = BoundedInput.constant(input, MODES);
         long known = mode == ReadMode.UNLESS_KNOWN ? input.readLong() : 0;
         Key key = BoundedInput.key(input);
-        return new ReplicaRead(partition, BoundedInput.rowsAtEnd(input, ring), mode, known, key);
+        return new ReplicaRead(partition, BoundedInput.readSetVersion(input, ring), mode, known, key);
     }
 
     static void writeRecord(Output output, ReadRecord reply) {

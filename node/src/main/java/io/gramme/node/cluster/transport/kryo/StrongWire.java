@@ -29,7 +29,7 @@ final class StrongWire {
 
     private static void writeHead(Output output, ToOwner request) {
         output.writeVarInt(request.partition(), true);
-        BoundedInput.writeEpoch(output, request.rows().ring());
+        BoundedInput.writeEpoch(output, request.setVersion().ring());
     }
 
     static void writePrepare(Output output, Prepare prepare) {
@@ -40,7 +40,7 @@ final class StrongWire {
         if (key != null) {
             BoundedInput.writeKey(output, key);
         }
-        BoundedInput.writeAgeAtEnd(output, prepare.rows());
+        BoundedInput.writeSetAge(output, prepare.setVersion());
     }
 
     static Prepare readPrepare(Input input) {
@@ -48,7 +48,7 @@ final class StrongWire {
         Epoch ring = BoundedInput.epoch(input);
         StrongBallot ballot = readBallot(input);
         Key key = BoundedInput.flag(input) ? BoundedInput.key(input) : null;
-        return new Prepare(partition, BoundedInput.rowsAtEnd(input, ring), ballot, key);
+        return new Prepare(partition, BoundedInput.readSetVersion(input, ring), ballot, key);
     }
 
     static void writePromise(Output output, Promise promise) {
@@ -66,7 +66,7 @@ final class StrongWire {
         BoundedInput.writeKey(output, accept.key());
         BoundedInput.writeBytes(output, accept.record());
         output.writeBoolean(accept.relief());
-        BoundedInput.writeAgeAtEnd(output, accept.rows());
+        BoundedInput.writeSetAge(output, accept.setVersion());
     }
 
     static Accept readAccept(Input input) {
@@ -75,7 +75,7 @@ final class StrongWire {
         Key key = BoundedInput.key(input);
         byte[] record = BoundedInput.body(input);
         boolean relief = BoundedInput.flag(input);
-        return new Accept(partition, BoundedInput.rowsAtEnd(input, ring), key, record, relief);
+        return new Accept(partition, BoundedInput.readSetVersion(input, ring), key, record, relief);
     }
 
     static void writeOutbid(Output output, Outbid outbid) {
@@ -90,7 +90,7 @@ final class StrongWire {
         writeHead(output, peek);
         BoundedInput.writeKey(output, peek.key());
         output.writeLong(peek.versionHash());
-        BoundedInput.writeAgeAtEnd(output, peek.rows());
+        BoundedInput.writeSetAge(output, peek.setVersion());
     }
 
     static Peek readPeek(Input input) {
@@ -98,7 +98,7 @@ final class StrongWire {
         Epoch ring = BoundedInput.epoch(input);
         Key key = BoundedInput.key(input);
         long versionHash = input.readLong();
-        return new Peek(partition, BoundedInput.rowsAtEnd(input, ring), key, versionHash);
+        return new Peek(partition, BoundedInput.readSetVersion(input, ring), key, versionHash);
     }
 
     static void writePeeked(Output output, Peeked peeked) {
@@ -114,7 +114,7 @@ final class StrongWire {
         BoundedInput.writeKey(output, propose.key());
         BoundedInput.writeBytes(output, propose.body());
         output.writeBoolean(propose.relayed());
-        BoundedInput.writeAgeAtEnd(output, propose.rows());
+        BoundedInput.writeSetAge(output, propose.setVersion());
     }
 
     static Propose readPropose(Input input) {
@@ -123,7 +123,7 @@ final class StrongWire {
         Key key = BoundedInput.key(input);
         byte[] body = BoundedInput.body(input);
         boolean relayed = BoundedInput.flag(input);
-        return new Propose(partition, BoundedInput.rowsAtEnd(input, ring), key, body, relayed);
+        return new Propose(partition, BoundedInput.readSetVersion(input, ring), key, body, relayed);
     }
 
     static void writeList(Output output, ListAtHome list) {

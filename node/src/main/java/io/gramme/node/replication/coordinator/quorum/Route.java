@@ -11,7 +11,7 @@ public record Route(ClusterView view, Ring ring, int partition, PreferenceList p
         return ring.epoch();
     }
 
-    public ReplicaSetVersion rows() {
+    public ReplicaSetVersion setVersion() {
         return ReplicaSetVersion.of(ring, partition);
     }
 }

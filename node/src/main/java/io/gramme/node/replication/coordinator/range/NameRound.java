@@ -119,7 +119,7 @@ final class NameRound {
         Route route = plan.route;
         NameRange range = plan.range;
         ScanNames scan = new ScanNames(
-                route.partition(), route.rows(), range.from(), range.to(), range.reverse(), plan.limit, records);
+                route.partition(), route.setVersion(), range.from(), range.to(), range.reverse(), plan.limit, records);
         Answer result = new Answer(
                 owner,
                 records,

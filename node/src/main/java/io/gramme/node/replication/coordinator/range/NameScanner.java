@@ -48,7 +48,7 @@ public final class NameScanner {
                         (scan, responder) -> afterPrefetch(
                                 scan,
                                 () -> replicas.servePartition(
-                                        scan.partition(), scan.rows(), responder, () -> reply(scan))));
+                                        scan.partition(), scan.setVersion(), responder, () -> reply(scan))));
     }
 
     private @Nullable Reply reply(ScanNames scan) {

@@ -100,8 +100,8 @@ public final class OwnerComparison {
     }
 
     private void scan(int owner, Consumer<Optional<NamePage>> onPage) {
-        ScanNames scan =
-                new ScanNames(route.partition(), route.rows(), range.from(), range.to(), false, PAGE_NAMES, false);
+        ScanNames scan = new ScanNames(
+                route.partition(), route.setVersion(), range.from(), range.to(), false, PAGE_NAMES, false);
         if (owner == route.preferences().self()) {
             new NameScanner(shard)
                     .scan(
@@ -144,7 +144,7 @@ public final class OwnerComparison {
         if (owner != route.preferences().self()) {
             send(
                     owner,
-                    new ReplicaRead(route.partition(), route.rows(), ReadMode.FULL, key),
+                    new ReplicaRead(route.partition(), route.setVersion(), ReadMode.FULL, key),
                     reply -> onEnd.accept(take(owner, key, reply)));
             return;
         }

@@ -178,7 +178,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             return;
         }
         ReadMode mode = ask.full() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
-        ReplicaRead read = new ReplicaRead(route.partition(), route.rows(), mode, localHash, key);
+        ReplicaRead read = new ReplicaRead(route.partition(), route.setVersion(), mode, localHash, key);
         Phases.PendingReplicaRequest timing = asked(ask.node());
         Request request = query.options().durable() ? new DurableRead(read) : Shard.traced(route, timing, read);
         shard.send(route, ask.node(), request, budgetMillis(), new Shard.OnAnswer() {
@@ -278,7 +278,7 @@ public final class ReadOperation implements RequestTimer.Timed {
         } else {
             ReplicaWrite write = new ReplicaWrite(
                     route.partition(),
-                    route.rows(),
+                    route.setVersion(),
                     WriteKind.READ_REPAIR,
                     OWNER,
                     0,

@@ -63,7 +63,7 @@ final class GatewayCall implements RequestTimer.Timed {
     /** The messages of a call, and the recipient of its result. */
     interface Exchange {
         /** Returns the request for the next gateway. */
-        Request request(ReplicaSetVersion rows);
+        Request request(ReplicaSetVersion setVersion);
 
         /** Handles a gateway's reply, and returns whether the region has reached its quorum. */
         boolean accept(Reply reply);

@@ -134,10 +134,10 @@ public final class Relays {
         }
 
         @Override
-        public Request request(ReplicaSetVersion rows) {
+        public Request request(ReplicaSetVersion setVersion) {
             Parcel sent = Invariants.present(parcel, "the relay has not ended");
             entry.transmitted(sent.wire.length);
-            return new Relay(sent.partition, rows, sent.quorum, sent.key, sent.wire);
+            return new Relay(sent.partition, setVersion, sent.quorum, sent.key, sent.wire);
         }
 
         @Override

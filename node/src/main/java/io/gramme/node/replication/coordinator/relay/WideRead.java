@@ -177,9 +177,10 @@ public final class WideRead {
         }
 
         @Override
-        public Request request(ReplicaSetVersion rows) {
+        public Request request(ReplicaSetVersion setVersion) {
             NamedQuorum quorum = new NamedQuorum(request.r(), request.pr());
-            return new RelayRead(route.partition(), rows, quorum, request.consistent(), hash, request.key(), readAfter);
+            return new RelayRead(
+                    route.partition(), setVersion, quorum, request.consistent(), hash, request.key(), readAfter);
         }
 
         @Override

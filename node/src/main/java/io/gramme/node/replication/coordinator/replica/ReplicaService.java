@@ -113,23 +113,23 @@ public final class ReplicaService {
     }
 
     /** Returns whether the request can be served now. If not, it has been rejected or parked. */
-    private boolean admit(int partition, ReplicaSetVersion rows, Responder responder, Runnable again) {
+    private boolean admit(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable again) {
         Ring ring = shard.ports.views().current().ring();
         if (shard.store() == null || ring == null) {
             responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
         } else if (shard.ports.gate().isExpired(responder.deadlineNanos(), shard.nowNanos())) {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
-        } else if (rows.ring().packed() < ring.changedAt(partition)) {
+        } else if (setVersion.ring().packed() < ring.changedAt(partition)) {
             shard.ports.metrics().staleRing();
-            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(rows.ring())));
-        } else if (rows.isAheadOf(ring.epoch())) {
-            park(new Parked(rows.ring(), responder, again));
+            responder.refuse(new Refusal.StaleRing(ring.epoch(), deltas.since(setVersion.ring())));
+        } else if (setVersion.isAheadOf(ring.epoch())) {
+            park(new Parked(setVersion.ring(), responder, again));
         } else if (!shard.ports.gate().enter(Kind.REPLICA)) {
             int retry = shard.ports.gate().retryAfterMillis();
             responder.refuse(new NotServed(Refusal.Reason.OVERLOADED, retry));
         } else {
-            if (rows.ring().isAfter(ring.epoch())) {
-                shard.ports.views().requestRing(rows.ring(), responder.from());
+            if (setVersion.ring().isAfter(ring.epoch())) {
+                shard.ports.views().requestRing(setVersion.ring(), responder.from());
             }
             return true;
         }
@@ -142,8 +142,8 @@ public final class ReplicaService {
      * @param serve returns the reply, or {@code null} if this node cannot vouch for the partition
      */
     public void servePartition(
-            int partition, ReplicaSetVersion rows, Responder responder, Supplier<@Nullable Reply> serve) {
-        if (admit(partition, rows, responder, () -> servePartition(partition, rows, responder, serve))) {
+            int partition, ReplicaSetVersion setVersion, Responder responder, Supplier<@Nullable Reply> serve) {
+        if (admit(partition, setVersion, responder, () -> servePartition(partition, setVersion, responder, serve))) {
             Reply reply = serve.get();
             if (reply == null) {
                 refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
@@ -154,8 +154,8 @@ public final class ReplicaService {
     }
 
     /** Starts work under the same checks. The work responds by itself, and must bound what it keeps waiting. */
-    public void whenCurrent(int partition, ReplicaSetVersion rows, Responder responder, Runnable work) {
-        if (admit(partition, rows, responder, () -> whenCurrent(partition, rows, responder, work))) {
+    public void whenCurrent(int partition, ReplicaSetVersion setVersion, Responder responder, Runnable work) {
+        if (admit(partition, setVersion, responder, () -> whenCurrent(partition, setVersion, responder, work))) {
             shard.ports.gate().leave(Kind.REPLICA);
             work.run();
         }
@@ -197,8 +197,8 @@ public final class ReplicaService {
     private void serveWrite(ReplicaWrite write, Responder responder) {
         ShardStore store = shard.store();
         // A hint identifies its owners by their node indices in the sender's ring.
-        ReplicaSetVersion rows = write.isHint() ? write.rows().exact() : write.rows();
-        if (!admit(write.partition(), rows, responder, () -> onWrite(write, responder)) || store == null) {
+        ReplicaSetVersion setVersion = write.isHint() ? write.setVersion().exact() : write.setVersion();
+        if (!admit(write.partition(), setVersion, responder, () -> onWrite(write, responder)) || store == null) {
             return;
         }
         KeyRecord record;
@@ -217,7 +217,8 @@ public final class ReplicaService {
         if (write.isHint() ? !copy.isWritable() : !ownsPartition(write.partition(), true)) {
             refuse(
                     responder,
-                    new Refusal.StaleRing(epoch(), deltas.since(write.rows().ring())));
+                    new Refusal.StaleRing(
+                            epoch(), deltas.since(write.setVersion().ring())));
         } else if (!copy.isWritable()) {
             refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
         } else if (write.targetMissed()) {
@@ -311,7 +312,8 @@ public final class ReplicaService {
 
     private void serveRead(ReplicaRead read, boolean durable, Responder responder) {
         ShardStore store = shard.store();
-        if (!admit(read.partition(), read.rows(), responder, () -> onRead(read, durable, responder)) || store == null) {
+        if (!admit(read.partition(), read.setVersion(), responder, () -> onRead(read, durable, responder))
+                || store == null) {
             return;
         }
         Reply reply = vote(store, read);

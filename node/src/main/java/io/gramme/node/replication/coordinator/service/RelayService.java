@@ -64,7 +64,7 @@ final class RelayService {
     }
 
     private void onRelay(Relay relay, Responder responder) {
-        replicas.whenCurrent(relay.partition(), relay.rows(), responder, () -> store(relay, responder));
+        replicas.whenCurrent(relay.partition(), relay.setVersion(), responder, () -> store(relay, responder));
     }
 
     private void store(Relay relay, Responder responder) {
@@ -92,7 +92,7 @@ final class RelayService {
      * partition or its membership, so its record may contain versions that were purged long ago.
      */
     private boolean isFromOutdatedSender(Relay relay, Ring ring, NodeId from) {
-        Epoch used = relay.rows().ring();
+        Epoch used = relay.setVersion().ring();
         Member sender = ring.members().byId(from).orElse(null);
         Ring theirs = sender == null ? null : relays.ringIn(sender.region());
         return theirs == null ? !used.isAfter(ring.epoch()) : used.packed() < theirs.changedAt(relay.partition());
@@ -109,8 +109,9 @@ final class RelayService {
     private void admit(RelayRead read, Responder responder) {
         // The sender may know that this region has been opened. Requiring its ring makes the request wait for that.
         Ring ring = shard.ports.views().current().ring();
-        ReplicaSetVersion rows = ring != null && isFilling(ring) ? read.rows().exact() : read.rows();
-        replicas.whenCurrent(read.partition(), rows, responder, () -> read(read, responder));
+        ReplicaSetVersion setVersion =
+                ring != null && isFilling(ring) ? read.setVersion().exact() : read.setVersion();
+        replicas.whenCurrent(read.partition(), setVersion, responder, () -> read(read, responder));
     }
 
     private static boolean isFilling(Ring ring) {

@@ -205,7 +205,7 @@ final class Replication implements RequestTimer.Timed {
         Round current = round;
         ReplicaWrite message = new ReplicaWrite(
                 current.route.partition(),
-                current.route.rows(),
+                current.route.setVersion(),
                 write.kind(),
                 hintedFor,
                 hintedFor.length == 0 ? 0 : level.count(),

@@ -90,13 +90,13 @@ class MonitoringReferenceTest {
 
     @Test
     void theRunbookExplainsEveryReason() {
-        Set<String> ordered = Set.of("read-only", "draining");
+        Set<String> operatorReasons = Set.of("read-only", "draining");
         // These two have alerts of their own.
-        Set<String> alone = Set.of("disk-full", "certificate-ends");
+        Set<String> reasonsWithOwnAlert = Set.of("disk-full", "certificate-ends");
         assertThat(Stream.concat(
                         Stream.of(Condition.values()).map(Condition::text),
                         Stream.of(PeerProblem.values()).map(PeerProblem::text)))
-                .filteredOn(reason -> !ordered.contains(reason) && !alone.contains(reason))
+                .filteredOn(reason -> !operatorReasons.contains(reason) && !reasonsWithOwnAlert.contains(reason))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(reason ->
                         assertThat(text(ROOT.resolve("docs/how-to/runbook.md"))).contains("`" + reason + "`"));

@@ -109,29 +109,29 @@ class KryoCodecTest {
     /** The golden lines cover only replica sets as old as the sender's ring, as all builds have sent them. */
     @Test
     void roundTripsTheReplicaSetVersion() throws MalformedMessage {
-        ReplicaSetVersion rows = new ReplicaSetVersion(new Epoch(2, 300), new Epoch(2, 44));
+        ReplicaSetVersion setVersion = new ReplicaSetVersion(new Epoch(2, 300), new Epoch(2, 44));
         Key key = Key.of("b", "k");
         List<Message> messages = List.of(
-                new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.DIGEST, key),
-                new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.UNLESS_KNOWN, 5, key));
+                new ReplicaMessage.ReplicaRead(7, setVersion, ReplicaMessage.ReadMode.DIGEST, key),
+                new ReplicaMessage.ReplicaRead(7, setVersion, ReplicaMessage.ReadMode.UNLESS_KNOWN, 5, key));
         for (Message message : messages) {
             byte[] bytes = codec.encode(message);
             assertThat(codec.decode(bytes, 0, bytes.length)).isEqualTo(message);
         }
         byte[] bytes = codec.encode(new ReplicaMessage.ReplicaWrite(
-                7, rows, ReplicaMessage.WriteKind.FOREGROUND, new int[0], 0, false, key, new byte[] {1, 2}));
+                7, setVersion, ReplicaMessage.WriteKind.FOREGROUND, new int[0], 0, false, key, new byte[] {1, 2}));
         Message decoded = codec.decode(bytes, 0, bytes.length);
         assertThat(decoded).isInstanceOfSatisfying(ReplicaMessage.ReplicaWrite.class, write -> {
-            assertThat(write.rows()).isEqualTo(rows);
+            assertThat(write.setVersion()).isEqualTo(setVersion);
             assertThat(write.record()).containsExactly(1, 2);
         });
     }
 
     @Test
     void refusesAReplicaSetVersionOlderThanAnyRing() {
-        ReplicaSetVersion rows = ReplicaSetVersion.exactly(new Epoch(1, 9));
-        byte[] bytes =
-                codec.encode(new ReplicaMessage.ReplicaRead(7, rows, ReplicaMessage.ReadMode.DIGEST, Key.of("b", "k")));
+        ReplicaSetVersion setVersion = ReplicaSetVersion.exactly(new Epoch(1, 9));
+        byte[] bytes = codec.encode(
+                new ReplicaMessage.ReplicaRead(7, setVersion, ReplicaMessage.ReadMode.DIGEST, Key.of("b", "k")));
         for (byte age : new byte[] {0, 9, 127}) {
             byte[] older = Arrays.copyOf(bytes, bytes.length + 1);
             older[bytes.length] = age;
