@@ -63,7 +63,7 @@ public sealed interface DocumentEntry {
      * Distinguishes the removal of fields and elements from their overwriting, while their patches may be doubled. It has
      * the actor and the timestamp of its patch's receipt. Written from feature level 5 on.
      *
-     * @param subjects hashes of the removed fields and elements; empty for all of them
+     * @param subjects hashes of the removed fields, subtrees and elements; empty if there were too many to list
      * @param seen for each actor, the newest receipt with writes that the remover had seen
      * @param replaced whether the patch only set other values in their place, as a put does
      */

@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.Sibling;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,7 @@ final class OverwriteCycles {
     final Set<Dot> decisiveRemovals = new HashSet<>();
 
     private final List<Dropped> removals = new ArrayList<>();
-    private final Map<Long, List<Copy>> hidden = new HashMap<>();
+    private final Map<List<Long>, List<Copy>> hidden = new HashMap<>();
     /** The timestamp of each subject's newest entry that is not hidden. */
     private final Map<Long, Long> newestVisible = new HashMap<>();
 
@@ -72,8 +73,8 @@ final class OverwriteCycles {
     private record Dropped(
             Dot dot, Removal removal, @Nullable Copy replacer) {
         /** A removal that had seen the entry itself, and left it, was about other subjects. */
-        boolean concerns(long subject, Copy entry) {
-            return (removal.subjects().isEmpty() || removal.subjects().contains(subject))
+        boolean concerns(List<Long> subjects, Copy entry) {
+            return (removal.subjects().isEmpty() || !Collections.disjoint(removal.subjects(), subjects))
                     && Removals.includesAny(removal.seen(), entry.patch)
                     && !Removals.includesAny(removal.seen(), List.of(entry.receipt));
         }
@@ -92,17 +93,17 @@ final class OverwriteCycles {
             if (sibling.entry() instanceof Removal removal) {
                 removals.add(new Dropped(sibling.dot(), removal, removal.replaced() ? writer(sibling, patches) : null));
             } else if (Removals.hasSubject(sibling.entry())) {
-                long subject = Removals.subjectOf(sibling.entry());
                 Copy copy = Copy.of(sibling, incomplete.getOrDefault(sibling.dot(), List.of()));
                 if (copy == null) {
-                    newestVisible.merge(subject, sibling.hlc(), Math::max);
+                    newestVisible.merge(Removals.subjectOf(sibling.entry()), sibling.hlc(), Math::max);
                 } else {
-                    hidden.computeIfAbsent(subject, unused -> new ArrayList<>()).add(copy);
+                    hidden.computeIfAbsent(Removals.subjectsOf(sibling.entry()), unused -> new ArrayList<>())
+                            .add(copy);
                 }
             }
         }
-        hidden.forEach((subject, rivals) ->
-                rivals.stream().filter(entry -> stays(subject, entry, rivals)).forEach(entry -> kept.add(entry.dot)));
+        hidden.forEach((subjects, rivals) ->
+                rivals.stream().filter(entry -> stays(subjects, entry, rivals)).forEach(entry -> kept.add(entry.dot)));
     }
 
     private static @Nullable Copy writer(Sibling entry, List<List<Sibling>> patches) {
@@ -114,7 +115,7 @@ final class OverwriteCycles {
     }
 
     /** @param rivals the hidden entries of the subject, including this one */
-    private boolean stays(long subject, Copy entry, List<Copy> rivals) {
+    private boolean stays(List<Long> subjects, Copy entry, List<Copy> rivals) {
         List<Copy> overwriters = rivals.stream()
                 .filter(rival -> rival.dot.actor() != entry.dot.actor() && rival.hasSeen(entry))
                 .toList();
@@ -123,14 +124,14 @@ final class OverwriteCycles {
             return !overwriters.isEmpty();
         }
         List<Dropped> drops =
-                removals.stream().filter(drop -> drop.concerns(subject, entry)).toList();
+                removals.stream().filter(drop -> drop.concerns(subjects, entry)).toList();
         drops.forEach(drop -> decisiveRemovals.add(drop.dot));
         boolean inCycle =
                 !drops.isEmpty() || (!overwriters.isEmpty() && rivals.stream().anyMatch(entry::hasSeen));
         return inCycle
                 && drops.stream().allMatch(drop -> drop.yieldsTo(entry))
                 && overwriters.stream().allMatch(rival -> rival.precedes(entry))
-                && newestVisible.getOrDefault(subject, 0L)
+                && newestVisible.getOrDefault(subjects.get(0), 0L)
                         < entry.firstReceipt().hlc();
     }
 }

@@ -42,8 +42,6 @@ final class PatchEffect {
     private final List<Dot> droppedHidden = new ArrayList<>(0);
     /** The entries that the patch has dropped, including hidden ones. */
     final List<Sibling> dropped = new ArrayList<>(0);
-    /** The entries that the patch would have dropped if its context had covered them. */
-    final List<Sibling> unseen = new ArrayList<>(0);
 
     final List<DocumentEntry> written = new ArrayList<>(2);
 
@@ -261,8 +259,6 @@ final class PatchEffect {
             if (selected.test(sibling) && isSeen(sibling)) {
                 droppedHidden.add(sibling.dot());
                 dropped.add(sibling);
-            } else if (selected.test(sibling)) {
-                unseen.add(sibling);
             }
         }
         for (int i = field.entries.size() - 1; i >= 0; i--) {
@@ -276,8 +272,6 @@ final class PatchEffect {
             if (isSeen(sibling)) {
                 entries(field).remove(i);
                 dropped.add(sibling);
-            } else {
-                unseen.add(sibling);
             }
         }
     }

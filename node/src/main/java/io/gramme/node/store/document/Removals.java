@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and drops the {@link Removal} entries of a document, which {@link OverwriteCycles} reads. */
@@ -28,6 +27,9 @@ final class Removals {
     /** A fixed, non-secret key, because the hashes are stored. */
     private static final SipHash SUBJECT_HASH = SipHash.withKey(0x4772616d6d650009L, 0x7375626a65637473L);
 
+    /** Takes the place of an element in the subject of a field and everything below it. It is not valid JSON. */
+    private static final String SUBTREE = "*";
+
     private Removals() {}
 
     /** Whether an entry is a register or an element. */
@@ -37,8 +39,23 @@ final class Removals {
 
     /** Identifies the field of a register, or an element of a set. Entries with one subject overwrite each other. */
     static long subjectOf(@Nullable DocumentEntry entry) {
-        ByteSink sink = new ByteSink(64).text(entry instanceof Element element ? element.json() : "");
-        Objects.requireNonNull(Field.pathOf(entry)).forEach(sink::text);
+        return hash(
+                entry instanceof Element element ? element.json() : "", Objects.requireNonNull(Field.pathOf(entry)));
+    }
+
+    /** Returns the subjects by which a removal can name an entry: first its own, then the subtrees that contain it. */
+    static List<Long> subjectsOf(@Nullable DocumentEntry entry) {
+        List<String> path = Objects.requireNonNull(Field.pathOf(entry));
+        List<Long> subjects = new ArrayList<>(List.of(subjectOf(entry)));
+        for (int depth = 0; depth <= path.size(); depth++) {
+            subjects.add(hash(SUBTREE, path.subList(0, depth)));
+        }
+        return subjects;
+    }
+
+    private static long hash(String element, List<String> path) {
+        ByteSink sink = new ByteSink(64).text(element);
+        path.forEach(sink::text);
         byte[] bytes = sink.toByteArray();
         return SUBJECT_HASH.of(bytes, 0, bytes.length);
     }
@@ -69,31 +86,45 @@ final class Removals {
         return false;
     }
 
-    /**
-     * Returns the entry for what a patch has removed without overwriting it, or {@code null} if none is needed.
-     *
-     * <p>An entry that the patch's context had not seen counts too: it may have overwritten one that the context had seen,
-     * and another copy of that one can still arrive. A delete cannot know the subjects of such entries, so it lists none.
-     */
+    /** Returns the entry for what a patch has removed without overwriting it, or {@code null} if none is needed. */
     static @Nullable Removal of(PatchEffect effect, DocumentEditor.Edit edit, List<Sibling> receipts) {
-        boolean removes = !effect.dropped.isEmpty() || !effect.unseen.isEmpty();
-        List<Dot> seen = removes ? newestWrites(receipts, edit.context()) : List.of();
-        if (seen.isEmpty()) {
-            return null;
-        }
-        if (!effect.unseen.isEmpty() && edit.patch().equals(Patch.DELETE)) {
-            return new Removal(List.of(), seen, false);
-        }
         Set<Long> subjects = new TreeSet<>();
-        Stream.concat(effect.dropped.stream(), effect.unseen.stream())
+        effect.dropped.stream()
                 .map(Sibling::entry)
                 .filter(Removals::hasSubject)
                 .forEach(entry -> subjects.add(subjectOf(entry)));
         effect.written.stream().filter(Removals::hasSubject).forEach(entry -> subjects.remove(subjectOf(entry)));
+        if (missedWrites(edit.context(), receipts)) {
+            // Those writes may have replaced what the context saw, and another copy of that can still arrive.
+            namedSubjects(edit.patch()).stream()
+                    .takeWhile(unused -> subjects.size() < MAX_SUBJECTS)
+                    .forEach(subjects::add);
+        }
+        List<Dot> seen = subjects.isEmpty() ? List.of() : newestWrites(receipts, edit.context());
         List<Long> listed = subjects.size() > MAX_SUBJECTS ? List.of() : List.copyOf(subjects);
-        return subjects.isEmpty()
-                ? null
-                : new Removal(listed, seen, edit.patch().onlySets());
+        return seen.isEmpty() ? null : new Removal(listed, seen, edit.patch().onlySets());
+    }
+
+    private static boolean missedWrites(@Nullable CausalContext context, List<Sibling> receipts) {
+        return context != null
+                && receipts.stream()
+                        .anyMatch(receipt -> PatchReceipts.of(receipt).writes() > 0 && !context.covers(receipt.dot()));
+    }
+
+    /** Returns the subtrees and elements that a patch replaces or removes, whether or not the document has them. */
+    private static List<Long> namedSubjects(Patch patch) {
+        List<Long> subjects = new ArrayList<>();
+        addSubtrees(patch.replaces() ? new Patch.Unset() : patch.merge(), List.of(), subjects);
+        patch.removals().forEach(member -> subjects.add(hash(member.json(), member.path())));
+        return subjects;
+    }
+
+    private static void addSubtrees(Patch.@Nullable Merge change, List<String> path, List<Long> subjects) {
+        if (change instanceof Patch.Members members) {
+            members.byName().forEach((name, member) -> addSubtrees(member, Field.child(path, name), subjects));
+        } else if (change != null) {
+            subjects.add(hash(SUBTREE, path));
+        }
     }
 
     /** Returns the newest of a document's removals that have seen one of these receipts. */

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.DocumentEntry;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Doubled patches that were applied in opposite orders, each copy by another process. */
 class OverwriteCyclesTest {
@@ -29,6 +31,11 @@ class OverwriteCyclesTest {
         for (String json : documents) {
             owner.restart().apply(edit(parse(Patch.Format.REPLACEMENT, json), null, id(json.hashCode())));
         }
+    }
+
+    private static Patch request(String text) {
+        Patch.Format format = text.startsWith("PUT") ? Patch.Format.REPLACEMENT : Patch.Format.MERGE;
+        return text.equals("DELETE") ? Patch.DELETE : parse(format, text.substring(text.indexOf('{')));
     }
 
     /** The value must also survive folding. */
@@ -106,24 +113,37 @@ class OverwriteCyclesTest {
         assertMerged(DocumentReplica.ABSENT);
     }
 
-    @Test
-    void aRemovalLastsIfAnUnseenPatchHasOverwrittenWhatItsContextSaw() {
-        set(a, 1);
-        CausalContext sawFirst = set(b, 2).record().context();
-        set(a, 2);
-        set(b, 1).apply(edit(parse(Patch.Format.MERGE, "{'f':null}"), sawFirst, null));
-        assertMerged("{'s':['e']}");
+    /** The change was made with a context that saw the second patch, at an owner where the first had replaced it. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            PATCH {'f':1} | PATCH {'f':2}       | PATCH {'f':null} | (absent)
+            PATCH {'o':5} | PATCH {'o':{'g':2}} | PATCH {'o':null} | (absent)
+            PATCH {'o':5} | PATCH {'o':{'g':2}} | PATCH {'o':7}    | {'o':7}
+            PUT {'f':1}   | PUT {'g':2}         | PATCH {'g':null} | (absent)
+            PUT {'f':1}   | PUT {'g':2,'h':2}   | PATCH {'g':null} | {'h':2}
+            PUT {'f':1}   | PUT {'g':2}         | PUT {'h':3}      | {'h':3}
+            PUT {'f':1}   | PUT {'g':2}         | DELETE           | (absent)
+            """)
+    void aRemovalLastsIfAnUnseenPatchHasReplacedWhatItsContextSaw(
+            String first, String second, String change, String expected) {
+        DocumentEditor.Edit one = edit(request(first), null, id(1));
+        DocumentEditor.Edit two = edit(request(second), null, id(2));
+        a.restart().apply(one);
+        b.restart().apply(two);
+        CausalContext sawSecond = b.record().context();
+        a.restart().apply(two);
+        b.restart().apply(one);
+        b.apply(edit(request(change), sawSecond, null));
+        assertMerged(expected);
     }
 
     @Test
-    void aDeleteLastsIfAnUnseenPutHasReplacedWhatItsContextSaw() {
-        put(a, "{'f':1}");
-        put(b, "{'g':2}");
-        CausalContext sawFirst = b.record().context();
-        put(a, "{'g':2}");
-        put(b, "{'f':1}");
-        b.apply(edit(Patch.DELETE, sawFirst, null));
-        assertMerged(DocumentReplica.ABSENT);
+    void theRemovalOfAnElementLastsIfAnUnseenPatchHasAddedItAgain() {
+        set(a, 1);
+        CausalContext sawSecond = set(b, 2).record().context();
+        set(a, 2);
+        set(b, 1).apply(edit(parse(Patch.Format.OPERATIONS, "{'remove':{'/s':['e']}}"), sawSecond, null));
+        assertMerged("{'f':2}");
     }
 
     @Test
