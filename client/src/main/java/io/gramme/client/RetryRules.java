@@ -76,7 +76,8 @@ public final class RetryRules {
             }
             outcome = response.unconfirmed();
         }
-        return isRetryable(raw) ? Next.RETRY : Next.STOP;
+        // Unlike the SDK's callers, a script cannot repeat a change with the same id, so the CLI also retries a 500.
+        return isRetryable(raw) || raw.status() == 500 ? Next.RETRY : Next.STOP;
     }
 
     /** Records an attempt that was sent and got no response. */

@@ -97,7 +97,7 @@ public final class Retries {
     private boolean pause() {
         Duration retryAfter =
                 response != null && response.isRateLimited() ? response.retryAfter(Duration.ZERO) : Duration.ZERO;
-        if (retryAfter.compareTo(http.timeout()) > 0) {
+        if (!retryAfter.isZero() && retryAfter.plusNanos(elapsedNanos()).compareTo(http.timeout()) > 0) {
             return false;
         }
         Await.pause(PAUSE.plus(retryAfter));

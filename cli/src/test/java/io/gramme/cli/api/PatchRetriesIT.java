@@ -79,7 +79,7 @@ class PatchRetriesIT {
         "503 none,    409 none, 4, 2",
         "504 none,    504 none, 5, 3",
         "429 none,    429 none, 1, 3",
-        "500 unknown, 503 none, 6, 1",
+        "500 unknown, 503 none, 6, 3",
         "400 none,    503 none, 1, 1"
     })
     void exitsWithSixExactlyIfAnAttemptMayHaveBeenApplied(String atFirst, String atSecond, int code, int attempts) {
