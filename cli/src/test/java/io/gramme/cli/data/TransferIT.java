@@ -186,7 +186,10 @@ class TransferIT {
         node.on("GET /v1/kv/b/l", 200, Map.of(), held.formatted("1.2345678901234568E16"));
         assertThat(run("import", file.toString())).isZero();
         assertThat(stderr()).contains("1 values written, 1 skipped, from 2 lines");
-        assertThat(puts().get(2).body()).isEqualTo("{\"a\": 12345678901234567.89}");
+        assertThat(puts())
+                .extracting(FakeNode.Request::body)
+                .containsExactlyInAnyOrder(
+                        "{\"a\": 1.0}", "{\"a\": 12345678901234567.89}", "{\"a\": 12345678901234567.89}");
     }
 
     @Test
