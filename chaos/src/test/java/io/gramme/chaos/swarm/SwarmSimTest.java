@@ -14,20 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /** Runs complete nodes under random faults and checks every response and the final state against the oracle. */
 class SwarmSimTest {
-    private static final long LAST_QUICK_SEED = 60;
+    private static final long LAST_QUICK_SEED = 10;
     /** For more seeds, use {@code ./chaos/run sim}. */
     private static final long LAST_SLOW_SEED = 250;
 
     private static final long RECOVERY_SEEDS = 40;
-    private static final long LAST_QUICK_STRONG_SEED = 12;
-    private static final long LAST_SLOW_STRONG_SEED = 60;
-
-    private static final long LAST_QUICK_DOCUMENT_SEED = 12;
-    private static final long LAST_SLOW_DOCUMENT_SEED = 60;
-    private static final long LAST_QUICK_FEED_SEED = 12;
-    private static final long LAST_SLOW_FEED_SEED = 60;
-    private static final long LAST_QUICK_REGION_SEED = 12;
-    private static final long LAST_SLOW_REGION_SEED = 60;
+    private static final long LAST_QUICK_BIASED_SEED = 2;
+    private static final long LAST_SLOW_BIASED_SEED = 60;
 
     private static final int OPERATIONS = 500;
 
@@ -54,47 +47,46 @@ class SwarmSimTest {
 
     @Test
     void strongKeysAreLinearizableOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_STRONG_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_BIASED_SEED);
     }
 
     @Test
     @Tag("slow")
     void strongKeysAreLinearizableOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), LAST_QUICK_STRONG_SEED + 1, LAST_SLOW_STRONG_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
     }
 
     @Test
     void documentsKeepEachChangeOnceOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, LAST_QUICK_DOCUMENT_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, LAST_QUICK_BIASED_SEED);
     }
 
     @Test
     @Tag("slow")
     void documentsKeepEachChangeOnceOnFurtherSeeds() {
-        assertSeedsPass(
-                new SwarmScenario(DISKS, Bias.DOCUMENTS), LAST_QUICK_DOCUMENT_SEED + 1, LAST_SLOW_DOCUMENT_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
     }
 
     @Test
     void consumersEndWithACopyOfTheStoreOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, LAST_QUICK_FEED_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, LAST_QUICK_BIASED_SEED);
     }
 
     @Test
     @Tag("slow")
     void consumersEndWithACopyOfTheStoreOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), LAST_QUICK_FEED_SEED + 1, LAST_SLOW_FEED_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
     }
 
     @Test
     void regionsKeepTheirGuaranteesOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, LAST_QUICK_REGION_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, LAST_QUICK_BIASED_SEED);
     }
 
     @Test
     @Tag("slow")
     void regionsKeepTheirGuaranteesOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), LAST_QUICK_REGION_SEED + 1, LAST_SLOW_REGION_SEED);
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
     }
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {

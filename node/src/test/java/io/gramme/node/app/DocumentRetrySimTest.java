@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Increments that count once, and metadata that stays bounded, on complete nodes. */
@@ -152,6 +153,7 @@ class DocumentRetrySimTest {
     }
 
     @Test
+    @Tag("slow")
     void aCounterThatIsNeverIdleIsFolded() {
         DocumentScene scene = new DocumentScene(3, "repair.purgeAfter", "1m");
         for (int restart = 1; restart <= 40; restart++) {
@@ -182,6 +184,7 @@ class DocumentRetrySimTest {
     }
 
     @Test
+    @Tag("slow")
     void aCounterStaysExactAndSmallThrough300Restarts() {
         DocumentScene scene = new DocumentScene(3, "repair.purgeAfter", "1m");
         int largest = 0;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One document in several regions. Nodes 0 to 2 are in eu, the home region, and 3 to 5 in us. */
@@ -63,6 +64,7 @@ class RegionDocumentSimTest {
     }
 
     @Test
+    @Tag("slow")
     void bothSidesOfACutAcceptMorePatchesThanThereAreReceiptsAndTheCounterIsExact() {
         bootstrap("eu:1,us:1", "replication.n", "1");
         scene.cut("us");
@@ -115,6 +117,7 @@ class RegionDocumentSimTest {
     }
 
     @Test
+    @Tag("slow")
     void aDocumentIsFoldedWhileItsReceiptsAgeFasterThanARoundTakes() {
         bootstrap("eu:1,us:1", "replication.n", "1");
         scene.cut("us");
