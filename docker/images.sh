@@ -2,10 +2,10 @@
 # Builds images without a registry. Shared by docker/try and docker/kubernetes/image, which set $work to a temporary
 # directory and call stop_daemon and unmount on exit.
 
+. build/lib.sh
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/gramme-docker
 daemon='' job=''
 
-say() { echo "$SECONDS s: $*"; }
 cannot() {
   echo "Docker cannot run here: $*" >&2
   exit 77

@@ -8,7 +8,7 @@ fail() {
   echo "FAILED: $*" >&2
   exit 1
 }
-# Shows a command's output only if it fails.
+# Replaces the function in build/lib.sh, so that a failure ends the check.
 quietly() {
   "$@" >"$work/output" 2>&1 || fail "$*"$'\n'"$(tail -n 20 "$work/output")"
 }

@@ -1,0 +1,46 @@
+# shellcheck shell=bash disable=SC2154 # the calling script sets $work and $gramme
+# Shared by the test scripts, which set $work to a temporary directory.
+
+paused='' server=''
+
+say() { echo "$SECONDS s: $*"; }
+
+# Prints a command's output only if it fails.
+quietly() {
+  "$@" >"$work/log" 2>&1 || {
+    cat "$work/log" >&2
+    echo "failed: $*" >&2
+    return 1
+  }
+}
+
+# Repeats a command every second until it succeeds. On timeout, prints the end of its last output and fails.
+await() { # SECONDS COMMAND...
+  local await_end=$((SECONDS + $1))
+  shift
+  until "$@" >"$work/awaited" 2>&1; do
+    if [ "$SECONDS" -ge "$await_end" ]; then
+      echo "timed out waiting for: $*" >&2
+      tail -n 20 "$work/awaited" >&2
+      return 1
+    fi
+    sleep 1
+  done
+}
+
+# An exit trap for scripts that use $gramme to run a local cluster in $work/nodes. It also resumes the process $paused
+# and stops the process $server, if they are set.
+remove_local_cluster() {
+  local code=$?
+  trap - EXIT
+  [ -z "$paused" ] || kill -CONT "$paused" 2>/dev/null || true
+  if [ -n "$server" ]; then
+    kill "$server" 2>/dev/null || true
+    wait "$server" 2>/dev/null || true
+  fi
+  if [ -d "$work/nodes" ]; then
+    "$gramme" -q -y local down --dir "$work/nodes" --purge >"$work/down.log" 2>&1 || cat "$work/down.log" >&2
+  fi
+  rm -rf "$work"
+  exit "$code"
+}
