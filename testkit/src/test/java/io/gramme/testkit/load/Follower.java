@@ -12,11 +12,7 @@ public final class Follower implements AutoCloseable {
 
     public <K, V> Follower(Changes<K, V> feed, Consumer<ChangePage<K, V>> consumer) {
         this.feed = feed;
-        this.ended = CompletableFuture.runAsync(() -> feed.forEach(consumer), task -> {
-            Thread thread = new Thread(task, "follower");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        this.ended = Threads.start("follower", () -> feed.forEach(consumer));
     }
 
     /** Throws if the feed has ended, with the failure of the feed or the consumer as the cause. */

@@ -47,6 +47,11 @@ public final class CommandOptions {
         return Integer.parseInt(text(name));
     }
 
+    /** Returns the comma-separated parts of a value. */
+    public List<String> list(String name) {
+        return text(name).isEmpty() ? List.of() : List.of(text(name).split(",", -1));
+    }
+
     /** Returns the unpacked distribution that an option names. */
     public Path distribution(String name) {
         Path home = Path.of(text(name)).toAbsolutePath().normalize();

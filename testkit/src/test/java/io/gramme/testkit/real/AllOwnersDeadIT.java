@@ -6,6 +6,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Responses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ class AllOwnersDeadIT {
                 "all owners %s: the first write succeeded after %d ms, hints delivered %d ms after their return%n",
                 bucket, known.toMillis(), (System.nanoTime() - startNanos) / 1_000_000);
         for (RealNode owner : owners) {
-            holdsByItself(cluster, owner, kv);
+            kv.assertStoredAt(owner, Map.of("k", "through fallbacks"));
         }
     }
 
@@ -64,24 +65,12 @@ class AllOwnersDeadIT {
             Map<String, String> headers = Map.of("Content-Type", "text/plain", "Idempotency-Key", "the one write");
             RawAnswer response = kv.cluster().exchange(at, kv.putRequest("k", "through fallbacks", "w=2", headers));
             if (response.status() != 204) {
-                return response.status() + " " + Kv.text(response);
+                return Responses.describe(response);
             }
             assertThat(response.header("gramme-durable")).contains("owners=0");
             return "";
         } catch (CompletionException noResponse) {
             return String.valueOf(noResponse.getCause());
-        }
-    }
-
-    private static void holdsByItself(RealCluster cluster, RealNode owner, Kv kv) {
-        List<RealNode> rest =
-                cluster.nodes().stream().filter(node -> node != owner).toList();
-        rest.forEach(RealNode::pause);
-        try {
-            assertThat(kv.missing(owner, Map.of("k", "through fallbacks"), "r=1"))
-                    .isEmpty();
-        } finally {
-            rest.forEach(RealNode::resume);
         }
     }
 }

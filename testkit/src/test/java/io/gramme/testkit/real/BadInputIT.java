@@ -8,6 +8,7 @@ import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.WithGramme;
+import io.gramme.testkit.load.Responses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,13 +60,7 @@ class BadInputIT {
     }
 
     private static double counter(RealCluster cluster, RealNode node, String name) {
-        String text = Kv.text(cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), TIMEOUT)
-                .join());
-        return text.lines()
-                .filter(line -> line.startsWith(name))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .sum();
+        return new Operator(cluster).metric(node, name).orElse(0);
     }
 
     /** The HTTP library itself responds to the preface of HTTP/2, which is unsupported, with 501. */
@@ -197,12 +192,14 @@ class BadInputIT {
 
     private static void assertProblem(RealCluster cluster, RawRequest request, int status, String type) {
         RawAnswer response = cluster.exchange(cluster.node(1), request);
-        String text = Kv.text(response);
+        String text = Responses.text(response);
         String description = request.method() + " "
                 + request.target().substring(0, Math.min(60, request.target().length()));
         assertThat(response.status()).as("%s: %s", description, text).isEqualTo(status);
         assertThat(response.header("content-type")).as(description).startsWith("application/problem+json");
-        assertThat(Kv.json(response).path("type").asText()).as(description).endsWith(type);
+        assertThat(Responses.json(response).path("type").asText())
+                .as(description)
+                .endsWith(type);
         assertThat(text).doesNotContain("Exception").doesNotContain("\\tat ");
     }
 

@@ -15,6 +15,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Responses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ class DeadNodesIT {
         try (load) {
             load.awaitMoreWrites(300);
             victim.kill();
-            Await.until("the failure was not detected", TIMEOUT, () -> seenAlive(cluster, victim));
+            new Operator(cluster).awaitFailureDetected(victim, TIMEOUT);
             knownAtMillis = load.millis();
             load.awaitMoreWrites(500);
         }
@@ -58,31 +59,7 @@ class DeadNodesIT {
                 "killed under load: %d writes, %d errors, all delivered %d ms after the node was back%n",
                 written.size(), load.failures().size(), took.toMillis());
         for (RealNode owner : cluster.nodes()) {
-            holdsAll(cluster, owner, kv, written);
-        }
-    }
-
-    private static String seenAlive(RealCluster cluster, RealNode victim) {
-        for (RealNode node : cluster.running()) {
-            for (JsonNode member : cluster.adminJson(node, "/v1/admin/members").path("members")) {
-                boolean it = member.path("name").asText().equals(victim.name());
-                if (it && member.path("state").asText().equals("alive")) {
-                    return node.name() + " sees it alive";
-                }
-            }
-        }
-        return "";
-    }
-
-    /** Pauses the other nodes to check that this node's own storage has every write. */
-    private static void holdsAll(RealCluster cluster, RealNode node, Kv kv, Map<String, String> written) {
-        List<RealNode> others =
-                cluster.running().stream().filter(other -> other != node).toList();
-        others.forEach(RealNode::pause);
-        try {
-            assertThat(kv.missing(node, written, "r=1")).isEmpty();
-        } finally {
-            others.forEach(RealNode::resume);
+            kv.assertStoredAt(owner, written);
         }
     }
 
@@ -94,8 +71,8 @@ class DeadNodesIT {
         cluster.node(3).kill();
 
         RawAnswer refused = kv.put(left, "k", "v", "w=2", null);
-        assertThat(refused.status()).as(Kv.text(refused)).isEqualTo(503);
-        JsonNode problem = Kv.json(refused);
+        assertThat(refused.status()).as(Responses.text(refused)).isEqualTo(503);
+        JsonNode problem = Responses.json(refused);
         assertThat(problem.path("type").asText()).containsAnyOf("not-enough-replicas", "quorum-failed");
         assertThat(problem.path("required").asInt()).isEqualTo(2);
         assertThat(problem.path("received").asInt()).isLessThan(2);
@@ -103,7 +80,7 @@ class DeadNodesIT {
         assertThat(problem.path("retryable").asBoolean()).isTrue();
 
         RawAnswer written = kv.put(left, "alone", "v", "w=1", null);
-        assertThat(written.status()).as(Kv.text(written)).isEqualTo(204);
+        assertThat(written.status()).as(Responses.text(written)).isEqualTo(204);
         assertThat(kv.values(left, "alone", "r=1")).containsExactly("v");
         assertThat(kv.get(left, "alone", "r=2").status()).isEqualTo(503);
     }

@@ -2,12 +2,10 @@ package io.gramme.testkit.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -123,8 +121,8 @@ class DeathsInMoveIT {
             int left = Operator.moving(operator.ring(first));
             assertThat(left).as("partitions that move when the target dies").isBetween(1, initial - 1);
             source.kill();
-            awaitDead(target);
-            awaitDead(source);
+            operator.awaitFailureDetected(target, TIMEOUT);
+            operator.awaitFailureDetected(source, TIMEOUT);
             assertThat(Operator.moving(operator.ring(first)))
                     .as("partitions that wait for the dead nodes")
                     .isPositive();
@@ -135,25 +133,8 @@ class DeathsInMoveIT {
             assertThat(Operator.moving(operator.ring(first))).isZero();
         }
 
-        private void awaitDead(RealNode node) {
-            Await.until(node.name() + " was not declared dead", TIMEOUT, () -> {
-                for (RealNode at : cluster.running()) {
-                    for (JsonNode member :
-                            cluster.adminJson(at, "/v1/admin/members").path("members")) {
-                        boolean it = member.path("name").asText().equals(node.name());
-                        if (it && member.path("state").asText().equals("alive")) {
-                            return at.name() + " sees it alive";
-                        }
-                    }
-                }
-                return "";
-            });
-        }
-
         private void assertEven() {
-            Collection<Integer> owned =
-                    new ArrayList<>(Operator.owned(operator.ring(first)).values());
-            owned.removeIf(count -> count == 0);
+            Collection<Integer> owned = Operator.owned(operator.ring(first));
             assertThat(owned).as("nodes with partitions").hasSize(4);
             assertThat(Collections.max(owned) - Collections.min(owned))
                     .as("%s", owned)

@@ -1,11 +1,12 @@
 package io.gramme.testkit.real;
 
+import static io.gramme.testkit.load.Responses.describe;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Load;
+import io.gramme.testkit.load.Responses;
 import io.gramme.testkit.load.RetryingClient;
 import io.gramme.testkit.load.RetryingClient.FailedAttempt;
 import java.net.URI;
@@ -79,14 +80,10 @@ final class Inserts implements RetryingClient.Policy, AutoCloseable {
 
     private CompletableFuture<Void> readBack(String key, String value) {
         return client.send(key, kv.getRequest(key, "")).thenAccept(response -> {
-            if (response.status() != 200 || !Kv.text(response).equals(value)) {
+            if (response.status() != 200 || !Responses.text(response).equals(value)) {
                 errors.add("GET " + key + ": " + describe(response));
             }
         });
-    }
-
-    private static String describe(RawAnswer response) {
-        return response.status() + " " + Kv.text(response);
     }
 
     @Override

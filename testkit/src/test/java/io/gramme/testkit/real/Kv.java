@@ -1,26 +1,25 @@
 package io.gramme.testkit.real;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import java.io.IOException;
+import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.Responses;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Sends plain HTTP requests for one bucket to a given node, without retries. Keys must not need escaping. */
+/** Builds requests for one bucket and sends them to a given node, without retries. Keys must not need escaping. */
 record Kv(RealCluster cluster, String bucket) {
     private static final int MAX_IN_FLIGHT = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     /** A blind put with the bucket's settings. */
     RawAnswer put(RealNode at, String key, String value) {
@@ -55,21 +54,30 @@ record Kv(RealCluster cluster, String bucket) {
 
     /** Reads many keys through one node and describes those that do not have exactly the expected value. */
     List<String> missing(RealNode at, Map<String, String> expected, String query) {
-        List<String> missing = new ArrayList<>();
-        List<Map.Entry<String, String>> all = new ArrayList<>(expected.entrySet());
-        for (int from = 0; from < all.size(); from += MAX_IN_FLIGHT) {
-            List<Map.Entry<String, String>> some = all.subList(from, Math.min(all.size(), from + MAX_IN_FLIGHT));
-            List<CompletableFuture<RawAnswer>> responses = some.stream()
-                    .map(one -> cluster.client().exchange(at.data(), getRequest(one.getKey(), query), TIMEOUT))
-                    .toList();
-            for (int i = 0; i < some.size(); i++) {
-                List<String> values = values(responses.get(i).join());
-                if (!values.equals(List.of(some.get(i).getValue()))) {
-                    missing.add(some.get(i).getKey() + " at " + at.name() + " is " + values);
-                }
-            }
+        List<String> keys = List.copyOf(expected.keySet());
+        Map<String, RawAnswer> responses = new ConcurrentHashMap<>();
+        Burst.run(
+                keys.size(),
+                MAX_IN_FLIGHT,
+                number -> cluster.client()
+                        .exchange(at.data(), getRequest(keys.get(number), query), TIMEOUT)
+                        .thenAccept(response -> responses.put(keys.get(number), response)));
+        return keys.stream()
+                .filter(key -> !values(responses.get(key)).equals(List.of(expected.get(key))))
+                .map(key -> key + " at " + at.name() + " is " + values(responses.get(key)))
+                .toList();
+    }
+
+    /** Pauses the other nodes to check that this node's own storage has every value. */
+    void assertStoredAt(RealNode node, Map<String, String> expected) {
+        List<RealNode> others =
+                cluster.nodes().stream().filter(other -> other != node).toList();
+        others.forEach(RealNode::pause);
+        try {
+            assertThat(missing(node, expected, "r=1")).isEmpty();
+        } finally {
+            others.forEach(RealNode::resume);
         }
-        return missing;
     }
 
     private String path(String key, String query) {
@@ -82,39 +90,10 @@ record Kv(RealCluster cluster, String bucket) {
     }
 
     static List<String> values(RawAnswer response) {
-        if (response.status() == 404) {
-            return List.of();
-        }
-        if (response.status() == 200) {
-            return List.of(text(response));
-        }
-        if (response.status() != 300) {
-            throw new AssertionError("status " + response.status() + ": " + text(response));
-        }
-        List<String> values = new ArrayList<>();
-        json(response)
-                .path("siblings")
-                .forEach(sibling -> values.add(sibling.path("text").asText()));
-        return values;
+        return Responses.texts(Responses.values(response));
     }
 
     static String context(RawAnswer response) {
-        String context = response.header("gramme-context");
-        if (context == null) {
-            throw new AssertionError("status " + response.status() + " without a context: " + text(response));
-        }
-        return context;
-    }
-
-    static String text(RawAnswer response) {
-        return new String(response.body(), StandardCharsets.UTF_8);
-    }
-
-    static JsonNode json(RawAnswer response) {
-        try {
-            return JSON.readTree(response.body());
-        } catch (IOException broken) {
-            throw new AssertionError("invalid JSON: " + text(response), broken);
-        }
+        return Responses.header(response, "gramme-context");
     }
 }

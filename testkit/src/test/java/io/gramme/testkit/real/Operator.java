@@ -1,5 +1,8 @@
 package io.gramme.testkit.real;
 
+import static io.gramme.testkit.load.Responses.header;
+import static io.gramme.testkit.load.Responses.json;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gramme.client.transport.RawAnswer;
@@ -7,14 +10,17 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Responses;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
-/** Stages, commits, cancels and awaits ring changes through a node's HTTP API. All methods block. */
+/** Changes the ring and monitors the nodes through their HTTP API. All methods block. */
 public final class Operator {
     private static final Duration TIMEOUT = Duration.ofSeconds(70);
     /** A polling interval long enough not to affect measurements. */
@@ -80,23 +86,7 @@ public final class Operator {
     }
 
     private static AssertionError refused(String description, RawAnswer response) {
-        return new AssertionError(description + ": status " + response.status() + ": " + Kv.text(response));
-    }
-
-    private static String header(RawAnswer response, String name) {
-        String value = response.header(name);
-        if (value == null) {
-            throw new AssertionError("no " + name + " header in the response");
-        }
-        return value;
-    }
-
-    private static JsonNode json(RawAnswer response) {
-        try {
-            return JSON.readTree(response.body());
-        } catch (IOException broken) {
-            throw new AssertionError("invalid JSON: " + Kv.text(response), broken);
-        }
+        return new AssertionError(description + ": status " + response.status() + ": " + Responses.text(response));
     }
 
     /** Returns a node's current ring. */
@@ -113,12 +103,41 @@ public final class Operator {
         return moving;
     }
 
-    /** Returns the number of partitions per node index, including members that own none. */
-    public static Map<Integer, Integer> owned(JsonNode ring) {
+    /** Returns the number of partitions of each member that owns any. */
+    public static Collection<Integer> owned(JsonNode ring) {
         Map<Integer, Integer> owned = new TreeMap<>();
-        ring.path("members").forEach(member -> owned.put(member.path("index").asInt(), 0));
         ring.path("rows").forEach(row -> row.forEach(owner -> owned.merge(owner.asInt(), 1, Integer::sum)));
-        return owned;
+        return owned.values();
+    }
+
+    /** Returns the sum of a metric's series at a node, or nothing if it has none. */
+    public OptionalDouble metric(RealNode at, String name) {
+        return Responses.text(send(at, "GET", "/metrics", Map.of(), Map.of()))
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .reduce(Double::sum);
+    }
+
+    /** Like {@link #metric}, for a whole number that the node must report. */
+    public int gauge(RealNode at, String name) {
+        return (int) metric(at, name).orElseThrow(() -> new AssertionError(at.name() + " has no metric " + name));
+    }
+
+    /** Waits until no running node sees a node as alive. */
+    void awaitFailureDetected(RealNode failed, Duration timeout) {
+        Await.until("the failure of " + failed.name() + " was not detected", timeout, () -> {
+            for (RealNode at : cluster.running()) {
+                for (JsonNode member :
+                        cluster.adminJson(at, "/v1/admin/members").path("members")) {
+                    if (member.path("name").asText().equals(failed.name())
+                            && member.path("state").asText().equals("alive")) {
+                        return at.name() + " sees it alive";
+                    }
+                }
+            }
+            return "";
+        });
     }
 
     /** Waits until a new node serves the ring and another node accepts a plan to join it. Discards that plan. */
@@ -136,7 +155,7 @@ public final class Operator {
                     send(at, "DELETE", "/v1/admin/plan", Map.of(), Map.of());
                     return "";
                 }
-                return Kv.text(staged);
+                return Responses.text(staged);
             } catch (CompletionException notYet) {
                 return String.valueOf(notYet.getCause());
             }

@@ -13,6 +13,7 @@ import io.gramme.client.Versioned;
 import io.gramme.ring.Key;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.load.Threads;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -177,7 +178,8 @@ class SdkUnderFailuresIT {
                     failures.add("get " + key + " did not return the written value");
                 }
             });
-            pause();
+            // Without a pause, a closed loop would measure the machine instead of the client.
+            Threads.sleep(PAUSE_MILLIS);
         }
     }
 
@@ -191,14 +193,5 @@ class SdkUnderFailuresIT {
         long end = System.nanoTime();
         samples.add(new Took(kind.substring(0, 3), end, end - startNanos));
         done.incrementAndGet();
-    }
-
-    /** Without a pause, a closed loop would measure the machine instead of the client. */
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.WithGramme;
+import io.gramme.testkit.load.Responses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,7 @@ class SiblingsIT {
     }
 
     static String written(RawAnswer response) {
-        assertThat(response.status()).as(Kv.text(response)).isEqualTo(204);
+        assertThat(response.status()).as(Responses.text(response)).isEqualTo(204);
         return Kv.context(response);
     }
 

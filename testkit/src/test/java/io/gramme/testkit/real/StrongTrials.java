@@ -14,6 +14,7 @@ import io.gramme.client.StrongOptions;
 import io.gramme.client.StrongValue;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.ClassPath;
+import io.gramme.testkit.load.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,14 +112,12 @@ public final class StrongTrials implements AutoCloseable {
      */
     public void during(int count, Duration pause, Runnable action) {
         round();
-        CompletableFuture<Void> rest = CompletableFuture.runAsync(
-                () -> {
-                    for (int i = 1; i < count; i++) {
-                        round();
-                        sleep(pause);
-                    }
-                },
-                threads);
+        CompletableFuture<Void> rest = Threads.start("rounds", () -> {
+            for (int i = 1; i < count; i++) {
+                round();
+                Threads.sleep(pause.toMillis());
+            }
+        });
         action.run();
         rest.join();
     }
@@ -162,17 +161,8 @@ public final class StrongTrials implements AutoCloseable {
                     throw new AssertionError("no definite result within " + TIMEOUT.toSeconds() + " s", failure);
                 }
                 repeats.incrementAndGet();
-                sleep(Duration.ofMillis(100));
+                Threads.sleep(100);
             }
-        }
-    }
-
-    private static void sleep(Duration time) {
-        try {
-            Thread.sleep(time.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
         }
     }
 

@@ -1,12 +1,12 @@
 package io.gramme.chaos.system.hosts;
 
 import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.testkit.load.Burst;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Waits for every key's replicas to converge. It uses the explain route, which triggers no read repair. */
@@ -45,32 +45,16 @@ record Agreement(Cluster cluster, List<KnownWrites> all) {
     }
 
     private List<Written> differing(List<Written> keys) {
-        List<Written> differing = new ArrayList<>();
-        for (int from = 0; from < keys.size(); from += CONCURRENCY) {
-            List<Written> some = keys.subList(from, Math.min(keys.size(), from + CONCURRENCY));
-            Map<Written, CompletableFuture<Boolean>> responses = new java.util.LinkedHashMap<>();
-            for (int i = 0; i < some.size(); i++) {
-                Host at = cluster.hosts().get(i % cluster.hosts().size());
-                responses.put(
-                        some.get(i),
-                        cluster.queryAsync(at, some.get(i).path())
-                                .thenApply(
-                                        json -> json.path("agreement").asText().equals("same")));
-            }
-            responses.forEach((key, same) -> {
-                if (!isTrue(same)) {
-                    differing.add(key);
+        Queue<Written> differing = new ConcurrentLinkedQueue<>();
+        Burst.run(keys.size(), CONCURRENCY, number -> {
+            Host at = cluster.hosts().get(number % cluster.hosts().size());
+            return cluster.queryAsync(at, keys.get(number).path()).handle((json, failure) -> {
+                if (failure != null || !json.path("agreement").asText().equals("same")) {
+                    differing.add(keys.get(number));
                 }
+                return number;
             });
-        }
-        return differing;
-    }
-
-    private static boolean isTrue(CompletableFuture<Boolean> response) {
-        try {
-            return response.join();
-        } catch (CompletionException silent) {
-            return false;
-        }
+        });
+        return List.copyOf(differing);
     }
 }

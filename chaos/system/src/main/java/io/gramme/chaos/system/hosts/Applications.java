@@ -1,15 +1,14 @@
 package io.gramme.chaos.system.hosts;
 
-import io.gramme.chaos.system.workload.Bulk;
 import io.gramme.chaos.system.workload.HttpApplication;
 import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.LostWrites;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Phase;
 import java.net.http.HttpClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,21 +31,15 @@ final class Applications implements AutoCloseable {
     private final @Nullable Load http;
 
     Applications(Cluster cluster, Proxies proxies) {
-        GrammeClient.Builder builder = GrammeClient.builder();
-        cluster.hosts().forEach(host -> builder.endpoint(Cluster.data(host).toString()));
-        this.client = builder.trust(cluster.authority()).token(cluster.token()).build();
+        this.client = cluster.clientBuilder().build();
         this.headers = Map.of("Authorization", "Bearer " + cluster.token());
         this.sdk = Load.atRate(SDK_RATE, new ReadsAndWrites(new SdkClient(client), sdkWrites))
                 .start();
         if (proxies.addresses().isEmpty()) {
             this.http = null;
         } else {
-            HttpClient plain = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(2))
-                    .sslContext(cluster.tls())
-                    .build();
-            HttpApplication application = new HttpApplication(plain, proxies.addresses(), headers);
+            HttpApplication application = HttpApplication.roundRobin(
+                    HttpClient.newBuilder().sslContext(cluster.tls()), proxies.addresses(), headers);
             this.http = Load.atRate(HTTP_RATE, new ReadsAndWrites(application, httpWrites))
                     .start();
         }
@@ -65,12 +58,12 @@ final class Applications implements AutoCloseable {
     }
 
     /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
-    List<String> lost(List<Host> nodes) throws InterruptedException {
+    List<String> lost(List<Host> nodes) {
         List<String> lost = new ArrayList<>();
         for (KnownWrites writes : writes()) {
             for (Host node : nodes) {
-                new Bulk(client, writes, headers)
-                        .check(Cluster.data(node))
+                new LostWrites(client, writes, headers)
+                        .findAt(Cluster.data(node))
                         .forEach(one -> lost.add(one + ", read at " + node));
             }
         }

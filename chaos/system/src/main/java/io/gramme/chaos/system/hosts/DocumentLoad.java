@@ -2,28 +2,25 @@ package io.gramme.chaos.system.hosts;
 
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Patch;
+import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.Threads;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Changes one document through the SDK, in steps: 16 threads increment its counter while another removes its tags. Only
- * the SDK retries, so a call that fails also fails its step. Used by one thread.
+ * Changes one document through the SDK, in steps: 16 increments of its counter and one removal of a tag are in flight
+ * at a time. Only the SDK retries, so a call that fails also fails its step. Used by one thread.
  */
-final class DocumentLoad implements AutoCloseable {
+final class DocumentLoad {
     static final String BUCKET = "posts";
     static final String KEY = "42";
-    static final int THREADS = 16;
+    static final int CONCURRENCY = 16;
 
     private final GrammeClient client;
-    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS + 1);
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger removed = new AtomicInteger();
 
@@ -43,35 +40,23 @@ final class DocumentLoad implements AutoCloseable {
     /**
      * Starts a step. The previous one must have ended.
      *
-     * @param increments the number of increments per thread
+     * @param increments the number of increments, in multiples of {@link #CONCURRENCY}
      * @param removals the number of tags to remove, which continue from {@code old-0}
-     * @param spread the total of each thread's pauses between its calls
+     * @param spread the minimum duration of the step, which is spent in pauses after the calls
      */
     CompletableFuture<Void> start(int increments, int removals, Duration spread) {
-        List<CompletableFuture<Void>> running = new ArrayList<>();
-        for (int thread = 0; thread < THREADS; thread++) {
-            running.add(repeat(increments, spread, i -> {
-                patch(Patch.inc("/views", 1));
-                acknowledged.incrementAndGet();
-            }));
-        }
         List<String> tags = tags("old", removed(), removed() + removals);
-        running.add(repeat(removals, spread, i -> {
-            patch(Patch.remove("/tags", tags.get(i)));
-            removed.incrementAndGet();
-        }));
-        return CompletableFuture.allOf(running.toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                repeat(increments, CONCURRENCY, spread, acknowledged, i -> Patch.inc("/views", 1)),
+                repeat(removals, 1, spread, removed, i -> Patch.remove("/tags", tags.get(i))));
     }
 
-    private CompletableFuture<Void> repeat(int count, Duration spread, IntConsumer call) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    for (int i = 0; i < count; i++) {
-                        call.accept(i);
-                        LockSupport.parkNanos(spread.toNanos() / count);
-                    }
-                },
-                threads);
+    private CompletableFuture<Void> repeat(
+            int rounds, int concurrency, Duration spread, AtomicInteger successes, IntFunction<Patch> patches) {
+        IntFunction<CompletableFuture<?>> operation = i -> Threads.pauseAfter(
+                client.documents(BUCKET).async().patch(KEY, patches.apply(i)).thenRun(successes::incrementAndGet),
+                spread.dividedBy(rounds));
+        return Threads.start("patches", () -> Burst.run(rounds * concurrency, concurrency, operation));
     }
 
     /** Returns the number of acknowledged increments. */
@@ -82,10 +67,5 @@ final class DocumentLoad implements AutoCloseable {
     /** Returns the number of acknowledged removals. */
     int removed() {
         return removed.get();
-    }
-
-    @Override
-    public void close() {
-        threads.shutdownNow();
     }
 }

@@ -1,33 +1,32 @@
 package io.gramme.chaos.system.hosts;
 
+import static io.gramme.chaos.system.SystemCheck.log;
 import static io.gramme.chaos.system.hosts.DocumentLoad.BUCKET;
+import static io.gramme.chaos.system.hosts.DocumentLoad.CONCURRENCY;
 import static io.gramme.chaos.system.hosts.DocumentLoad.KEY;
-import static io.gramme.chaos.system.hosts.DocumentLoad.THREADS;
 import static io.gramme.chaos.system.hosts.DocumentLoad.tags;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.chaos.system.SystemCheck;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Patch;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.ring.Key;
 import io.gramme.testkit.Await;
+import io.gramme.testkit.load.Responses;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The entry point of {@code ./chaos/run documents}. While the coordinator of a document is killed and then partitioned,
- * 16 threads each increment its counter 200 times and another removes 100 of its tags. Afterwards, every owner must
+ * its counter is incremented 3,200 times, 16 at a time, and 100 of its tags are removed. Afterwards, every owner must
  * count 3,200 and have none of those tags. The check also fails unless each fault made the SDK repeat increments that
  * the coordinator had already applied. {@code chaos/hosts} provides the namespaces.
  */
@@ -44,16 +43,13 @@ public final class DocumentsMain {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(45);
     private static final String PATH = "/v1/kv/" + BUCKET + "/" + KEY;
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final Network network =
-            new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
+    private final Network network = new Network(new Capture());
     private final List<Host> owners = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
     private final Host application = network.add("client");
     private final Cluster cluster = new Cluster(owners, HostsMain.property("program"), "documents");
     private final Failovers failovers = new Failovers();
     private final List<String> keptTags = new ArrayList<>(tags("kept", 0, TAGS));
-    private final long startNanos = System.nanoTime();
     private final GrammeClient client;
     private final DocumentLoad load;
 
@@ -70,22 +66,11 @@ public final class DocumentsMain {
     }
 
     public static void main(String[] arguments) {
-        if (arguments.length > 0) {
-            System.err.println("usage: ./chaos/run documents");
-            System.exit(2);
-        }
-        try {
-            new DocumentsMain().run();
-        } catch (Exception | AssertionError failure) {
-            failure.printStackTrace();
-            System.exit(1);
-        }
-        System.exit(0);
+        SystemCheck.runAndExit("documents", arguments, () -> new DocumentsMain().run());
     }
 
     private void run() {
-        try (client;
-                load) {
+        try (client) {
             tags("old", 0, TAGS).forEach(tag -> load.patch(Patch.add("/tags", tag)));
             keptTags.forEach(tag -> load.patch(Patch.add("/tags", tag)));
             load.start(20, 10, Duration.ZERO).join();
@@ -151,7 +136,9 @@ public final class DocumentsMain {
         int beforeStep = load.acknowledged();
         CompletableFuture<Void> step = load.start(30, 10, Duration.ofSeconds(20));
         Await.until(
-                "the load has stalled", TIMEOUT, () -> load.acknowledged() > beforeStep + THREADS ? "" : "no progress");
+                "the load has stalled",
+                TIMEOUT,
+                () -> load.acknowledged() > beforeStep + CONCURRENCY ? "" : "no progress");
         network.wires.heal();
         int healedAt = load.acknowledged();
         log("the partition has healed after " + healedAt + " increments");
@@ -208,11 +195,7 @@ public final class DocumentsMain {
     }
 
     private JsonNode read(Host node) {
-        try {
-            return JSON.readTree(exchange(node, "GET", "r=1", "").body());
-        } catch (IOException notJson) {
-            throw new UncheckedIOException(notJson);
-        }
+        return Responses.json(exchange(node, "GET", "r=1", ""));
     }
 
     private RawAnswer exchange(Host node, String method, String query, String body) {
@@ -222,7 +205,7 @@ public final class DocumentsMain {
         RawAnswer response =
                 client.exchange(Cluster.data(node), request, REQUEST_TIMEOUT).join();
         assertThat(response.status())
-                .as("%s at %s: %s", method, node, new String(response.body(), UTF_8))
+                .as("%s at %s: %s", method, node, Responses.text(response))
                 .isBetween(200, 204);
         return response;
     }
@@ -239,9 +222,5 @@ public final class DocumentsMain {
         List<String> tags = new ArrayList<>();
         document.path("tags").forEach(tag -> tags.add(tag.asText()));
         return tags;
-    }
-
-    private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

@@ -93,9 +93,11 @@ final class Host {
     private void ip(String... arguments) {
         List<String> command = new ArrayList<>(List.of("ip", "-n", namespace));
         command.addAll(List.of(arguments));
-        Path outputFile = run(command, directory.resolveSibling(name + ".ip"));
+        Path log = directory.resolveSibling(name + ".ip");
         try {
-            Files.deleteIfExists(outputFile);
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            await(builder.redirectOutput(log.toFile()).start(), command, log, Set.of(0));
+            Files.deleteIfExists(log);
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
@@ -145,19 +147,6 @@ final class Host {
         line.addAll(environment);
         line.addAll(command);
         return line;
-    }
-
-    private static Path run(List<String> command, Path log) {
-        try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-            await(process, command, log, Set.of(0));
-            return log;
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
-        }
     }
 
     private static void await(Process process, List<String> command, Path log, Set<Integer> good) throws IOException {

@@ -1,8 +1,7 @@
 package io.gramme.chaos.system.hosts;
 
-import java.util.LinkedHashMap;
+import io.gramme.testkit.measure.CommandOptions;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The options of {@code ./chaos/run hosts}.
@@ -15,22 +14,14 @@ record HostsOptions(List<String> scenes, int seconds) {
             "usage: ./chaos/run hosts [--scenes NAME,NAME] [--seconds N]; scenes: " + String.join(", ", Scenes.NAMES);
 
     static HostsOptions parse(List<String> arguments) {
-        Map<String, String> values = new LinkedHashMap<>();
-        for (int i = 0; i < arguments.size(); i += 2) {
-            if (!List.of("--scenes", "--seconds").contains(arguments.get(i)) || i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(
-                        "'" + arguments.get(i) + "' is not an option, or its value is missing");
-            }
-            values.put(arguments.get(i), arguments.get(i + 1));
-        }
-        List<String> scenes =
-                values.containsKey("--scenes") ? List.of(values.get("--scenes").split(",")) : List.of();
+        CommandOptions options = new CommandOptions("scenes= seconds=25", arguments);
+        List<String> scenes = options.list("scenes");
         for (String scene : scenes) {
             if (!Scenes.NAMES.contains(scene)) {
                 throw new IllegalArgumentException("unknown scene '" + scene + "'");
             }
         }
-        String seconds = values.getOrDefault("--seconds", "25");
+        String seconds = options.text("seconds");
         if (!seconds.matches("[1-9][0-9]{0,2}")) {
             throw new IllegalArgumentException("--seconds must be between 1 and 999, not '" + seconds + "'");
         }

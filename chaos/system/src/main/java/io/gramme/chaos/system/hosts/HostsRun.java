@@ -1,12 +1,12 @@
 package io.gramme.chaos.system.hosts;
 
+import static io.gramme.chaos.system.SystemCheck.log;
+
 import io.gramme.testkit.load.Phase;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the scenes in order on three nodes, a client host with two applications, and a proxy host. */
@@ -23,7 +23,7 @@ final class HostsRun {
     private static final int SPAN_SECONDS = 5;
     private static final double WARM_MILLIS = 300;
 
-    private final Place environment;
+    private final String gramme = HostsMain.property("program");
     private final HostsOptions options;
     private final Capture capture = new Capture();
     private final Network network;
@@ -31,20 +31,10 @@ final class HostsRun {
     private final Proxies proxies;
     private final List<String> broken = new ArrayList<>();
     private final List<String> table = new ArrayList<>(List.of(Seen.HEAD));
-    private final long startNanos = System.nanoTime();
 
-    /**
-     * The environment of a run.
-     *
-     * @param tag the prefix of the namespaces
-     * @param gramme the executable of an unpacked distribution
-     */
-    record Place(String tag, Path directory, String gramme) {}
-
-    HostsRun(Place environment, HostsOptions options) {
-        this.environment = environment;
+    HostsRun(HostsOptions options) {
         this.options = options;
-        this.network = new Network(environment.tag, environment.directory, new Wires(capture));
+        this.network = new Network(capture);
         for (String name : List.of("n1", "n2", "n3")) {
             nodes.add(network.add(name));
         }
@@ -54,11 +44,11 @@ final class HostsRun {
 
     /** Returns whether all checks passed. */
     boolean play() throws IOException, InterruptedException {
-        Cluster cluster = new Cluster(nodes, environment.gramme, "four");
+        Cluster cluster = new Cluster(nodes, gramme, "four");
         play(cluster, "gramme init and join");
         if (options.includes("six")) {
             network.useIpv6(true);
-            play(new Cluster(nodes, environment.gramme, "six"), "gramme init and join, IPv6 only");
+            play(new Cluster(nodes, gramme, "six"), "gramme init and join, IPv6 only");
         }
         System.out.println();
         table.forEach(System.out::println);
@@ -138,11 +128,5 @@ final class HostsRun {
         if (seen.reportSeconds() < 0) {
             broken.add(seen.title() + ": nodes did not report " + scene.expectedReports());
         }
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod")
-    private void log(String format, Object... values) {
-        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000L;
-        System.out.printf("%4d s: %s%n", seconds, String.format(Locale.ROOT, format, values));
     }
 }

@@ -13,16 +13,15 @@ final class Network {
     private static final int FIRST_ADDRESS = 10;
 
     final Wires wires;
-    private final String tag;
-    private final Path directory;
+    /** The prefix of this run's namespaces, which {@code chaos/hosts} has created. */
+    private final String tag = HostsMain.property("tag");
+
+    private final Path directory = Path.of(HostsMain.property("directory"));
     private final List<Host> hosts = new ArrayList<>();
     private boolean ipv6;
 
-    /** @param tag the prefix of this run's namespaces, which must already exist */
-    Network(String tag, Path directory, Wires wires) {
-        this.tag = tag;
-        this.directory = directory;
-        this.wires = wires;
+    Network(Capture capture) {
+        this.wires = new Wires(capture);
     }
 
     Host add(String name) {

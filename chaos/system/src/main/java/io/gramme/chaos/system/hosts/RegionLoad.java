@@ -2,34 +2,35 @@ package io.gramme.chaos.system.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.client.Bucket;
+import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
-import io.gramme.client.Counters;
 import io.gramme.client.GrammeClient;
+import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.Load;
+import io.gramme.testkit.load.Threads;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * The application of one region. One thread writes new keys, and another increments counters that all regions share.
- * Only the SDK retries, so a call that fails ends its thread and fails {@link #stop}. Used by one thread.
+ * The application of one region. One load writes new keys, and another increments counters that all regions share.
+ * Only the SDK retries, so a call that fails also fails {@link #stop}. Used by one thread.
  */
 final class RegionLoad {
     static final String KEYS = "orders";
     static final String COUNTERS = "views";
     static final int COUNTER_KEYS = 4;
 
-    private static final long PAUSE_NANOS = 40_000_000;
+    private static final Duration PAUSE = Duration.ofMillis(40);
 
     final String region;
     final GrammeClient client;
@@ -39,50 +40,53 @@ final class RegionLoad {
 
     final AtomicLongArray increments = new AtomicLongArray(COUNTER_KEYS);
 
-    private volatile boolean stopping;
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+    private List<Load> loads = List.of();
 
     RegionLoad(String region, GrammeClient client) {
         this.region = region;
         this.client = client;
     }
 
-    Bucket<String, String> keys() {
-        return client.bucket(KEYS, Codec.utf8(), Codec.utf8());
+    private AsyncBucket<String, String> keys() {
+        return client.bucket(KEYS, Codec.utf8(), Codec.utf8()).async();
     }
 
     void start() {
-        stopping = false;
-        Bucket<String, String> keys = keys();
-        Counters<String> counters = client.counters(COUNTERS);
-        Runnable put = () -> {
-            String key = region + "-" + written.size();
-            keys.put(key, key, Context.none());
-            written.put(key, Instant.now());
-        };
-        Runnable increment = () -> {
-            int counter = (int) (incremented() % COUNTER_KEYS);
-            counters.add("page-" + counter, 1);
-            increments.incrementAndGet(counter);
-        };
-        running = CompletableFuture.allOf(repeat(put), repeat(increment));
+        loads = List.of(repeat(this::put), repeat(this::increment));
     }
 
-    private CompletableFuture<Void> repeat(Runnable call) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    while (!stopping) {
-                        call.run();
-                        LockSupport.parkNanos(PAUSE_NANOS);
-                    }
-                },
-                task -> new Thread(task, "load-" + region).start());
+    private CompletableFuture<?> put() {
+        String key = region + "-" + written.size();
+        return keys().put(key, key, Context.none()).thenRun(() -> written.put(key, Instant.now()));
+    }
+
+    private CompletableFuture<?> increment() {
+        int counter = (int) (incremented() % COUNTER_KEYS);
+        return client.counters(COUNTERS)
+                .async()
+                .add("page-" + counter, 1)
+                .thenRun(() -> increments.incrementAndGet(counter));
+    }
+
+    private Load repeat(Load.Workload call) {
+        return Load.closedLoop(
+                        1,
+                        () -> Threads.pauseAfter(call.next(), PAUSE).whenComplete((result, failure) -> {
+                            if (failure != null) {
+                                failures.add(failure);
+                            }
+                        }))
+                .start();
     }
 
     /** Waits for the calls in flight. Throws if any call has failed. */
     void stop() {
-        stopping = true;
-        running.join();
+        loads.forEach(Load::close);
+        assertThat(failures).as("the failed calls in %s", region).isEmpty();
+        assertThat(loads)
+                .as("the loads in %s", region)
+                .allMatch(load -> load.inFlight() == 0, "have no call in flight");
     }
 
     long incremented() {
@@ -92,16 +96,14 @@ final class RegionLoad {
     /** Returns those of the keys that a local read in this region does not find. Fails on a wrong value or on siblings. */
     List<String> missing(Collection<String> expected) {
         List<String> all = List.copyOf(expected);
-        List<String> missing = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += 32) {
-            Map<String, CompletableFuture<Optional<String>>> reads = new LinkedHashMap<>();
-            for (String key : all.subList(from, Math.min(all.size(), from + 32))) {
-                reads.put(key, keys().async().get(key).thenApply(found -> found.map(one -> one.value())));
-            }
-            reads.forEach((key, read) ->
-                    read.join().ifPresentOrElse(value -> assertThat(value).isEqualTo(key), () -> missing.add(key)));
-        }
-        return missing;
+        Queue<String> missing = new ConcurrentLinkedQueue<>();
+        Burst.run(all.size(), 32, number -> {
+            String key = all.get(number);
+            return keys().get(key)
+                    .thenAccept(found -> found.ifPresentOrElse(
+                            one -> assertThat(one.value()).isEqualTo(key), () -> missing.add(key)));
+        });
+        return List.copyOf(missing);
     }
 
     long count(int counter) {

@@ -1,14 +1,15 @@
 package io.gramme.chaos.system.hosts;
 
+import static io.gramme.chaos.system.SystemCheck.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.chaos.system.SystemCheck;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.measure.CommandOptions;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -25,33 +26,23 @@ public final class RegionsMain {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final Network network =
-            new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
+    private final Network network = new Network(new Capture());
     private final List<Host> euHosts = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
     private final List<Host> usHosts = List.of(network.add("n4"), network.add("n5"), network.add("n6"));
     private final Cluster cluster = new Cluster(euHosts, HostsMain.property("program"), "regions");
-    private final long startNanos = System.nanoTime();
 
     private RegionsMain() {
         network.add("client");
     }
 
     public static void main(String[] arguments) {
-        int cutSeconds;
-        try {
-            cutSeconds = new CommandOptions("seconds=300", List.of(arguments)).number("seconds");
-        } catch (IllegalArgumentException invalid) {
-            System.err.println(invalid.getMessage() + "\nusage: ./chaos/run regions [--seconds N]");
-            System.exit(2);
-            return;
-        }
-        try {
-            new RegionsMain().run(cutSeconds);
-        } catch (Exception | AssertionError failure) {
-            failure.printStackTrace();
-            System.exit(1);
-        }
-        System.exit(0);
+        SystemCheck.runAndExit(
+                "usage: ./chaos/run regions [--seconds N]",
+                () -> new CommandOptions("seconds=300", List.of(arguments)).number("seconds"),
+                cutSeconds -> {
+                    new RegionsMain().run(cutSeconds);
+                    return true;
+                });
     }
 
     private void run(int cutSeconds) throws IOException, InterruptedException {
@@ -183,9 +174,5 @@ public final class RegionsMain {
         log("us is healthy without a restart or a failed request. Gramme reported a loss from "
                 + Duration.between(since, cutAt).toMillis() + " ms before the cut, and all " + lost.size()
                 + " missing keys are later than that");
-    }
-
-    private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

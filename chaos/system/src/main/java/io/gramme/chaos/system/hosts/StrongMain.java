@@ -1,13 +1,14 @@
 package io.gramme.chaos.system.hosts;
 
+import static io.gramme.chaos.system.SystemCheck.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gramme.chaos.system.SystemCheck;
 import io.gramme.testkit.real.StrongTrials;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,30 +28,20 @@ public final class StrongMain {
     private static final Duration SPREAD = Duration.ofMillis(400);
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
-    private final Network network =
-            new Network(HostsMain.property("tag"), Path.of(HostsMain.property("directory")), new Wires(new Capture()));
+    private final Network network = new Network(new Capture());
     private final List<Host> founders = List.of(network.add("n1"), network.add("n2"), network.add("n3"));
     private final Host fourth = network.add("n4");
     private final Host client = network.add("client");
     private final String gramme = HostsMain.property("program");
-    private final long startNanos = System.nanoTime();
 
     private StrongMain() {}
 
     public static void main(String[] arguments) {
-        if (arguments.length > 0) {
-            System.err.println("usage: ./chaos/run strong");
-            System.exit(2);
-        }
-        try {
+        SystemCheck.runAndExit("strong", arguments, () -> {
             StrongMain run = new StrongMain();
             run.checkProduct();
             run.checkMutant();
-        } catch (Exception | AssertionError failure) {
-            failure.printStackTrace();
-            System.exit(1);
-        }
-        System.exit(0);
+        });
     }
 
     private Cluster bootstrap(String program, String name) throws IOException {
@@ -160,9 +151,5 @@ public final class StrongMain {
                     .forEach(line -> log("  " + line));
         }
         return document;
-    }
-
-    private void log(String text) {
-        System.out.printf("%4d s: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos), text);
     }
 }

@@ -1,16 +1,15 @@
 package io.gramme.chaos.system.kafka;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.gramme.chaos.system.SystemCheck.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.chaos.system.SystemCheck;
 import io.gramme.chaos.system.kafka.Orders.Name;
 import io.gramme.chaos.system.kafka.Topic.Entry;
 import io.gramme.client.GrammeException;
-import io.gramme.client.transport.RawAnswer;
-import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
@@ -42,7 +41,6 @@ public final class KafkaMain {
     private static final int OPERATIONS_PER_STEP = 200;
     private static final int INITIAL_OPERATIONS = 3000;
 
-    private final long startNanos = System.nanoTime();
     private final RealCluster cluster;
     private final Worker worker;
     private final Topic topic;
@@ -58,22 +56,16 @@ public final class KafkaMain {
     }
 
     public static void main(String[] arguments) {
-        if (arguments.length > 0) {
-            System.err.println("usage: ./chaos/run kafka");
-            System.exit(2);
-        }
-        try (RealCluster cluster = RealCluster.start(3)) {
-            try {
-                check(cluster);
-            } catch (Exception | AssertionError failure) {
-                cluster.keep();
-                throw failure;
+        SystemCheck.runAndExit("kafka", arguments, () -> {
+            try (RealCluster cluster = RealCluster.start(3)) {
+                try {
+                    check(cluster);
+                } catch (Exception | AssertionError failure) {
+                    cluster.keep();
+                    throw failure;
+                }
             }
-        } catch (Exception | AssertionError failure) {
-            failure.printStackTrace();
-            System.exit(1);
-        }
-        System.exit(0);
+        });
     }
 
     private static void check(RealCluster cluster) throws IOException, InterruptedException, ExecutionException {
@@ -150,14 +142,7 @@ public final class KafkaMain {
     }
 
     private double openFeeds(RealNode node) {
-        RawAnswer metrics = cluster.client()
-                .exchange(node.admin(), RawRequest.of("GET", "/metrics", Map.of()), TIMEOUT)
-                .join();
-        return new String(metrics.body(), UTF_8)
-                .lines()
-                .filter(line -> line.startsWith("gramme_feeds_open"))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .sum();
+        return new Operator(cluster).metric(node, "gramme_feeds_open").orElse(0);
     }
 
     private void killWorker(Load load) throws IOException {
@@ -242,9 +227,5 @@ public final class KafkaMain {
                     : kept.size() + " records for " + bucket.size() + " keys";
         });
         log("the compacted topic has " + bucket.size() + " records and equals the bucket");
-    }
-
-    private void log(String message) {
-        System.out.println(Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() + " s: " + message);
     }
 }

@@ -1,9 +1,9 @@
 package io.gramme.chaos.system.kubernetes;
 
-import io.gramme.chaos.system.workload.Bulk;
 import io.gramme.chaos.system.workload.Client;
 import io.gramme.chaos.system.workload.HttpApplication;
 import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.LostWrites;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
 import io.gramme.client.GrammeClient;
@@ -19,12 +19,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
 
 /**
  * Runs two long-lived applications that know only the address of the Service: one uses the SDK with its default settings,
@@ -56,15 +56,11 @@ public final class ApplicationsMain {
                 .token(token)
                 .build();
         this.headers = Map.of("Authorization", "Bearer " + token);
-        HttpClient plain = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
-                .sslContext(ClientTls.USUAL.trusting(authority).context())
-                .build();
-        this.http = new HttpApplication(plain, List.of(service), headers);
+        SSLContext tls = ClientTls.USUAL.trusting(authority).context();
+        this.http = HttpApplication.roundRobin(HttpClient.newBuilder().sslContext(tls), List.of(service), headers);
     }
 
-    public static void main(String[] arguments) throws IOException, GeneralSecurityException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, GeneralSecurityException {
         String token = Files.readString(Path.of(arguments[2])).strip();
         ApplicationsMain applications = new ApplicationsMain(URI.create(arguments[0]), Path.of(arguments[1]), token);
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -88,7 +84,7 @@ public final class ApplicationsMain {
         System.out.println("started");
     }
 
-    private boolean runUntilNextLine(BufferedReader input) throws IOException, InterruptedException {
+    private boolean runUntilNextLine(BufferedReader input) throws IOException {
         Load throughSdk = start(new SdkClient(sdk), SDK_RATE);
         Load throughService = start(http, HTTP_RATE);
         try (throughSdk;
@@ -131,10 +127,10 @@ public final class ApplicationsMain {
                 phase.errors());
     }
 
-    private boolean nothingIsLost() throws InterruptedException {
+    private boolean nothingIsLost() {
         List<String> lost = new ArrayList<>();
         for (KnownWrites writes : buckets) {
-            new Bulk(sdk, writes, headers).check(service).forEach(key -> lost.add(writes.bucket() + "/" + key));
+            new LostWrites(sdk, writes, headers).findAt(service).forEach(key -> lost.add(writes.bucket() + "/" + key));
         }
         int written = buckets.stream().mapToInt(KnownWrites::acknowledgedKeys).sum();
         System.out.println(written + " keys with acknowledged writes so far, " + lost.size() + " lost or unreadable");

@@ -1,5 +1,6 @@
 package io.gramme.chaos.system.moves;
 
+import io.gramme.chaos.system.SystemCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,16 +18,7 @@ public final class MovesMain {
             summarize(args.get(1));
             return;
         }
-        MovesOptions options;
-        try {
-            options = MovesOptions.parse(args);
-        } catch (IllegalArgumentException wrong) {
-            System.err.println(wrong.getMessage());
-            System.err.println(MovesOptions.USAGE);
-            System.exit(2);
-            return;
-        }
-        System.exit(pass(options) ? 0 : 1);
+        SystemCheck.runAndExit(MovesOptions.USAGE, () -> MovesOptions.parse(args), MovesMain::pass);
     }
 
     private static void summarize(String file) throws IOException {

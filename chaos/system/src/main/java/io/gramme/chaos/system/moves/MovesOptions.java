@@ -1,11 +1,9 @@
 package io.gramme.chaos.system.moves;
 
-import java.util.ArrayList;
+import io.gramme.testkit.measure.CommandOptions;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,55 +55,23 @@ record MovesOptions(
     }
 
     static MovesOptions parse(List<String> arguments) {
-        Map<String, String> values = new TreeMap<>(Map.of(
-                "--keys", "20000", "--value", "1024", "--rate", "1000", "--idle", "60", "--quiet", "30", "--heap",
-                "384"));
-        values.put("--jvm", "");
-        values.put("--settle", "180");
-        values.put("--scenes", "grow,shrink,replace,source,target");
-        List<String> known = List.of(
-                "--keys",
-                "--value",
-                "--rate",
-                "--settle",
-                "--idle",
-                "--quiet",
-                "--heap",
-                "--jvm",
-                "--scenes",
-                "--results",
-                "--timeline");
-        Set<String> seen = new TreeSet<>();
-        for (int i = 0; i < arguments.size(); i += 2) {
-            if (!known.contains(arguments.get(i)) || i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(arguments.get(i) + " is not an option, or its value is missing");
-            }
-            if (!seen.add(arguments.get(i))) {
-                throw new IllegalArgumentException(arguments.get(i) + " is given twice");
-            }
-            values.put(arguments.get(i), arguments.get(i + 1));
-        }
-        List<Scene> scenes = new ArrayList<>();
-        for (String name : values.getOrDefault("--scenes", "").split(",", -1)) {
-            scenes.add(Scene.valueOf(name.toUpperCase(java.util.Locale.ROOT)));
-        }
+        CommandOptions options = new CommandOptions(
+                "keys=20000 value=1024 rate=1000 settle=180 idle=60 quiet=30 heap=384"
+                        + " jvm= scenes=grow,shrink,replace,source,target results= timeline=",
+                arguments);
         return new MovesOptions(
-                number(values, "--keys"),
-                number(values, "--value"),
-                number(values, "--rate"),
-                number(values, "--settle"),
-                number(values, "--idle"),
-                number(values, "--quiet"),
-                number(values, "--heap"),
-                values.getOrDefault("--jvm", "").isEmpty()
-                        ? List.of()
-                        : List.of(values.getOrDefault("--jvm", "").split(",", -1)),
-                scenes,
-                values.get("--results"),
-                values.get("--timeline"));
-    }
-
-    private static int number(Map<String, String> values, String name) {
-        return Integer.parseInt(values.getOrDefault(name, ""));
+                options.number("keys"),
+                options.number("value"),
+                options.number("rate"),
+                options.number("settle"),
+                options.number("idle"),
+                options.number("quiet"),
+                options.number("heap"),
+                options.list("jvm"),
+                Stream.of(options.text("scenes").split(",", -1))
+                        .map(name -> Scene.valueOf(name.toUpperCase(Locale.ROOT)))
+                        .toList(),
+                options.text("results").isEmpty() ? null : options.text("results"),
+                options.text("timeline").isEmpty() ? null : options.text("timeline"));
     }
 }

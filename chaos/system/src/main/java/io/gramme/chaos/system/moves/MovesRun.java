@@ -1,20 +1,26 @@
 package io.gramme.chaos.system.moves;
 
+import static io.gramme.chaos.system.SystemCheck.log;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.chaos.system.moves.MovesOptions.Scene;
-import io.gramme.chaos.system.workload.Bulk;
+import io.gramme.chaos.system.workload.Client;
+import io.gramme.chaos.system.workload.HttpApplication;
 import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.LostWrites;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.Targets;
 import io.gramme.client.GrammeClient;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Burst;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Phase;
 import io.gramme.testkit.real.Operator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,7 +56,7 @@ final class MovesRun implements AutoCloseable {
     private final GrammeClient client;
     private final KnownWrites writes;
     private final Targets targets = new Targets(BUCKET);
-    private final RoutingClient routing;
+    private final OwnerRouting routing;
     private final Load load;
     private final Stalls stalls = new Stalls();
     private final Watch watch;
@@ -65,8 +71,8 @@ final class MovesRun implements AutoCloseable {
         this.activeInRing.addAll(cluster.nodes());
         this.client = cluster.clientBuilder().build();
         this.writes = new KnownWrites(BUCKET, options.keys(), options.valueBytes());
-        this.routing = new RoutingClient(client, writes, targets, this::onRetry);
-        this.load = Load.atRate(options.perSecond(), new ReadsAndWrites(routing, writes));
+        this.routing = new OwnerRouting(client, writes, targets, this::onRetry);
+        this.load = Load.atRate(options.perSecond(), new ReadsAndWrites(new HttpApplication(routing), writes));
         this.watch = new Watch(this::ring, targets, load, options.timeline());
     }
 
@@ -107,7 +113,7 @@ final class MovesRun implements AutoCloseable {
     boolean run() throws InterruptedException {
         long startNanos = System.nanoTime();
         targets.follow(ring());
-        new Bulk(client, writes).fill(targets);
+        fill();
         log("%d keys of %d bytes written in %.0f s", options.keys(), options.valueBytes(), secondsSince(startNanos));
         stalls.start();
         load.start();
@@ -124,6 +130,20 @@ final class MovesRun implements AutoCloseable {
         log("stale reads (sloppy quorums allow them): %d", routing.staleReads());
         boolean failed = results.stream().anyMatch(result -> result.failed() > 0);
         return !isLost() && !failed && !uneven;
+    }
+
+    /** Writes the first value of every key, without counting the retries that new nodes cause. */
+    private void fill() {
+        Client http = new HttpApplication((key, request) -> {
+            URI node = targets.next(KnownWrites.key(key));
+            return client.exchange(node, request, Duration.ofSeconds(10))
+                    .whenComplete((response, failure) -> targets.release(node));
+        });
+        Burst.fill(
+                writes.keys(),
+                48,
+                key -> http.put(BUCKET, KnownWrites.name(key), writes.value(key, 1), new Client.Write("", key + "-1"))
+                        .thenAccept(context -> writes.acknowledged(key, writes.next(key), context)));
     }
 
     /** Starts the scene's joining nodes under load and lets them idle. */
@@ -263,8 +283,7 @@ final class MovesRun implements AutoCloseable {
     private void report(Scene scene, List<Phase> phases, double seconds) {
         Phase quiet = phases.get(0);
         Phase moving = phases.get(1);
-        Collection<Integer> owned = new ArrayList<>(Operator.owned(ring()).values());
-        owned.removeIf(count -> count == 0);
+        Collection<Integer> owned = Operator.owned(ring());
         int min = Collections.min(owned);
         int max = Collections.max(owned);
         boolean even = max - min <= 1 && owned.size() == activeInRing.size();
@@ -301,14 +320,14 @@ final class MovesRun implements AutoCloseable {
         }
     }
 
-    private boolean isLost() throws InterruptedException {
+    private boolean isLost() {
         for (RealNode node : activeInRing) {
             Await.until(node.name() + " is not serving requests", MOVING, () -> serves(node));
         }
         long startNanos = System.nanoTime();
         Map<String, List<String>> wrong = new TreeMap<>();
         for (RealNode node : activeInRing) {
-            List<String> of = new Bulk(client, writes).check(node.data());
+            List<String> of = new LostWrites(client, writes).findAt(node.data());
             if (!of.isEmpty()) {
                 wrong.put(node.name(), of);
             }
@@ -338,11 +357,6 @@ final class MovesRun implements AutoCloseable {
 
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod")
-    private static void log(String format, Object... values) {
-        System.out.printf(java.util.Locale.ROOT, format + "%n", values);
     }
 
     /** Keeps the log directory after a failure. */

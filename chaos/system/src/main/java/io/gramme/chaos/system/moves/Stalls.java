@@ -1,11 +1,13 @@
 package io.gramme.chaos.system.moves;
 
 import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.Threads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -31,18 +33,14 @@ final class Stalls implements AutoCloseable {
     private static final long AFTER_NANOS = 50_000_000;
 
     private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    private final Thread thread = new Thread(this::run, "machine");
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private final List<long[]> stalls = new ArrayList<>();
     private volatile boolean ended;
     private volatile int sink;
 
-    Stalls() {
-        thread.setDaemon(true);
-    }
-
     /** Calibrates the task's usual duration, then starts monitoring. */
     void start() {
-        thread.start();
+        running = Threads.start("machine", this::run);
     }
 
     private void run() {
@@ -113,10 +111,6 @@ final class Stalls implements AutoCloseable {
     @Override
     public void close() {
         ended = true;
-        try {
-            thread.join();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        running.join();
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.chaos.system.workload.Targets;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.Threads;
 import io.gramme.testkit.real.Operator;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -11,8 +12,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class Watch implements AutoCloseable {
     private final Targets targets;
     private final Load load;
     private final @Nullable PrintWriter timeline;
-    private final Thread thread = new Thread(this::run, "watch");
+    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
     private volatile boolean ended;
 
     /** @param timeline a file, or {@code null} */
@@ -35,18 +36,17 @@ final class Watch implements AutoCloseable {
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }
-        thread.setDaemon(true);
     }
 
     void start() {
-        thread.start();
+        running = Threads.start("watch", this::run);
     }
 
     private void run() {
         long startNanos = System.nanoTime();
         while (!ended) {
             try {
-                TimeUnit.SECONDS.sleep(1);
+                Threads.sleep(1_000);
                 JsonNode now = ring.get();
                 targets.follow(now);
                 Phase last = load.takeSample();
@@ -66,8 +66,6 @@ final class Watch implements AutoCloseable {
                 }
             } catch (CompletionException silent) {
                 // Retry in the next second.
-            } catch (InterruptedException stop) {
-                return;
             }
         }
     }
@@ -75,11 +73,7 @@ final class Watch implements AutoCloseable {
     @Override
     public void close() {
         ended = true;
-        try {
-            thread.join();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        running.join();
         if (timeline != null) {
             timeline.close();
         }

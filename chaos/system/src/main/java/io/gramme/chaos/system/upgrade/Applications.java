@@ -1,9 +1,9 @@
 package io.gramme.chaos.system.upgrade;
 
-import io.gramme.chaos.system.workload.Bulk;
 import io.gramme.chaos.system.workload.Client;
 import io.gramme.chaos.system.workload.HttpApplication;
 import io.gramme.chaos.system.workload.KnownWrites;
+import io.gramme.chaos.system.workload.LostWrites;
 import io.gramme.chaos.system.workload.ReadsAndWrites;
 import io.gramme.chaos.system.workload.SdkClient;
 import io.gramme.client.GrammeClient;
@@ -107,11 +107,8 @@ final class Applications implements AutoCloseable {
     }
 
     void behind(Haproxy proxy, int perSecond) {
-        HttpClient plain = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(2))
-                .build();
-        HttpApplication application = new HttpApplication(plain, List.of(proxy.address()), Map.of());
+        HttpApplication application =
+                HttpApplication.roundRobin(HttpClient.newBuilder(), List.of(proxy.address()), Map.of());
         add("HTTP behind HAProxy", new Continuity(application), "by-the-proxy", perSecond / 3);
     }
 
@@ -143,14 +140,9 @@ final class Applications implements AutoCloseable {
         List<String> lost = new ArrayList<>();
         for (Application one : all) {
             for (RealNode node : cluster.running()) {
-                try {
-                    new Bulk(client, one.writes, Map.of("Accept", "*/*"))
-                            .check(node.data())
-                            .forEach(what -> lost.add(what + ", read at " + node.name()));
-                } catch (InterruptedException stop) {
-                    Thread.currentThread().interrupt();
-                    throw new IllegalStateException("interrupted", stop);
-                }
+                new LostWrites(client, one.writes)
+                        .findAt(node.data())
+                        .forEach(what -> lost.add(what + ", read at " + node.name()));
             }
         }
         return lost;

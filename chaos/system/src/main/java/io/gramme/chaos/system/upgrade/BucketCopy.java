@@ -12,9 +12,7 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Follower;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Base64;
+import io.gramme.testkit.load.Responses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +73,7 @@ final class BucketCopy implements AutoCloseable {
             if (response.status() != 200 || !"full".equals(response.header("Gramme-Coverage"))) {
                 return "the list is incomplete, with status " + response.status();
             }
-            JsonNode page = ListWalk.json(response);
+            JsonNode page = Responses.json(response);
             page.path("keys").forEach(entry -> stored.put(entry.path("key").asText(), state(entry)));
             cursor = page.path("cursor").asText("");
         } while (!cursor.isEmpty());
@@ -87,17 +85,7 @@ final class BucketCopy implements AutoCloseable {
     }
 
     private static State state(JsonNode entry) {
-        List<String> values = new ArrayList<>();
-        for (JsonNode sibling : entry.path("siblings")) {
-            values.add(
-                    sibling.has("text")
-                            ? sibling.path("text").asText()
-                            : new String(
-                                    Base64.getDecoder()
-                                            .decode(sibling.path("base64").asText()),
-                                    StandardCharsets.UTF_8));
-        }
-        return new State(entry.path("etag").asText(), values);
+        return new State(entry.path("etag").asText(), Responses.texts(Responses.siblings(entry)));
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.gramme.chaos.system.upgrade;
 
-import static io.gramme.chaos.system.upgrade.CountingLoad.COUNTERS;
+import static io.gramme.chaos.system.SystemCheck.log;
+import static io.gramme.chaos.system.upgrade.Faults.COUNTERS;
+import static io.gramme.testkit.load.Responses.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gramme.chaos.system.workload.Client;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
@@ -15,14 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
  * Checks that patches and merge buckets are refused until the feature level rises, that the older release's JSON values
  * can then be patched, and that counters are exact during a change.
  */
-final class DocumentChecks {
+record DocumentChecks(RealCluster cluster, Faults faults) {
     private static final String BUCKET = "posts";
     private static final String KEYS = "/v1/kv/" + BUCKET + "/";
     private static final String SETTINGS = "/v1/buckets/" + BUCKET;
@@ -33,16 +33,6 @@ final class DocumentChecks {
     private static final String POST = "{'views': 5, 'tags': ['old', 'kept'], 'price': 1.50}";
 
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
-
-    private final RealCluster cluster;
-    private final Consumer<String> log;
-    private final Consumer<String> onFault;
-
-    DocumentChecks(RealCluster cluster, Consumer<String> log, Consumer<String> onFault) {
-        this.cluster = cluster;
-        this.log = log;
-        this.onFault = onFault;
-    }
 
     /** Stores a JSON value, two JSON siblings and a text with the older release. */
     void write() {
@@ -67,7 +57,7 @@ final class DocumentChecks {
             expect(node, get("siblings"), 300, "");
             expect(node, get("early"), 404, "key-not-found");
         }
-        log.accept("every node refuses patches and siblings=merge with older-members");
+        log("  every node refuses patches and siblings=merge with older-members");
     }
 
     private void expectRefusals(RealNode node) {
@@ -104,7 +94,7 @@ final class DocumentChecks {
         }
         expectPatchedValues();
         olderSdk.get(BUCKET, "post").join();
-        log.accept("the older release's JSON values were patched through every node");
+        log("  the older release's JSON values were patched through every node");
     }
 
     private void expectPatchedValues() {
@@ -124,14 +114,14 @@ final class DocumentChecks {
                 .async()
                 .add("counter-" + counter, 1)
                 .thenAccept(count -> acknowledged.incrementAndGet(counter));
-        if (!new CountingLoad("increments of documents", log, onFault).runDuring(change, perSecond, increment)) {
+        if (!faults.expectIncrements("increments of documents", change, perSecond, increment)) {
             return;
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
             String stored = text(cluster.exchange(cluster.node(1), get("counter-" + counter)));
             if (!stored.equals(Long.toString(acknowledged.get(counter)))) {
-                onFault.accept("the document counter-" + counter + " is " + stored + " after "
-                        + acknowledged.get(counter) + " increments");
+                faults.add("the document counter-" + counter + " is " + stored + " after " + acknowledged.get(counter)
+                        + " increments");
             }
         }
         expectPatchedValues();
@@ -139,11 +129,7 @@ final class DocumentChecks {
 
     /** Expects a status, and a body that contains some JSON with single quotes. */
     private void expect(RealNode node, RawRequest request, int status, String part) {
-        RawAnswer response = cluster.exchange(node, request);
-        if (response.status() != status || !text(response).contains(part.replace('\'', '"'))) {
-            onFault.accept(node.name() + " responded to " + request + " with " + response.status() + " "
-                    + text(response) + " instead of " + status + " " + part);
-        }
+        faults.expect(node, request, status, part.replace('\'', '"'));
     }
 
     private static RawRequest setting() {
@@ -168,9 +154,5 @@ final class DocumentChecks {
 
     private static byte[] bytes(String singleQuoted) {
         return singleQuoted.replace('\'', '"').getBytes(UTF_8);
-    }
-
-    private static String text(RawAnswer response) {
-        return new String(response.body(), UTF_8);
     }
 }

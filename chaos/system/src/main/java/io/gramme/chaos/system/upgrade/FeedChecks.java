@@ -1,5 +1,7 @@
 package io.gramme.chaos.system.upgrade;
 
+import static io.gramme.chaos.system.SystemCheck.log;
+
 import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
@@ -7,18 +9,16 @@ import io.gramme.client.From;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.GrammeException;
 import io.gramme.client.KeyQuery;
-import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Burst;
-import java.nio.charset.StandardCharsets;
+import io.gramme.testkit.real.Operator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Checks that change feeds are refused until the feature level rises, and that SDK consumers then keep exact copies of
@@ -33,15 +33,13 @@ final class FeedChecks implements AutoCloseable {
     private static final int CONCURRENCY = 32;
 
     private final RealCluster cluster;
-    private final Consumer<String> log;
-    private final Consumer<String> onFault;
+    private final Faults faults;
     private final GrammeClient client;
     private final List<BucketCopy> copies = new ArrayList<>();
 
-    FeedChecks(RealCluster cluster, Consumer<String> log, Consumer<String> onFault) {
+    FeedChecks(RealCluster cluster, Faults faults) {
         this.cluster = cluster;
-        this.log = log;
-        this.onFault = onFault;
+        this.faults = faults;
         this.client = cluster.clientBuilder()
                 .attemptTimeout(REQUEST_TIMEOUT.dividedBy(6))
                 .requestTimeout(REQUEST_TIMEOUT)
@@ -60,11 +58,11 @@ final class FeedChecks implements AutoCloseable {
             client.bucket(ListWalk.BUCKET, Codec.utf8(), Codec.utf8())
                     .changes(From.start())
                     .close();
-            onFault.accept("the SDK opened a feed before the feature level rose");
+            faults.add("the SDK opened a feed before the feature level rose");
         } catch (GrammeException refused) {
-            log.accept("the SDK reports the refusal of a feed: " + refused.getMessage());
+            log("  the SDK reports the refusal of a feed: " + refused.getMessage());
             if (!refused.failure().type().endsWith("older-members")) {
-                onFault.accept("the SDK failed to open a feed with " + refused + " instead of older-members");
+                faults.add("the SDK failed to open a feed with " + refused + " instead of older-members");
             }
         }
     }
@@ -72,12 +70,7 @@ final class FeedChecks implements AutoCloseable {
     private void expectRefusals(RealNode node) {
         for (String from : List.of("now", "start")) {
             String target = "/v1/changes/" + ListWalk.BUCKET + "?follow=false&from=" + from;
-            RawAnswer response = cluster.exchange(node, RawRequest.of("GET", target, Map.of()));
-            String body = new String(response.body(), StandardCharsets.UTF_8);
-            if (response.status() != 409 || !body.contains("/older-members\"")) {
-                onFault.accept(node.name() + " responded to " + target + " with " + response.status() + " "
-                        + body.lines().findFirst().orElse("") + " instead of 409 older-members");
-            }
+            faults.expect(node, RawRequest.of("GET", target, Map.of()), 409, "/older-members\"");
         }
     }
 
@@ -89,7 +82,7 @@ final class FeedChecks implements AutoCloseable {
     void awaitInitialCopies() {
         for (BucketCopy copy : copies) {
             Await.until("the initial copy did not end", TIMEOUT, () -> copy.isSynced() ? "" : copy.toString());
-            log.accept(copy.toString());
+            log("  " + copy);
         }
     }
 
@@ -126,7 +119,7 @@ final class FeedChecks implements AutoCloseable {
                 .findFirst()
                 .orElseThrow();
         RealNode other = cluster.node(serving.number() % cluster.nodes().size() + 1);
-        log.accept("pausing " + serving.name() + ", which serves the feed");
+        log("  pausing " + serving.name() + ", which serves the feed");
         serving.pause();
         try {
             replaceSomeKeys(copies.get(0).bucket);
@@ -145,11 +138,11 @@ final class FeedChecks implements AutoCloseable {
                 TIMEOUT,
                 POLL_MILLIS,
                 () -> copy.difference(cluster, listing));
-        log.accept(copy + ", and equals the bucket");
+        log("  " + copy + ", and equals the bucket");
     }
 
     private int openFeeds(RealNode node) {
-        return Gauges.sum(cluster, node, OPEN_GAUGE);
+        return new Operator(cluster).gauge(node, OPEN_GAUGE);
     }
 
     @Override

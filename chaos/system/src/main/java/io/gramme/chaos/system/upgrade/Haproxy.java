@@ -4,8 +4,6 @@ import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +27,7 @@ final class Haproxy implements AutoCloseable {
     }
 
     static Haproxy before(RealCluster cluster) {
-        int port = freePort();
+        int port = cluster.freePort();
         Path file = cluster.directory().resolve("haproxy.cfg");
         try {
             Files.writeString(file, text(cluster.nodes(), port));
@@ -40,14 +38,6 @@ final class Haproxy implements AutoCloseable {
             // Otherwise HAProxy would keep running after a signal ends this process.
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "haproxy"));
             return new Haproxy(process, URI.create("http://127.0.0.1:" + port));
-        } catch (IOException fault) {
-            throw new UncheckedIOException(fault);
-        }
-    }
-
-    private static int freePort() {
-        try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return any.getLocalPort();
         } catch (IOException fault) {
             throw new UncheckedIOException(fault);
         }

@@ -1,5 +1,8 @@
 package io.gramme.chaos.system.upgrade;
 
+import static io.gramme.testkit.load.Responses.describe;
+import static io.gramme.testkit.load.Responses.json;
+
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealCluster;
@@ -7,19 +10,10 @@ import io.gramme.testkit.RealNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** Checks the routes of collections on every node, before and after the feature level rises. */
-final class ItemChecks {
+record ItemChecks(RealCluster cluster, Faults faults) {
     private static final String TIMEOUT = "?timeout=15s";
-
-    private final RealCluster cluster;
-    private final Consumer<String> onFault;
-
-    ItemChecks(RealCluster cluster, Consumer<String> onFault) {
-        this.cluster = cluster;
-        this.onFault = onFault;
-    }
 
     void expectRefusals() {
         for (RealNode node : cluster.nodes()) {
@@ -29,10 +23,7 @@ final class ItemChecks {
                     request("GET", "/v1/items/orders/early"),
                     request("GET", "/v1/count/orders"),
                     request("POST", "/v1/clear/orders"))) {
-                RawAnswer response = cluster.exchange(node, request);
-                if (response.status() != 409 || !text(response).contains("older-members")) {
-                    unexpected(node, request, response, "409 older-members");
-                }
+                faults.expect(node, request, 409, "older-members");
             }
         }
     }
@@ -41,17 +32,14 @@ final class ItemChecks {
     void expectCollection(String key) {
         String collection = "/v1/items/orders/" + key;
         for (RealNode node : cluster.nodes()) {
-            RawRequest put = put(collection + "/" + node.number());
-            RawAnswer response = cluster.exchange(node, put);
-            if (response.status() != 204) {
-                unexpected(node, put, response, "204");
-            }
+            faults.expect(node, put(collection + "/" + node.number()), 204, "");
         }
         for (RealNode node : cluster.nodes()) {
             RawRequest range = RawRequest.of("GET", collection + TIMEOUT + "&reverse=true", Map.of());
             RawAnswer response = cluster.exchange(node, range);
-            if (!ListWalk.json(response).findValuesAsText("sort").equals(List.of("3", "2", "1"))) {
-                unexpected(node, range, response, "the items 3, 2 and 1");
+            if (!json(response).findValuesAsText("sort").equals(List.of("3", "2", "1"))) {
+                faults.add(node.name() + " responded to " + range + " with " + describe(response)
+                        + " instead of the items 3, 2 and 1");
             }
         }
     }
@@ -63,14 +51,5 @@ final class ItemChecks {
     private static RawRequest put(String path) {
         byte[] value = "an order".getBytes(StandardCharsets.UTF_8);
         return new RawRequest("PUT", path + TIMEOUT, Map.of("Content-Type", "text/plain"), value);
-    }
-
-    private void unexpected(RealNode node, RawRequest request, RawAnswer response, String expected) {
-        onFault.accept(node.name() + " responded to " + request + " with " + response.status() + " " + text(response)
-                + " instead of " + expected);
-    }
-
-    private static String text(RawAnswer response) {
-        return new String(response.body(), StandardCharsets.UTF_8);
     }
 }

@@ -1,5 +1,8 @@
 package io.gramme.chaos.system.upgrade;
 
+import static io.gramme.chaos.system.SystemCheck.log;
+import static io.gramme.testkit.load.Responses.describe;
+
 import io.gramme.client.AsyncBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.Context;
@@ -11,6 +14,8 @@ import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Burst;
+import io.gramme.testkit.load.Threads;
+import io.gramme.testkit.real.Operator;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,19 +49,17 @@ final class ListChecks {
 
     private final RealCluster cluster;
     private final int keys;
-    private final Consumer<String> log;
-    private final Consumer<String> onFault;
+    private final Faults faults;
     private final BitSet existing = new BitSet();
     private final List<Begun> paused = new ArrayList<>();
 
     /** A list, and the keys that existed when it began. */
     private record Begun(String name, ListWalk walk, BitSet existing) {}
 
-    ListChecks(RealCluster cluster, int keys, Consumer<String> log, Consumer<String> onFault) {
+    ListChecks(RealCluster cluster, int keys, Faults faults) {
         this.cluster = cluster;
         this.keys = keys;
-        this.log = log;
-        this.onFault = onFault;
+        this.faults = faults;
     }
 
     void write() {
@@ -100,9 +103,9 @@ final class ListChecks {
         Begun first = begin("during the fill");
         paused.add(forkHalfway(first, "from a cursor issued during the fill"));
         finish(first);
-        UpgradeRun.pause(GAUGE_DELAY_MILLIS);
+        Threads.sleep(GAUGE_DELAY_MILLIS);
         if (!logPending()) {
-            onFault.accept("the list did not provably end before the fill did; pass a larger --keys");
+            faults.add("the list did not provably end before the fill did; pass a larger --keys");
         }
         for (int factor : SPEED_UPS) {
             throttle(factor);
@@ -117,7 +120,7 @@ final class ListChecks {
     /** Returns whether the name index of some node is incomplete. */
     private boolean logPending() {
         List<Integer> pending = pending();
-        log.accept("partitions without a name index, by node: " + pending + " of " + partitions());
+        log("  partitions without a name index, by node: " + pending + " of " + partitions());
         return !isComplete(pending);
     }
 
@@ -143,12 +146,12 @@ final class ListChecks {
             List<Integer> pending = pending();
             return isComplete(pending) ? "" : pending + " partitions are pending";
         });
-        log.accept("every name index is complete");
+        log("  every name index is complete");
         paused.forEach(this::finish);
         Begun list = begin("after the fill");
         finish(list);
         if (list.walk.descents() >= partitions()) {
-            onFault.accept("the list after the fill is not in name order within partitions: " + list.walk);
+            faults.add("the list after the fill is not in name order within partitions: " + list.walk);
         }
     }
 
@@ -163,12 +166,12 @@ final class ListChecks {
     private void finish(Begun list) {
         // The bound ends a list whose cursors go round in a circle.
         list.walk.advanceTo(2 * keys);
-        log.accept("list " + list.name + ": " + list.walk);
+        log("  list " + list.name + ": " + list.walk);
         BitSet required = (BitSet) list.existing.clone();
         required.and(existing);
         BitSet allowed = (BitSet) list.existing.clone();
         allowed.or(existing);
-        list.walk.faults(required, allowed).forEach(fault -> onFault.accept("list " + list.name + ": " + fault));
+        list.walk.faults(required, allowed).forEach(fault -> faults.add("list " + list.name + ": " + fault));
     }
 
     private int partitions() {
@@ -177,7 +180,7 @@ final class ListChecks {
 
     private List<Integer> pending() {
         return cluster.nodes().stream()
-                .map(node -> Gauges.sum(cluster, node, PENDING_GAUGE))
+                .map(node -> new Operator(cluster).gauge(node, PENDING_GAUGE))
                 .toList();
     }
 
@@ -192,10 +195,8 @@ final class ListChecks {
         RawAnswer response = cluster.client()
                 .exchange(node.admin(), request, REQUEST_TIMEOUT)
                 .join();
-        String body = new String(response.body(), StandardCharsets.UTF_8);
         if (response.status() != 200) {
-            throw new AssertionError(
-                    node.name() + " responded to " + request + " with " + response.status() + ": " + body);
+            throw new AssertionError(node.name() + " responded to " + request + " with " + describe(response));
         }
     }
 }

@@ -1,14 +1,11 @@
 package io.gramme.chaos.system.upgrade;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.gramme.testkit.load.Responses;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -22,7 +19,6 @@ final class ListWalk {
     static final String BUCKET = "listed";
 
     private static final String PREFIX = "key-";
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final RealCluster cluster;
     private final BitSet seen = new BitSet();
@@ -71,11 +67,10 @@ final class ListWalk {
         String target = "/v1/kv/" + BUCKET + "?limit=1000&timeout=15s" + (cursor.isEmpty() ? "" : "&cursor=" + cursor);
         RawAnswer response = cluster.exchange(node, RawRequest.of("GET", target, Map.of()));
         if (response.status() != 200) {
-            throw new AssertionError(node.name() + " responded to " + target + " with " + response.status() + ": "
-                    + new String(response.body(), StandardCharsets.UTF_8));
+            throw new AssertionError(node.name() + " responded to " + target + " with " + Responses.describe(response));
         }
         partialPages += "full".equals(response.header("Gramme-Coverage")) ? 0 : 1;
-        JsonNode page = json(response);
+        JsonNode page = Responses.json(response);
         page.path("keys").forEach(entry -> add(entry.path("key").asText()));
         cursor = page.path("cursor").asText("");
         ended = cursor.isEmpty();
@@ -87,14 +82,6 @@ final class ListWalk {
         descents += key.compareTo(previous) < 0 ? 1 : 0;
         previous = key;
         listed++;
-    }
-
-    static JsonNode json(RawAnswer response) {
-        try {
-            return JSON.readTree(response.body());
-        } catch (IOException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.gramme.chaos.system.upgrade;
 
-import static io.gramme.chaos.system.upgrade.CountingLoad.COUNTERS;
+import static io.gramme.chaos.system.upgrade.Faults.COUNTERS;
+import static io.gramme.testkit.load.Responses.describe;
+import static io.gramme.testkit.load.Responses.text;
 
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
@@ -11,32 +13,20 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Checks that strong keys are refused until they are enabled, and that they then count exactly during a change. */
-final class StrongChecks {
+record StrongChecks(RealCluster cluster, Faults faults) {
     private static final String BUCKET = "stock";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private final RealCluster cluster;
-    private final Consumer<String> log;
-    private final Consumer<String> onFault;
-
-    StrongChecks(RealCluster cluster, Consumer<String> log, Consumer<String> onFault) {
-        this.cluster = cluster;
-        this.log = log;
-        this.onFault = onFault;
-    }
 
     /** Expects every node to respond to every route of strong keys and locks with 409 and this problem type. */
     void expectRefusals(String problem) {
@@ -52,11 +42,7 @@ final class StrongChecks {
                     request("PUT", "/v1/locks/stock/early?token=1"),
                     request("DELETE", "/v1/locks/stock/early?token=1"),
                     request("GET", "/v1/locks/stock"))) {
-                RawAnswer response = cluster.exchange(node, request);
-                if (response.status() != 409 || !text(response).contains("/" + problem + "\"")) {
-                    onFault.accept(node.name() + " responded to " + request + " with " + response.status() + " "
-                            + text(response) + " instead of 409 " + problem);
-                }
+                faults.expect(node, request, 409, "/" + problem + "\"");
             }
         }
     }
@@ -66,7 +52,7 @@ final class StrongChecks {
         for (RealNode node : cluster.nodes()) {
             Await.until(node.name() + " does not serve strong keys", TIMEOUT, () -> {
                 RawAnswer response = cluster.exchange(node, request("GET", "/v1/strong/stock/early"));
-                return text(response).contains("key-not-found") ? "" : response.status() + " " + text(response);
+                return text(response).contains("key-not-found") ? "" : describe(response);
             });
         }
     }
@@ -79,7 +65,7 @@ final class StrongChecks {
                 .toList();
         IntFunction<CompletableFuture<?>> add =
                 counter -> bucket.async().add(key(counter), 1).thenAccept(sums.get(counter)::add);
-        if (!new CountingLoad("adds to strong keys", log, onFault).runDuring(change, perSecond, add)) {
+        if (!faults.expectIncrements("adds to strong keys", change, perSecond, add)) {
             return;
         }
         for (int counter = 0; counter < COUNTERS; counter++) {
@@ -90,9 +76,9 @@ final class StrongChecks {
     private void verify(StrongBucket<String, Long> bucket, String key, List<Long> sums) {
         long stored = bucket.get(key).map(StrongValue::value).orElse(0L);
         if (stored != sums.size()) {
-            onFault.accept("the strong key " + key + " is " + stored + " after " + sums.size() + " adds of 1");
+            faults.add("the strong key " + key + " is " + stored + " after " + sums.size() + " adds of 1");
         } else if (!sums.equals(LongStream.rangeClosed(1, stored).boxed().toList())) {
-            onFault.accept("the adds to the strong key " + key + " did not return each sum once: " + sums);
+            faults.add("the adds to the strong key " + key + " did not return each sum once: " + sums);
         }
     }
 
@@ -102,9 +88,5 @@ final class StrongChecks {
 
     private static RawRequest request(String method, String target) {
         return RawRequest.of(method, target, Map.of());
-    }
-
-    private static String text(RawAnswer response) {
-        return new String(response.body(), StandardCharsets.UTF_8);
     }
 }

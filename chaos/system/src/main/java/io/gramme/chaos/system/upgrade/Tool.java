@@ -3,6 +3,7 @@ package io.gramme.chaos.system.upgrade;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,7 @@ final class Tool {
                     marker.toFile().delete();
                 }
             }
-            UpgradeRun.pause(100);
+            Threads.sleep(100);
         }
         System.out.println(awaitOutput(process).strip().indent(8).stripTrailing());
     }

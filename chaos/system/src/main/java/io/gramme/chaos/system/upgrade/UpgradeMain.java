@@ -1,5 +1,6 @@
 package io.gramme.chaos.system.upgrade;
 
+import io.gramme.chaos.system.SystemCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -10,16 +11,7 @@ public final class UpgradeMain {
 
     /** {@code chaos/upgrade} passes the directories of the two distributions as system properties. */
     public static void main(String[] arguments) {
-        UpgradeOptions options;
-        try {
-            options = UpgradeOptions.parse(List.of(arguments));
-        } catch (IllegalArgumentException wrong) {
-            System.err.println(wrong.getMessage());
-            System.err.println(UpgradeOptions.USAGE);
-            System.exit(2);
-            return;
-        }
-        System.exit(play(options) ? 0 : 1);
+        SystemCheck.runAndExit(UpgradeOptions.USAGE, () -> UpgradeOptions.parse(List.of(arguments)), UpgradeMain::play);
     }
 
     /** Runs the test. Keeps the nodes' logs if it fails or throws. */

@@ -1,17 +1,19 @@
 package io.gramme.chaos.system.upgrade;
 
+import static io.gramme.chaos.system.SystemCheck.log;
+
 import io.gramme.chaos.system.upgrade.Applications.Felt;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Threads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +43,6 @@ final class UpgradeRun implements AutoCloseable {
     private final FeedChecks feeds;
     private final List<String> table = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
-    private final long startNanos = System.nanoTime();
     private @Nullable Applications applications;
 
     /** The directories of the two unpacked distributions. */
@@ -56,11 +57,12 @@ final class UpgradeRun implements AutoCloseable {
                 .set("cluster.secret", "a secret that all nodes know")
                 .create();
         this.tool = new Tool(releases.newer, cluster);
-        this.lists = new ListChecks(cluster, options.keys(), line -> log("  %s", line), broken::add);
-        this.items = new ItemChecks(cluster, broken::add);
-        this.strong = new StrongChecks(cluster, line -> log("  %s", line), broken::add);
-        this.documents = new DocumentChecks(cluster, line -> log("  %s", line), broken::add);
-        this.feeds = new FeedChecks(cluster, line -> log("  %s", line), broken::add);
+        Faults faults = new Faults(cluster, broken);
+        this.lists = new ListChecks(cluster, options.keys(), faults);
+        this.items = new ItemChecks(cluster, faults);
+        this.strong = new StrongChecks(cluster, faults);
+        this.documents = new DocumentChecks(cluster, faults);
+        this.feeds = new FeedChecks(cluster, faults);
     }
 
     /** Returns whether all checks passed. */
@@ -94,8 +96,8 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     private void play(Applications working) {
-        pause(SETTLING_MILLIS);
-        impact("baseline", () -> pause(SETTLING_MILLIS));
+        Threads.sleep(SETTLING_MILLIS);
+        impact("baseline", () -> Threads.sleep(SETTLING_MILLIS));
         int older = level(cluster.node(1));
         impact("list on the older release", lists::listOnOlderRelease);
         impact("upgrade with gramme cluster restart --rolling", () -> tool.restartAll(this::upgrade));
@@ -164,7 +166,7 @@ final class UpgradeRun implements AutoCloseable {
         }
         impact("feature level raised", () -> {
             log("  %s", tool.run("cluster", "upgrade", "--yes").strip());
-            pause(3_000);
+            Threads.sleep(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
         feeds.follow(Applications.OLDER_BUCKET);
@@ -274,21 +276,6 @@ final class UpgradeRun implements AutoCloseable {
                         + impact.phase().errors());
             }
         }
-    }
-
-    static void pause(long millis) {
-        try {
-            TimeUnit.MILLISECONDS.sleep(millis);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", stop);
-        }
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod")
-    private void log(String format, Object... values) {
-        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000L;
-        System.out.printf("%4d s: %s%n", seconds, String.format(Locale.ROOT, format, values));
     }
 
     /** Keeps the log directory after a failure. */

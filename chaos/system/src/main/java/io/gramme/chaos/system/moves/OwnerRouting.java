@@ -1,21 +1,18 @@
 package io.gramme.chaos.system.moves;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.gramme.chaos.system.workload.Client;
+import io.gramme.chaos.system.workload.HttpApplication;
 import io.gramme.chaos.system.workload.KnownWrites;
 import io.gramme.chaos.system.workload.KnownWrites.Acknowledged;
 import io.gramme.chaos.system.workload.Targets;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.load.Responses;
 import io.gramme.testkit.load.RetryingClient;
 import io.gramme.testkit.load.RetryingClient.FailedAttempt;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,13 +24,12 @@ import org.jspecify.annotations.Nullable;
  * Sends plain HTTP requests to their keys' owners, and retries with exponential backoff. It reports what the SDK would
  * hide: every retry, and every stale read. Thread-safe.
  */
-final class RoutingClient implements Client, RetryingClient.Policy {
+final class OwnerRouting implements HttpApplication.Sender, RetryingClient.Policy {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final long MIN_BACKOFF_MILLIS = 20;
     private static final long MAX_BACKOFF_MILLIS = 640;
     private static final int MAX_REPORTED_ERRORS = 20;
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private final RetryingClient client;
     private final KnownWrites writes;
@@ -43,7 +39,7 @@ final class RoutingClient implements Client, RetryingClient.Policy {
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
 
     /** @param onRetry receives the kind of each failure that is retried */
-    RoutingClient(GrammeClient client, KnownWrites writes, Targets targets, Consumer<String> onRetry) {
+    OwnerRouting(GrammeClient client, KnownWrites writes, Targets targets, Consumer<String> onRetry) {
         this.client = new RetryingClient(client, ATTEMPT_TIMEOUT, this);
         this.writes = writes;
         this.targets = targets;
@@ -61,43 +57,18 @@ final class RoutingClient implements Client, RetryingClient.Policy {
     }
 
     @Override
-    public CompletableFuture<String> put(String bucket, String key, byte[] value, Write write) {
-        Map<String, String> headers = new HashMap<>();
-        headers.put("Content-Type", "application/octet-stream");
-        headers.put("Idempotency-Key", write.id());
-        if (!write.context().isEmpty()) {
-            headers.put("Gramme-Context", write.context());
-        }
-        RawRequest put = new RawRequest("PUT", writes.path(KnownWrites.key(key)), headers, value);
-        return client.send(key, put).thenApply(response -> {
-            String context = response.header("Gramme-Context");
-            if (response.status() != 204 || context == null) {
-                throw unexpected("PUT " + key, response);
-            }
-            return context;
-        });
-    }
-
-    @Override
-    public CompletableFuture<Void> get(String bucket, String key) {
+    public CompletableFuture<RawAnswer> send(String key, RawRequest request) {
         int index = KnownWrites.key(key);
         Acknowledged before = writes.last(index);
-        RawRequest get = RawRequest.of("GET", writes.path(index), Map.of("Accept", "*/*"));
-        return client.send(key, get).thenAccept(response -> {
-            int status = response.status();
-            if (status != 200 && status != 300 && status != 404) {
-                throw unexpected("GET " + key, response);
+        return client.send(key, request).thenApply(response -> {
+            if (!HttpApplication.succeeded(request, response)) {
+                report(request.method() + " " + key + ": " + kind(response));
+            } else if (request.method().equals("GET") && before != null && response.status() != 300) {
+                int seen = response.status() == 200 ? KnownWrites.number(index, response.body()) : 0;
+                staleReads.add(seen < before.number() ? 1 : 0);
             }
-            int seen = status == 200 ? KnownWrites.number(index, response.body()) : 0;
-            if (before != null && status != 300 && seen < before.number()) {
-                staleReads.increment();
-            }
+            return response;
         });
-    }
-
-    private IllegalStateException unexpected(String request, RawAnswer response) {
-        report(request + ": " + kind(response));
-        return new IllegalStateException(kind(response));
     }
 
     private void report(String error) {
@@ -136,9 +107,9 @@ final class RoutingClient implements Client, RetryingClient.Policy {
 
     private static String kind(RawAnswer response) {
         try {
-            String type = JSON.readTree(response.body()).path("type").asText();
+            String type = Responses.json(response).path("type").asText();
             return response.status() + " " + type.substring(type.lastIndexOf('/') + 1);
-        } catch (IOException notJson) {
+        } catch (AssertionError notJson) {
             return response.status() + " without a problem document";
         }
     }

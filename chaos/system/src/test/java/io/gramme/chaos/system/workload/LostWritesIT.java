@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class BulkIT {
+class LostWritesIT {
     @Test
     @Timeout(20)
     void theCheckTerminatesIfTheNodeNeverResponds() throws Exception {
@@ -21,7 +21,7 @@ class BulkIT {
             try (GrammeClient client =
                     GrammeClient.builder().endpoint(node.toString()).build()) {
                 KnownWrites writes = new KnownWrites("bucket", 500, 40);
-                List<String> wrong = new Bulk(client, writes, Map.of(), Duration.ofMillis(300)).check(node);
+                List<String> wrong = new LostWrites(client, writes, Map.of(), Duration.ofMillis(300)).findAt(node);
                 assertThat(wrong).hasSizeLessThan(100).anyMatch(one -> one.contains("no key could be read"));
             }
         }

@@ -1,0 +1,58 @@
+package io.gramme.chaos.system.upgrade;
+
+import static io.gramme.chaos.system.SystemCheck.log;
+
+import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.RawRequest;
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.Load;
+import io.gramme.testkit.load.Phase;
+import io.gramme.testkit.load.Responses;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+
+/** Checks expectations and collects their violations, so that one run reports all of them. Not thread-safe. */
+record Faults(RealCluster cluster, List<String> found) {
+    /** Enough for every node to be the first owner of some. */
+    static final int COUNTERS = 32;
+
+    void add(String fault) {
+        found.add(fault);
+    }
+
+    /** Sends a request, and expects a status and a body that contains some text. */
+    void expect(RealNode node, RawRequest request, int status, String part) {
+        RawAnswer response = cluster.exchange(node, request);
+        if (response.status() != status || !Responses.text(response).contains(part)) {
+            add(String.format(
+                    "%s responded to %s with %.1000s instead of %d %s",
+                    node.name(), request, Responses.describe(response), status, part));
+        }
+    }
+
+    /**
+     * Increments numbered counters in turn during a change, logs the latencies, and expects no increment to fail.
+     *
+     * @param name what the operations are called in the log, in the plural
+     * @return whether all increments succeeded
+     */
+    boolean expectIncrements(String name, Runnable change, int perSecond, IntFunction<CompletableFuture<?>> increment) {
+        AtomicInteger sent = new AtomicInteger();
+        Load load = Load.atRate(perSecond, () -> increment.apply(sent.getAndIncrement() % COUNTERS));
+        try (load) {
+            load.start();
+            change.run();
+        }
+        Phase phase = load.phase();
+        log(
+                "  %d %s: p50 %.0f ms, p99 %.0f ms, slowest %.0f ms; errors: %s",
+                phase.requests(), name, phase.millis(50), phase.millis(99), phase.maxMillis(), phase.errors());
+        if (phase.failures() > 0) {
+            add(name + " failed: " + phase.errors());
+        }
+        return phase.failures() == 0;
+    }
+}
