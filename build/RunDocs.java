@@ -30,19 +30,19 @@ import java.util.stream.Stream;
  * before a block sets the exit code expected of its last command. A local cluster left running is stopped at the end.
  */
 public final class RunDocs {
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long COMMAND_TIMEOUT_SECONDS = 120;
     private static final List<String> MACHINES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
 
     private final Path folder;
-    private final int base;
+    private final int basePort;
     private final boolean write;
     private boolean machines;
-    private int commands;
-    private final List<String> faults = new ArrayList<>();
+    private int commandCount;
+    private final List<String> failures = new ArrayList<>();
 
-    private RunDocs(int base, boolean write, Path gramme) throws IOException {
-        this.base = base;
+    private RunDocs(int basePort, boolean write, Path gramme) throws IOException {
+        this.basePort = basePort;
         this.write = write;
         this.folder = Files.createTempDirectory("gramme-docs");
         Path launcher = folder.resolve("gramme");
@@ -55,12 +55,12 @@ public final class RunDocs {
         boolean cluster = rest.remove("--cluster");
         boolean machines = rest.remove("--machines");
         boolean write = rest.remove("--write");
-        String port = valued(rest, "--base-port", "");
-        Path gramme = Path.of(valued(rest, "--gramme", "gramme"));
-        RunDocs run = new RunDocs(port.isEmpty() ? freeBase() : Integer.parseInt(port), write, gramme);
+        String port = takeOption(rest, "--base-port", "");
+        Path gramme = Path.of(takeOption(rest, "--gramme", "gramme"));
+        RunDocs run = new RunDocs(port.isEmpty() ? findFreeBasePort() : Integer.parseInt(port), write, gramme);
         try {
             if (cluster) {
-                Ran up = run.run("./gramme local up");
+                CommandResult up = run.run("./gramme local up");
                 if (up.code != 0) {
                     throw new IOException("could not start a cluster for the examples:\n" + up.text);
                 }
@@ -69,79 +69,79 @@ public final class RunDocs {
                 run.joinMachines();
             }
             for (String file : rest) {
-                run.file(Path.of(file));
+                run.runFile(Path.of(file));
             }
         } finally {
-            run.end();
+            run.cleanUp();
         }
-        run.faults.forEach(System.err::println);
-        System.out.println(
-                run.commands + " commands in " + rest.size() + " documents run, " + run.faults.size() + " failures");
-        System.exit(run.faults.isEmpty() ? 0 : 1);
+        run.failures.forEach(System.err::println);
+        System.out.println(run.commandCount + " commands in " + rest.size() + " documents run, "
+                + run.failures.size() + " failures");
+        System.exit(run.failures.isEmpty() ? 0 : 1);
     }
 
     /** Runs {@code gramme init} on the first machine, and the two join commands that it prints on the others. */
     private void joinMachines() throws IOException, InterruptedException {
         machines = true;
-        Ran begun = run("gramme init " + String.join(" ", MACHINES) + " --base-port " + base + " 2>&1");
-        List<String> joins = begun.text
+        CommandResult init = run("gramme init " + String.join(" ", MACHINES) + " --base-port " + basePort + " 2>&1");
+        List<String> joins = init.text
                 .lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith("gramme join "))
                 .toList();
-        if (begun.code != 0 || joins.size() != MACHINES.size() - 1) {
-            throw new IOException("could not initialize the machines for the examples:\n" + begun.text);
+        if (init.code != 0 || joins.size() != MACHINES.size() - 1) {
+            throw new IOException("could not initialize the machines for the examples:\n" + init.text);
         }
         // The cluster bootstraps only after the third machine has joined.
         for (int i = 1; i < MACHINES.size(); i++) {
-            Ran joined = run(joins.get(i - 1), i);
+            CommandResult joined = run(joins.get(i - 1), i);
             if (joined.code != 0) {
                 throw new IOException("machine " + (i + 1) + " did not join:\n" + joined.text);
             }
         }
     }
 
-    private static String valued(List<String> arguments, String option, String otherwise) {
+    private static String takeOption(List<String> arguments, String option, String defaultValue) {
         int at = arguments.indexOf(option);
         if (at < 0) {
-            return otherwise;
+            return defaultValue;
         }
         arguments.remove(at);
         return arguments.remove(at);
     }
 
-    private static int freeBase() {
-        for (int base = 7070; base < 30_000; base += 1000) {
+    private static int findFreeBasePort() {
+        for (int basePort = 7070; basePort < 30_000; basePort += 1000) {
             boolean free = true;
-            for (int port = base; port < base + 400; port += 100) {
+            for (int port = basePort; port < basePort + 400; port += 100) {
                 try (ServerSocket data = new ServerSocket(port);
                         ServerSocket admin = new ServerSocket(port + 1);
                         ServerSocket peers = new ServerSocket(port + 2)) {
                     free &= data.isBound() && admin.isBound() && peers.isBound();
-                } catch (IOException taken) {
+                } catch (IOException inUse) {
                     free = false;
                 }
             }
             if (free) {
-                return base;
+                return basePort;
             }
         }
         throw new IllegalStateException("no free block of ports");
     }
 
-    private void file(Path file) throws Exception {
+    private void runFile(Path file) throws Exception {
         List<String> lines = Files.readAllLines(file);
-        List<String> made = new ArrayList<>();
+        List<String> rewritten = new ArrayList<>();
         boolean varies = false;
-        boolean each = false;
+        boolean onEachMachine = false;
         int exit = 0;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            made.add(line);
+            rewritten.add(line);
             if (line.startsWith("<!-- output varies")) {
                 varies = true;
             } else if (line.startsWith("<!-- on each machine")) {
-                each = true;
+                onEachMachine = true;
             } else if (line.startsWith("<!-- exit ")) {
                 exit = Integer.parseInt(line.replaceAll("[^0-9]", ""));
             } else if (line.equals("```console")) {
@@ -150,20 +150,20 @@ public final class RunDocs {
                     end++;
                 }
                 String where = file + ":" + (i + 1);
-                List<String> fence = lines.subList(i + 1, end);
-                for (int machine = each ? 1 : 0; machine > 0; machine = (machine + 1) % MACHINES.size()) {
-                    fence(where, fence, varies, new Terms(exit, machine));
+                List<String> block = lines.subList(i + 1, end);
+                for (int machine = onEachMachine ? 1 : 0; machine > 0; machine = (machine + 1) % MACHINES.size()) {
+                    runBlock(where, block, varies, new BlockOptions(exit, machine));
                 }
-                made.addAll(fence(where, fence, varies, new Terms(exit, 0)));
-                made.add("```");
+                rewritten.addAll(runBlock(where, block, varies, new BlockOptions(exit, 0)));
+                rewritten.add("```");
                 i = end;
                 varies = false;
-                each = false;
+                onEachMachine = false;
                 exit = 0;
             }
         }
         if (write) {
-            Files.write(file, made);
+            Files.write(file, rewritten);
         }
     }
 
@@ -173,10 +173,11 @@ public final class RunDocs {
      * @param exit the expected exit code of the last command
      * @param machine the index of the machine, starting at 0
      */
-    private record Terms(int exit, int machine) {}
+    private record BlockOptions(int exit, int machine) {}
 
-    private List<String> fence(String where, List<String> lines, boolean varies, Terms terms) throws Exception {
-        List<String> made = new ArrayList<>();
+    private List<String> runBlock(String where, List<String> lines, boolean varies, BlockOptions options)
+            throws Exception {
+        List<String> rewritten = new ArrayList<>();
         int i = 0;
         while (i < lines.size()) {
             String command = lines.get(i++);
@@ -184,64 +185,64 @@ public final class RunDocs {
             while (i < lines.size() && !lines.get(i).startsWith("$ ")) {
                 expected.add(lines.get(i++));
             }
-            made.add(command);
-            Ran ran = run(command.substring(2), terms.machine);
-            commands++;
+            rewritten.add(command);
+            CommandResult result = run(command.substring(2), options.machine);
+            commandCount++;
             boolean last = i >= lines.size();
-            if (ran.code != (last ? terms.exit : 0)) {
-                faults.add(where + ": '" + command + "' exited with " + ran.code + ":\n" + ran.text);
+            if (result.code != (last ? options.exit : 0)) {
+                failures.add(where + ": '" + command + "' exited with " + result.code + ":\n" + result.text);
             }
-            List<String> came = ran.text.lines().map(this::home).toList();
+            List<String> actual = result.text.lines().map(this::withDocumentedPaths).toList();
             if (write && !expected.contains("...")) {
-                made.addAll(came);
+                rewritten.addAll(actual);
             } else {
-                made.addAll(expected);
+                rewritten.addAll(expected);
             }
-            if (!write && !varies && !fits(expected, came)) {
-                faults.add(where + ": '" + command + "' printed\n  " + String.join("\n  ", came) + "\ninstead of\n  "
-                        + String.join("\n  ", expected));
+            if (!write && !varies && !outputMatches(expected, actual)) {
+                failures.add(where + ": '" + command + "' printed\n  " + String.join("\n  ", actual)
+                        + "\ninstead of\n  " + String.join("\n  ", expected));
             }
         }
-        return made;
+        return rewritten;
     }
 
     /** Replaces the actual directory and ports with those that the documents show. */
-    private String home(String line) {
+    private String withDocumentedPaths(String line) {
         String text = line.replace(folder.toString(), "~");
         for (int node = 9; node >= 0; node--) {
             for (int port = 0; port < 3; port++) {
-                text = text.replace("127.0.0.1:" + (base + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
+                text = text.replace("127.0.0.1:" + (basePort + 100 * node + port), "127.0.0.1:7" + node + "7" + port);
             }
         }
         return text;
     }
 
-    private static boolean fits(List<String> expected, List<String> came) {
-        List<String> shapes = came.stream().map(RunDocs::shape).toList();
+    private static boolean outputMatches(List<String> expected, List<String> actual) {
+        List<String> normalizedActual = actual.stream().map(RunDocs::normalize).toList();
         int at = 0;
-        boolean any = false;
+        boolean skipping = false;
         for (String line : expected) {
             if (line.equals("...")) {
-                any = true;
+                skipping = true;
                 continue;
             }
-            String shape = shape(line);
-            if (any) {
-                while (at < shapes.size() && !shapes.get(at).equals(shape)) {
+            String normalized = normalize(line);
+            if (skipping) {
+                while (at < normalizedActual.size() && !normalizedActual.get(at).equals(normalized)) {
                     at++;
                 }
-                any = false;
+                skipping = false;
             }
-            if (at >= shapes.size() || !shapes.get(at).equals(shape)) {
+            if (at >= normalizedActual.size() || !normalizedActual.get(at).equals(normalized)) {
                 return false;
             }
             at++;
         }
-        return any || at == shapes.size();
+        return skipping || at == normalizedActual.size();
     }
 
     /** Normalizes a line for comparison by masking numbers, tokens and column widths. */
-    private static String shape(String line) {
+    private static String normalize(String line) {
         return line.replaceAll("\\bA[A-Za-z0-9_-]{5,}", "@")
                 .replaceAll("\\b[A-Za-z0-9_-]{16,}", "@")
                 .replaceAll("[0-9]+", "#")
@@ -250,18 +251,18 @@ public final class RunDocs {
                 .strip();
     }
 
-    private record Ran(int code, String text) {}
+    private record CommandResult(int code, String text) {}
 
-    private Ran run(String command) throws IOException, InterruptedException {
+    private CommandResult run(String command) throws IOException, InterruptedException {
         return run(command, 0);
     }
 
-    private Ran run(String command, int machine) throws IOException, InterruptedException {
+    private CommandResult run(String command, int machine) throws IOException, InterruptedException {
         Matcher address = ADDRESS.matcher(command);
-        String here = address.replaceAll(found ->
-                "127.0.0.1:" + (base + 100 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))));
+        String localCommand = address.replaceAll(found ->
+                "127.0.0.1:" + (basePort + 100 * Integer.parseInt(found.group(1)) + Integer.parseInt(found.group(2))));
         Path output = Files.createTempFile(folder, "output", ".txt");
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", here)
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", localCommand)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
@@ -272,20 +273,20 @@ public final class RunDocs {
             builder.environment().put("HOME", home.toString());
             builder.environment().merge("PATH", folder.toString(), (path, own) -> own + ":" + path);
         }
-        builder.environment().put("GRAMME_BASE_PORT", Integer.toString(base));
+        builder.environment().put("GRAMME_BASE_PORT", Integer.toString(basePort));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().remove("GRAMME_ENDPOINTS");
         Process process = builder.start();
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            return new Ran(-1, "timed out after " + PATIENCE_SECONDS + " s");
+            return new CommandResult(-1, "timed out after " + COMMAND_TIMEOUT_SECONDS + " s");
         }
         String text = Files.readString(output, StandardCharsets.UTF_8);
         Files.delete(output);
-        return new Ran(process.exitValue(), text);
+        return new CommandResult(process.exitValue(), text);
     }
 
-    private void end() throws IOException, InterruptedException {
+    private void cleanUp() throws IOException, InterruptedException {
         for (int machine = 0; machines && machine < MACHINES.size(); machine++) {
             run("gramme node stop", machine);
         }

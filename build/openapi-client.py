@@ -8,10 +8,10 @@ from gramme_client.api import CollectionsApi, HealthApi, RingApi, ValuesApi
 passed = 0
 
 
-def check(what, got, expected):
+def check(description, actual, expected):
     global passed
-    if got != expected:
-        sys.exit(f"{what}: {got!r} instead of {expected!r}")
+    if actual != expected:
+        sys.exit(f"{description}: {actual!r} instead of {expected!r}")
     passed += 1
 
 
@@ -23,7 +23,7 @@ check("write", written.status_code, 204)
 read = values.get_with_http_info("files", "a/b café")
 check("the value read", bytes(read.data), value)
 check("its type", read.headers["Content-Type"], "application/octet-stream")
-check("the list", [one["key"] for one in values.list("files").keys], ["a/b café"])
+check("the list", [entry["key"] for entry in values.list("files").keys], ["a/b café"])
 
 context = read.headers["Gramme-Context"]
 values.put("files", "a/b café", b"second", gramme_context=context, _content_type="text/plain")
@@ -34,8 +34,8 @@ check("its type", changed.headers["Content-Type"], "text/plain")
 try:
     values.delete("files", "a/b café")
     check("a delete without context", "done", "refused")
-except ApiException as refused:
-    check("a delete without context", refused.status, 428)
+except ApiException as error:
+    check("a delete without context", error.status, 428)
 values.delete("files", "a/b café", gramme_context=changed.headers["Gramme-Context"])
 try:
     values.get("files", "a/b café")
@@ -48,12 +48,12 @@ for sort in ["a", "b/1 café", "b/2+", "b/3", "c"]:
     items.put_item("chat", "room 7", sort, sort.encode(), _content_type="text/plain")
 check("an item", bytes(items.get_item("chat", "room 7", "b/2+")), b"b/2+")
 first = items.range("chat", "room 7", prefix="b/", reverse=True, limit=2)
-check("the first page of a range", [one.sort for one in first.items], ["b/3", "b/2+"])
+check("the first page of a range", [entry.sort for entry in first.items], ["b/3", "b/2+"])
 last = items.range("chat", "room 7", prefix="b/", reverse=True, cursor=first.next)
-check("its last page", ([one.siblings[0].text for one in last.items], last.next), (["b/1 café"], None))
+check("its last page", ([entry.siblings[0].text for entry in last.items], last.next), (["b/1 café"], None))
 check("a count between bounds", items.count_items("chat", "room 7", var_from="b/2+", to="c").items, 2)
 check("a clear", items.clear_items("chat", "room 7", prefix="b/").deleted, 3)
-check("the remaining items", [one.sort for one in items.range("chat", "room 7", values=False).items], ["a", "c"])
+check("the remaining items", [entry.sort for entry in items.range("chat", "room 7", values=False).items], ["a", "c"])
 
 check("the ring", len(RingApi(ApiClient(Configuration(host=sys.argv[1]))).ring().members), 1)
 check("health", HealthApi(ApiClient(Configuration(host=sys.argv[2]))).ready_with_http_info().status_code, 200)
