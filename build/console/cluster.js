@@ -3,10 +3,10 @@ import {execFile} from "node:child_process";
 import {promisify} from "node:util";
 
 const run = promisify(execFile);
-const TEXT = "text/plain; charset=utf-8";
+const TEXT_TYPE = "text/plain; charset=utf-8";
 
 /** The trace id that all writes send. */
-export const TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
+export const TRACE_ID = "4bf92f3577b34da6a3ce929d0e0e4736";
 
 export class Cluster {
   /**
@@ -24,9 +24,9 @@ export class Cluster {
     this.admin = this.adminOf(1);
   }
 
-  /** @param {...string} words the arguments of "gramme local" */
-  async local(...words) {
-    await run(this.command, ["-q", "-y", "local", ...words, "--dir", this.folder], {
+  /** @param {...string} args the arguments of "gramme local" */
+  async local(...args) {
+    await run(this.command, ["-q", "-y", "local", ...args, "--dir", this.folder], {
       env: {...process.env, GRAMME_TOKEN: this.token},
     });
   }
@@ -46,7 +46,7 @@ export class Cluster {
    * @param {RequestInit} [options]
    * @param {number} [node] the node's number, starting at 1
    */
-  async ask(path, options = {}, node = 1) {
+  async request(path, options = {}, node = 1) {
     const headers = {...options.headers, ...(this.token && {Authorization: `Bearer ${this.token}`})};
     return fetch(this.adminOf(node) + path, {...options, headers});
   }
@@ -56,7 +56,7 @@ export class Cluster {
    * @param {BodyInit} body
    * @param {string} [type]
    */
-  async put(path, body, type = TEXT) {
+  async put(path, body, type = TEXT_TYPE) {
     await this.#store(`/v1/kv/${path}`, body, type);
   }
 
@@ -65,13 +65,13 @@ export class Cluster {
    * @param {string} text
    */
   async putItem(path, text) {
-    await this.#store(`/v1/items/${path}`, text, TEXT);
+    await this.#store(`/v1/items/${path}`, text, TEXT_TYPE);
   }
 
   /** @param {string} path @param {BodyInit} body @param {string} type */
   async #store(path, body, type) {
-    const headers = {"Content-Type": type, traceparent: `00-${TRACE}-00f067aa0ba902b7-01`};
-    const answer = await this.ask(path, {method: "PUT", headers, body});
+    const headers = {"Content-Type": type, traceparent: `00-${TRACE_ID}-00f067aa0ba902b7-01`};
+    const answer = await this.request(path, {method: "PUT", headers, body});
     if (!answer.ok) {
       throw new Error(`${path} was not stored: ${await answer.text()}`);
     }

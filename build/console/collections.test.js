@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {cliCommand, hasDots, hashOf, parse, query, valuePath} from "./ui/address.js";
-import {hottest} from "./ui/metrics.js";
-import {addUp, cleared, counted, zero} from "./ui/steps.js";
+import {mergeHotKeys} from "./ui/metrics.js";
+import {runSteps, describeClear, describeCount, emptyTotals} from "./ui/steps.js";
 
 /** @param {string} path */
-const at = (path) => parse(path.split("/"));
+const addressOf = (path) => parse(path.split("/"));
 
 test("every kind of address survives parsing and formatting", () => {
   for (const path of [
@@ -21,18 +21,18 @@ test("every kind of address survives parsing and formatting", () => {
     "b/k///reverse",
     "b/%FF//%2F/reverse",
   ]) {
-    assert.equal(hashOf(at(path)), `#/keys/${path}`);
+    assert.equal(hashOf(addressOf(path)), `#/keys/${path}`);
   }
 });
 
 test("a plain key, an item and a collection have different addresses", () => {
-  assert.equal(valuePath(at("b/k")), "v1/kv/b/k");
-  assert.equal(valuePath(at("b/k/a%2Fb")), "v1/items/b/k/a%2Fb");
+  assert.equal(valuePath(addressOf("b/k")), "v1/kv/b/k");
+  assert.equal(valuePath(addressOf("b/k/a%2Fb")), "v1/items/b/k/a%2Fb");
   assert.deepEqual(
-    ["b/k", "b/k/reverse", "b/k/", "b//"].map((path) => at(path).collection),
+    ["b/k", "b/k/reverse", "b/k/", "b//"].map((path) => addressOf(path).collection),
     [false, false, true, false],
   );
-  assert.deepEqual([at("b/k//reverse").prefix, at("b/k//reverse").reverse], ["reverse", false]);
+  assert.deepEqual([addressOf("b/k//reverse").prefix, addressOf("b/k//reverse").reverse], ["reverse", false]);
 });
 
 test("strong keys have addresses of their own, without sort keys or collections", () => {
@@ -46,26 +46,26 @@ test("strong keys have addresses of their own, without sort keys or collections"
     Array(3).fill("v1/strong/b/k"),
   );
   assert.equal(strong("b/k/").collection, false);
-  assert.equal(at("b///locks").locks, false);
+  assert.equal(addressOf("b///locks").locks, false);
   assert.equal(cliCommand(strong("b/..")), "gramme get --strong b/..");
 });
 
 test("a crafted link cannot change a request", () => {
-  assert.equal(valuePath(at("b/k?force=true/\\")), "v1/items/b/k%3Fforce%3Dtrue/%5C");
+  assert.equal(valuePath(addressOf("b/k?force=true/\\")), "v1/items/b/k%3Fforce%3Dtrue/%5C");
   assert.equal(
-    query({prefix: at("b//a&w=1+").prefix, reverse: false, cursor: "", limit: 5}),
+    query({prefix: addressOf("b//a&w=1+").prefix, reverse: false, cursor: "", limit: 5}),
     "?prefix=a%26w%3D1%2B&limit=5",
   );
   assert.deepEqual(
-    ["b/%2e%2E/", "b/k/.", "b/k//.."].map((path) => hasDots(at(path))),
+    ["b/%2e%2E/", "b/k/.", "b/k//.."].map((path) => hasDots(addressOf(path))),
     [true, true, false],
   );
 });
 
 test("names in a suggested command are quoted", () => {
-  assert.equal(cliCommand(at("b/k/..")), "gramme get --sort=.. b/k");
-  assert.equal(cliCommand(at("b/../';x")), "gramme get --sort=$'\\x27\\x3Bx' b/..");
-  assert.equal(cliCommand(at("-b/../")), "gramme range -- -b/..");
+  assert.equal(cliCommand(addressOf("b/k/..")), "gramme get --sort=.. b/k");
+  assert.equal(cliCommand(addressOf("b/../';x")), "gramme get --sort=$'\\x27\\x3Bx' b/..");
+  assert.equal(cliCommand(addressOf("-b/../")), "gramme range -- -b/..");
 });
 
 test("the items of a collection are separate hot keys", () => {
@@ -76,16 +76,16 @@ test("the items of a collection are separate hot keys", () => {
     {...key, sortBase64: "/w==", requests: 2},
   ];
   assert.deepEqual(
-    hottest([{seconds: 1, requests: 6, keys}]).map((one) => one.path),
+    mergeHotKeys([{seconds: 1, requests: 6, keys}]).map((hotKey) => hotKey.path),
     ["b/k/a%2Fb", "b/k/%FF", "b/k"],
   );
 });
 
 test("a hot strong key is not merged with the plain key of its name", () => {
   const plain = {bucket: "b", key: "k", requests: 2, writes: 0};
-  const hot = hottest([{seconds: 1, requests: 3, keys: [plain, {...plain, strong: true, requests: 1}]}]);
+  const hot = mergeHotKeys([{seconds: 1, requests: 3, keys: [plain, {...plain, strong: true, requests: 1}]}]);
   assert.deepEqual(
-    hot.map((one) => one.strong),
+    hot.map((hotKey) => hotKey.strong),
     [false, true],
   );
 });
@@ -97,43 +97,43 @@ test("a count adds up its steps and continues after an empty one", async () => {
     a: {keys: 0, items: 0, bytes: 0, complete: false, next: "b"},
     b: {keys: 0, items: 5, bytes: 1024, complete: true},
   };
-  const totals = zero();
-  await addUp(
+  const totals = emptyTotals();
+  await runSteps(
     totals,
     async (cursor) => steps[cursor],
     () => true,
   );
   assert.ok(totals.complete);
-  assert.equal(counted(totals, false), "1 key and 1,005 items, about 2 KiB");
+  assert.equal(describeCount(totals, false), "1 key and 1,005 items, about 2 KiB");
 });
 
 test("a clear that is stopped or fails keeps the number deleted so far", async () => {
   const step = {deleted: 2, complete: false, next: "a"};
-  const stopped = zero();
-  await addUp(
+  const stopped = emptyTotals();
+  await runSteps(
     stopped,
     async () => step,
     () => stopped.deleted < 4,
   );
-  assert.deepEqual([cleared(stopped, true), stopped.complete], ["4 items", false]);
-  const failed = zero();
+  assert.deepEqual([describeClear(stopped, true), stopped.complete], ["4 items", false]);
+  const failed = emptyTotals();
   await assert.rejects(
-    addUp(
+    runSteps(
       failed,
       async (cursor) => (cursor ? Promise.reject(new Error("no quorum")) : step),
       () => true,
     ),
     /no quorum/u,
   );
-  assert.equal(cleared(failed, false), "2 keys and items");
+  assert.equal(describeClear(failed, false), "2 keys and items");
 });
 
 test("a clear with unconfirmed deletes reports a lower bound", async () => {
-  const totals = zero();
-  await addUp(
+  const totals = emptyTotals();
+  await runSteps(
     totals,
     async () => ({deleted: 2, unconfirmed: 1, complete: true}),
     () => true,
   );
-  assert.equal(cleared(totals, true), "at least 2 items");
+  assert.equal(describeClear(totals, true), "at least 2 items");
 });

@@ -2,24 +2,24 @@
 import assert from "node:assert/strict";
 import {test} from "node:test";
 import {path, roundAbove} from "./ui/chart.js";
-import {between, budgets, hottest, perSecond, quantile, reading, slowest} from "./ui/metrics.js";
-import {bytes, bytesOf, open, openBytes, segment, shortened} from "./ui/text.js";
-import {beginning, differing, indented, isEditable, parting, readable} from "./ui/value.js";
+import {loadBetween, budgets, mergeHotKeys, perSecond, quantile, parseScrape, findSlowDisk} from "./ui/metrics.js";
+import {bytes, bytesOf, escaped, escapedBytes, segment, shortNames} from "./ui/text.js";
+import {previewStart, differing, indented, isEditable, firstDifference, readable} from "./ui/value.js";
 
 /** @param {preact.ComponentChildren[]} parts */
-const texts = (parts) =>
+const plainText = (parts) =>
   parts
     .map((part) => (typeof part === "object" && part && "props" in part ? `[${part.props.children}]` : part))
     .join("");
 
 test("invisible characters in a name are escaped", () => {
-  assert.equal(texts(open("a\u202Eb\u0000\n<script>")), "a[\\u{202e}]b[\\x00\\x0a]<script>");
-  assert.equal(texts(open("one\ntwo\tthree\r", true)), "one\ntwo\tthree[\\x0d]");
-  assert.equal(texts(open("Grüße, 世界 👋")), "Grüße, 世界 👋");
+  assert.equal(plainText(escaped("a\u202Eb\u0000\n<script>")), "a[\\u{202e}]b[\\x00\\x0a]<script>");
+  assert.equal(plainText(escaped("one\ntwo\tthree\r", true)), "one\ntwo\tthree[\\x0d]");
+  assert.equal(plainText(escaped("Grüße, 世界 👋")), "Grüße, 世界 👋");
 });
 
 test("binary data is shown as escaped bytes", () => {
-  assert.equal(texts(openBytes(Uint8Array.of(0x61, 0xff, 0x00, 0x62))), "a[\\xff\\x00]b");
+  assert.equal(plainText(escapedBytes(Uint8Array.of(0x61, 0xff, 0x00, 0x62))), "a[\\xff\\x00]b");
 });
 
 test("any name survives percent-encoding and decoding", () => {
@@ -53,19 +53,22 @@ test("lines that differ between siblings are highlighted", () => {
   assert.deepEqual([...differing(['[\n  "a",\n  "b"\n]', '[\n  "a"\n]'])], ['"b"']);
 });
 
-/** @param {number} seconds @param {number[]} below counts of fsyncs below 1 ms, below 100 ms, and in total */
-const text = (seconds, below) => `# HELP x y
+/** @param {number} seconds @param {number[]} fsyncCounts counts of fsyncs below 1 ms, below 100 ms, and in total */
+const metricsText = (seconds, fsyncCounts) => `# HELP x y
 jvm_uptime_seconds ${seconds}
 gramme_build_info{version="0.3.0",commit="x"} 1
 gramme_coordinator_seconds_count{op="get",result="ok"} ${seconds * 10}
 gramme_coordinator_seconds_count{op="put",result="timed_out"} ${seconds}
 gramme_storage_bytes{kind="free"} 5
-gramme_log_fsync_seconds_bucket{le="0.001"} ${below[0]}
-gramme_log_fsync_seconds_bucket{le="0.1"} ${below[1]}
-gramme_log_fsync_seconds_bucket{le="+Inf"} ${below[2]}`;
+gramme_log_fsync_seconds_bucket{le="0.001"} ${fsyncCounts[0]}
+gramme_log_fsync_seconds_bucket{le="0.1"} ${fsyncCounts[1]}
+gramme_log_fsync_seconds_bucket{le="+Inf"} ${fsyncCounts[2]}`;
 
 test("rates and latencies are computed between two readings", () => {
-  const load = between(reading(text(10, [0, 0, 0]), 0), reading(text(15, [50, 100, 100]), 5_000));
+  const load = loadBetween(
+    parseScrape(metricsText(10, [0, 0, 0]), 0),
+    parseScrape(metricsText(15, [50, 100, 100]), 5_000),
+  );
   assert.ok(load);
   assert.equal(load.counts.reads, 50);
   assert.equal(load.counts.errors, 5);
@@ -77,17 +80,26 @@ test("rates and latencies are computed between two readings", () => {
 });
 
 test("no rates are computed across a restart", () => {
-  assert.equal(between(reading(text(100, [0, 0, 0]), 0), reading(text(3, [0, 0, 0]), 5_000)), null);
+  assert.equal(
+    loadBetween(parseScrape(metricsText(100, [0, 0, 0]), 0), parseScrape(metricsText(3, [0, 0, 0]), 5_000)),
+    null,
+  );
 });
 
 test("a slow disk is reported only if it is an outlier", () => {
-  const quick = between(reading(text(1, [0, 0, 0]), 0), reading(text(2, [100, 100, 100]), 1_000));
-  const slow = between(reading(text(1, [0, 0, 0]), 0), reading(text(2, [0, 100, 100]), 1_000));
-  assert.ok(quick && slow);
-  const tick = {at: 1_000, loads: {n1: quick, n2: slow, n3: quick}};
-  assert.equal(slowest([tick], ["n1", "n2", "n3"])?.node, "n2");
-  assert.equal(slowest([{...tick, loads: {n1: slow, n2: slow, n3: slow}}], ["n1", "n2", "n3"]), null);
-  assert.equal(slowest([{...tick, loads: {n1: quick, n2: quick, n3: quick}}], ["n1", "n2", "n3"]), null);
+  const fast = loadBetween(
+    parseScrape(metricsText(1, [0, 0, 0]), 0),
+    parseScrape(metricsText(2, [100, 100, 100]), 1_000),
+  );
+  const slow = loadBetween(
+    parseScrape(metricsText(1, [0, 0, 0]), 0),
+    parseScrape(metricsText(2, [0, 100, 100]), 1_000),
+  );
+  assert.ok(fast && slow);
+  const tick = {at: 1_000, loads: {n1: fast, n2: slow, n3: fast}};
+  assert.equal(findSlowDisk([tick], ["n1", "n2", "n3"])?.node, "n2");
+  assert.equal(findSlowDisk([{...tick, loads: {n1: slow, n2: slow, n3: slow}}], ["n1", "n2", "n3"]), null);
+  assert.equal(findSlowDisk([{...tick, loads: {n1: fast, n2: fast, n3: fast}}], ["n1", "n2", "n3"]), null);
 });
 
 test("a line has a gap if samples are missing", () => {
@@ -110,35 +122,35 @@ test("a hot key is found even if its requests go to several nodes", () => {
     requests,
     writes: 0,
   });
-  const found = hottest([
+  const merged = mergeHotKeys([
     {seconds: 10, requests: 100, keys: [key("a", 20), key("hot", 15)]},
     {seconds: 20, requests: 200, keys: [key("hot", 40)]},
   ]);
-  assert.deepEqual(found[0], {path: "b/hot", strong: false, perSecond: 3.5, share: 0.175, writes: 0});
+  assert.deepEqual(merged[0], {path: "b/hot", strong: false, perSecond: 3.5, share: 0.175, writes: 0});
 });
 
 test("long siblings are shown from their first difference", () => {
   const same = "x".repeat(9_000);
-  assert.equal(parting([`${same}a`, `${same}b`, same]), 9_000);
-  assert.equal(parting([Uint8Array.of(1, 2), Uint8Array.of(1, 3)]), 1);
-  assert.deepEqual([parting(["alone"]), parting(["a", "a"]), parting([])], [0, 0, 0]);
-  assert.equal(beginning(`${same}\n  "line": 1`, 9_010), 9_001);
-  assert.equal(beginning(same, 8_999), 8_935);
-  assert.equal(beginning(same, 100), 0);
+  assert.equal(firstDifference([`${same}a`, `${same}b`, same]), 9_000);
+  assert.equal(firstDifference([Uint8Array.of(1, 2), Uint8Array.of(1, 3)]), 1);
+  assert.deepEqual([firstDifference(["alone"]), firstDifference(["a", "a"]), firstDifference([])], [0, 0, 0]);
+  assert.equal(previewStart(`${same}\n  "line": 1`, 9_010), 9_001);
+  assert.equal(previewStart(same, 8_999), 8_935);
+  assert.equal(previewStart(same, 100), 0);
 });
 
 test("node names with a common prefix stay distinct on the ring", () => {
-  assert.deepEqual(shortened(["gramme-1", "gramme-10"]), ["1", "10"]);
-  assert.deepEqual(shortened(["n1", "n2"]), ["n1", "n2"]);
-  assert.deepEqual(shortened(["db-eu-1.example.com", "db-us-1.example.com"]), ["eu-1", "us-1"]);
-  assert.deepEqual(shortened(["berlin"]), ["berl"]);
+  assert.deepEqual(shortNames(["gramme-1", "gramme-10"]), ["1", "10"]);
+  assert.deepEqual(shortNames(["n1", "n2"]), ["n1", "n2"]);
+  assert.deepEqual(shortNames(["db-eu-1.example.com", "db-us-1.example.com"]), ["eu-1", "us-1"]);
+  assert.deepEqual(shortNames(["berlin"]), ["berl"]);
 });
 
 test("a bucket's error budget combines all nodes", () => {
-  const one = {bucket: "b", objective: /** @type {const} */ ("availability"), allowed: 0.01};
-  const found = budgets([
-    {objectives: [{...one, requests: 1_000, missed: 8, hourRequests: 100, hourMissed: 2}]},
-    {objectives: [{...one, requests: 1_000, missed: 2, hourRequests: 100, hourMissed: 0}]},
+  const objective = {bucket: "b", objective: /** @type {const} */ ("availability"), allowed: 0.01};
+  const merged = budgets([
+    {objectives: [{...objective, requests: 1_000, missed: 8, hourRequests: 100, hourMissed: 2}]},
+    {objectives: [{...objective, requests: 1_000, missed: 2, hourRequests: 100, hourMissed: 0}]},
   ]);
-  assert.deepEqual(found.get("b"), [{allowed: 0.01, withinMillis: undefined, left: 0.5, pace: 1}]);
+  assert.deepEqual(merged.get("b"), [{allowed: 0.01, withinMillis: undefined, left: 0.5, burnRate: 1}]);
 });

@@ -1,7 +1,7 @@
 // Unit tests of the Feed page's rows, without a browser.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {MOST_ROWS, apply, emptyLog} from "./ui/rows.js";
+import {MAX_ROWS, apply, emptyLog} from "./ui/rows.js";
 
 const CURSOR = '{"type":"cursor","cursor":"C","behindMillis":0}';
 
@@ -16,9 +16,9 @@ function logOf(...lines) {
 const deleted = (key) => `{"type":"deleted","key":"${key}","reason":"expired"}`;
 
 /** @param {string[]} siblings */
-const texts = (...siblings) =>
+const previewTexts = (...siblings) =>
   logOf(`{"type":"value","key":"value","siblings":[${siblings.join(",")}]}`, CURSOR).rows[0].values.map(
-    (one) => one.text,
+    (preview) => preview.text,
   );
 
 test("events appear with the cursor that follows them, newest first", () => {
@@ -31,16 +31,20 @@ test("events appear with the cursor that follows them, newest first", () => {
 });
 
 test("only the newest rows are kept, also within a page", () => {
-  const lines = Array.from({length: MOST_ROWS + 1}, (_, i) => deleted(String(i)));
-  assert.equal(logOf(...lines).page.length, MOST_ROWS);
+  const lines = Array.from({length: MAX_ROWS + 1}, (_, i) => deleted(String(i)));
+  assert.equal(logOf(...lines).page.length, MAX_ROWS);
   const {rows} = logOf(deleted("old"), CURSOR, ...lines, CURSOR);
-  assert.deepEqual([rows.length, rows[0].key, rows.at(-1)?.key], [MOST_ROWS, String(MOST_ROWS), "1"]);
+  assert.deepEqual([rows.length, rows[0].key, rows.at(-1)?.key], [MAX_ROWS, String(MAX_ROWS), "1"]);
 });
 
 test("JSON values keep their text", () => {
   for (const value of ["12345678901234567890", "null", '"},\\"value\\":"', '{"value":[1.10, {"value":"]"}],"2":1}']) {
     assert.deepEqual(
-      texts('{"metadata":{"value":"x"},"text":"value"}', `{"value":${value},"valueBase64":""}`, `{"value":${value}}`),
+      previewTexts(
+        '{"metadata":{"value":"x"},"text":"value"}',
+        `{"value":${value},"valueBase64":""}`,
+        `{"value":${value}}`,
+      ),
       ["value", value, value],
     );
   }
@@ -48,7 +52,7 @@ test("JSON values keep their text", () => {
 
 test("long values, binary values and many siblings are abbreviated", () => {
   const long = `{"text":"${"😀".repeat(100_000)}"}`;
-  assert.deepEqual(texts(long, '{"base64":"/w=="}', '{"text":""}', long), [`${"😀".repeat(160)}…`, null, ""]);
+  assert.deepEqual(previewTexts(long, '{"base64":"/w=="}', '{"text":""}', long), [`${"😀".repeat(160)}…`, null, ""]);
 });
 
 test("an error line returns its problem", () => {

@@ -4,81 +4,84 @@ import assert from "node:assert/strict";
 import {join} from "node:path";
 import {chromium} from "playwright-core";
 import {Cluster} from "./cluster.js";
-import {watch} from "./watch.js";
+import {recordPageErrors} from "./watch.js";
 
 const [command, folder, port, browserPath, minutes] = process.argv.slice(2);
 const cluster = new Cluster(command, folder, Number(port));
 const browser = await chromium.launch({executablePath: browserPath, args: ["--no-sandbox"]});
 /** @type {string[]} */
-const faults = [];
+const pageErrors = [];
 
 /** A node that stays up and serves no page. It receives the load and the changes that cause events. */
-const OTHER = 2;
-const MOST_HEAP = 64 << 20;
-const MOST_ELEMENTS = 20_000;
-const millis = Number(minutes) * 60_000;
-const every = Math.max(15_000, millis / 20);
-const rounds = Math.floor(millis / every);
+const STABLE_NODE = 2;
+const MAX_HEAP_BYTES = 64 << 20;
+const MAX_ELEMENTS = 20_000;
+const durationMillis = Number(minutes) * 60_000;
+const roundMillis = Math.max(15_000, durationMillis / 20);
+const rounds = Math.floor(durationMillis / roundMillis);
 
 /** @param {number} time */
-const pause = (time) =>
-  new Promise((resume) => {
-    setTimeout(resume, time);
+const sleep = (time) =>
+  new Promise((resolve) => {
+    setTimeout(resolve, time);
   });
 
 /** @param {string} path */
 async function open(path) {
   // Use a separate window for each page, because a browser may suspend hidden tabs.
   const page = await (await browser.newContext()).newPage();
-  watch(page, faults);
+  recordPageErrors(page, pageErrors);
   page.setDefaultTimeout(60_000);
   await page.goto(`${cluster.admin}/ui/#/${path}`);
   await page.locator("h1").waitFor();
-  const tools = await page.context().newCDPSession(page);
-  await tools.send("Performance.enable");
-  const begun = await page.evaluate(() => performance.timeOrigin);
-  return {page, tools, begun};
+  const devTools = await page.context().newCDPSession(page);
+  await devTools.send("Performance.enable");
+  const startedAt = await page.evaluate(() => performance.timeOrigin);
+  return {page, devTools, startedAt};
 }
 
 /** @param {Awaited<ReturnType<typeof open>>} one @returns {Promise<string>} the page's size after garbage collection */
-async function size({page, tools, begun}) {
-  assert.equal(await page.evaluate(() => performance.timeOrigin), begun, "the page was reloaded");
-  await tools.send("HeapProfiler.collectGarbage");
-  const {metrics} = await tools.send("Performance.getMetrics");
+async function checkPageSize({page, devTools, startedAt}) {
+  assert.equal(await page.evaluate(() => performance.timeOrigin), startedAt, "the page was reloaded");
+  await devTools.send("HeapProfiler.collectGarbage");
+  const {metrics} = await devTools.send("Performance.getMetrics");
   const [heap, elements] = ["JSHeapUsedSize", "Nodes"].map(
     (name) => metrics.find((metric) => metric.name === name)?.value ?? 0,
   );
-  assert.ok(heap < MOST_HEAP && elements < MOST_ELEMENTS, `a page has grown to ${heap} bytes, ${elements} elements`);
+  assert.ok(
+    heap < MAX_HEAP_BYTES && elements < MAX_ELEMENTS,
+    `a page has grown to ${heap} bytes, ${elements} elements`,
+  );
   return `${(heap / 2 ** 20).toFixed(1)} MiB, ${elements} DOM nodes`;
 }
 
 /** @param {import("playwright-core").Page} page */
-const line = (page) => page.locator(".chart .line").first().getAttribute("d");
+const chartPath = (page) => page.locator(".chart .line").first().getAttribute("d");
 
 /** Commits a zone change, which moves no data but causes an event on every node. @param {number} round */
-async function happen(round) {
-  const staged = await cluster.ask(
+async function commitZoneChange(round) {
+  const staged = await cluster.request(
     "/v1/admin/plan/zone",
     {method: "POST", body: JSON.stringify({node: "n3", zone: `z${round}`})},
-    OTHER,
+    STABLE_NODE,
   );
   assert.ok(staged.ok, await staged.clone().text());
   const headers = {"If-Match": staged.headers.get("ETag") ?? ""};
-  const done = await cluster.ask("/v1/admin/plan/commit", {method: "POST", headers}, OTHER);
-  const {epoch} = await done.json();
-  assert.equal(done.status, 200);
+  const committed = await cluster.request("/v1/admin/plan/commit", {method: "POST", headers}, STABLE_NODE);
+  const {epoch} = await committed.json();
+  assert.equal(committed.status, 200);
   return new RegExp(`^ring ([0-9]+[.])?${epoch} is in force`, "u");
 }
 
 /** @param {number} round @returns {Promise<string>} a description of the fault injected into the pages' node */
-async function trouble(round) {
+async function injectFault(round) {
   if (round === Math.floor(rounds / 2)) {
     await cluster.local("stop", "1");
     await cluster.local("start");
     return ", n1 was restarted";
   } else if (round === Math.floor((rounds * 3) / 4)) {
     await cluster.local("kill", "1");
-    await pause(10_000);
+    await sleep(10_000);
     await cluster.local("start");
     return ", n1 was killed and started";
   }
@@ -87,42 +90,42 @@ async function trouble(round) {
 
 let failed = 0;
 /** @type {NodeJS.Timeout | undefined} */
-let load;
+let loadTimer;
 try {
   await cluster.up(3);
-  load = setInterval(() => {
+  loadTimer = setInterval(() => {
     const path = `/v1/kv/orders/${Math.floor(Math.random() * 500)}`;
     const options = Math.random() < 0.5 ? {method: "PUT", body: "x"} : {};
     void cluster
-      .ask(path, options, OTHER)
+      .request(path, options, STABLE_NODE)
       .then((answer) => answer.arrayBuffer())
       .catch(() => {});
   }, 300);
   const overview = await open("");
   await overview.page.getByRole("button", {name: "1 hour"}).click();
   const history = await open("history");
-  const begun = Date.now();
+  const startedAt = Date.now();
   for (let round = 1; round <= rounds; round++) {
-    await pause(begun + round * every - Date.now());
-    const what = await trouble(round);
-    const event = await happen(round);
+    await sleep(startedAt + round * roundMillis - Date.now());
+    const fault = await injectFault(round);
+    const event = await commitZoneChange(round);
     for (const {page} of [overview, history]) {
       await page.getByText(event).first().waitFor();
       await page.getByRole("alert").waitFor({state: "detached"});
     }
-    const before = await line(overview.page);
-    await pause(12_000);
-    assert.notEqual(await line(overview.page), before, "the chart did not update");
-    assert.deepEqual(faults, []);
-    const sizes = `overview ${await size(overview)}; history ${await size(history)}`;
+    const before = await chartPath(overview.page);
+    await sleep(12_000);
+    assert.notEqual(await chartPath(overview.page), before, "the chart did not update");
+    assert.deepEqual(pageErrors, []);
+    const sizes = `overview ${await checkPageSize(overview)}; history ${await checkPageSize(history)}`;
     console.log(
-      `${((Date.now() - begun) / 60_000).toFixed(1)} min: charts update, the newest event is shown; ${sizes}${what}`,
+      `${((Date.now() - startedAt) / 60_000).toFixed(1)} min: charts update, the newest event is shown; ${sizes}${fault}`,
     );
   }
   console.log("no reload, no error");
 } catch (error) {
   failed = 1;
-  console.error(error, faults);
+  console.error(error, pageErrors);
   for (const [i, page] of browser
     .contexts()
     .flatMap((context) => context.pages())
@@ -131,6 +134,6 @@ try {
   }
   console.error(`The pages are in ${join(folder, "..")}.`);
 }
-clearInterval(load);
+clearInterval(loadTimer);
 await browser.close();
 process.exitCode = failed;

@@ -9,11 +9,11 @@ const POST = "/v1/kv/posts/42";
 /** @param {Driver["cluster"]} cluster @param {string} body */
 async function patch(cluster, body) {
   const headers = {"Content-Type": "application/vnd.gramme.patch+json"};
-  assert.equal((await cluster.ask(`${POST}?w=3`, {method: "PATCH", headers, body})).status, 204);
+  assert.equal((await cluster.request(`${POST}?w=3`, {method: "PATCH", headers, body})).status, 204);
 }
 
 /** @param {Driver["cluster"]} cluster */
-const stored = async (cluster, path = POST) => (await cluster.ask(path)).text();
+const readStored = async (cluster, path = POST) => (await cluster.request(path)).text();
 
 /**
  * @param {Driver} driver
@@ -21,7 +21,7 @@ const stored = async (cluster, path = POST) => (await cluster.ask(path)).text();
  * @param {string | null} path
  * @param {string} operand
  */
-async function apply({page, press}, operation, path, operand) {
+async function submitPatch({page, press}, operation, path, operand) {
   await page.getByLabel("Operation").selectOption(operation);
   await page.locator("[name=path]").waitFor({state: path === null ? "detached" : "visible"});
   if (path !== null) {
@@ -32,31 +32,31 @@ async function apply({page, press}, operation, path, operand) {
 }
 
 /** @param {Driver} driver */
-async function patching(driver) {
-  const {page, cluster, open, see, press} = driver;
+async function testPatching(driver) {
+  const {page, cluster, open, waitForText, press} = driver;
   await open("buckets");
   await page.getByLabel("Bucket", {exact: true}).fill("posts");
   await press("Settings");
   await page.locator("[name=siblings]").selectOption("merge");
   await press("Save");
-  await see("Saved and applied on all nodes.");
+  await waitForText("Saved and applied on all nodes.");
 
   await open("keys/posts/42");
-  await apply(driver, "inc", "/views", "9007199254740993");
-  await see('"views": 9007199254740993');
-  await apply(driver, "add", "/a~1b", MARKUP);
-  await see(`"${MARKUP}"`);
-  await apply(driver, "merge", null, `{"${MARKUP}": 1.10, "title": "Draft"}`);
-  await see(`"${MARKUP}": 1.10`);
-  await apply(driver, "inc", `/title/${MARKUP}`, "1");
-  await see(`cannot increment "/title/${MARKUP}"`);
-  await apply(driver, "remove", "/a~1b", MARKUP);
+  await submitPatch(driver, "inc", "/views", "9007199254740993");
+  await waitForText('"views": 9007199254740993');
+  await submitPatch(driver, "add", "/a~1b", MARKUP);
+  await waitForText(`"${MARKUP}"`);
+  await submitPatch(driver, "merge", null, `{"${MARKUP}": 1.10, "title": "Draft"}`);
+  await waitForText(`"${MARKUP}": 1.10`);
+  await submitPatch(driver, "inc", `/title/${MARKUP}`, "1");
+  await waitForText(`cannot increment "/title/${MARKUP}"`);
+  await submitPatch(driver, "remove", "/a~1b", MARKUP);
   await page.locator(".value").getByText("a/b").waitFor({state: "detached"});
-  assert.equal(await stored(cluster), `{"${MARKUP}":1.10,"title":"Draft","views":9007199254740993}`);
+  assert.equal(await readStored(cluster), `{"${MARKUP}":1.10,"title":"Draft","views":9007199254740993}`);
   await page.getByRole("table", {name: "Replicas"}).getByText("2 registers, 1 share, 4 receipts").first().waitFor();
 
   await open("keys/posts/42/likes");
-  await see("Nothing is stored under this sort key.");
+  await waitForText("Nothing is stored under this sort key.");
   await page.route(
     (url) => url.pathname === "/v1/items/posts/42/likes",
     async (route) => {
@@ -65,17 +65,17 @@ async function patching(driver) {
     },
     {times: 1},
   );
-  await apply(driver, "inc", "", "5");
-  await see(/the change may have taken effect/u);
+  await submitPatch(driver, "inc", "", "5");
+  await waitForText(/the change may have taken effect/u);
   await press("Apply");
-  await see("Applied.");
-  assert.equal(await stored(cluster, "/v1/items/posts/42/likes"), "5");
+  await waitForText("Applied.");
+  assert.equal(await readStored(cluster, "/v1/items/posts/42/likes"), "5");
   await press("Apply");
   await page.locator(".value").getByText("10").waitFor();
 }
 
 /** @param {Driver} driver */
-async function editing({page, cluster, open, see, press}) {
+async function testEditing({page, cluster, open, waitForText, press}) {
   const editor = page.locator("textarea");
   /** @param {string | RegExp} old @param {string} text */
   async function change(old, text) {
@@ -86,27 +86,30 @@ async function editing({page, cluster, open, see, press}) {
   await press("Change");
   await patch(cluster, '{"inc":{"/views":2},"add":{"/tags":["java"]}}');
   await change("Draft", "Final");
-  await see(/^Stored, durable/u);
-  assert.equal(await stored(cluster), `{"${MARKUP}":1.10,"tags":["java"],"title":"Final","views":9007199254740995}`);
+  await waitForText(/^Stored, durable/u);
+  assert.equal(
+    await readStored(cluster),
+    `{"${MARKUP}":1.10,"tags":["java"],"title":"Final","views":9007199254740995}`,
+  );
 
   await press("Change");
   await patch(cluster, '{"inc":{"/views":2}}');
   await change("9007199254740995", "0");
-  await see(/another client changed a counter first/u);
-  await see('"views": 9007199254740997');
+  await waitForText(/another client changed a counter first/u);
+  await waitForText('"views": 9007199254740997');
   await change('"Final"', "Final");
-  await see(/not valid JSON/u);
+  await waitForText(/not valid JSON/u);
   await change("Final", "null");
-  await see('"title": null');
-  assert.equal(await stored(cluster), `{"${MARKUP}":1.10,"tags":["java"],"title":null,"views":0}`);
+  await waitForText('"title": null');
+  assert.equal(await readStored(cluster), `{"${MARKUP}":1.10,"tags":["java"],"title":null,"views":0}`);
 
   await press("Delete");
-  await see("Delete this document?");
+  await waitForText("Delete this document?");
   await press("Delete");
   await press("Store a value");
   await change("", '{"again": true}');
-  await see('"again": true');
-  assert.equal(await stored(cluster), '{"again":true}');
+  await waitForText('"again": true');
+  assert.equal(await readStored(cluster), '{"again":true}');
 }
 
 /**
@@ -114,6 +117,6 @@ async function editing({page, cluster, open, see, press}) {
  * @returns {[string, () => Promise<void>][]}
  */
 export const documentSteps = (driver) => [
-  ["a document is patched, and a patch that is repeated after a lost response counts once", () => patching(driver)],
-  ["editing a document keeps digits and concurrent changes to other fields", () => editing(driver)],
+  ["a document is patched, and a patch that is repeated after a lost response counts once", () => testPatching(driver)],
+  ["editing a document keeps digits and concurrent changes to other fields", () => testEditing(driver)],
 ];

@@ -3,48 +3,48 @@
 import assert from "node:assert/strict";
 import {join} from "node:path";
 import {chromium} from "playwright-core";
-import {Cluster, TRACE} from "./cluster.js";
+import {Cluster, TRACE_ID} from "./cluster.js";
 import {collectionSteps} from "./try-collections.js";
 import {documentSteps} from "./try-documents.js";
 import {feedSteps} from "./try-feed.js";
 import {regionSteps} from "./try-regions.js";
 import {strongSteps} from "./try-strong.js";
-import {watch} from "./watch.js";
+import {recordPageErrors} from "./watch.js";
 
-const [command, folder, port, browserPath, pictures] = process.argv.slice(2);
+const [command, folder, port, browserPath, screenshotFolder] = process.argv.slice(2);
 const cluster = new Cluster(command, folder, Number(port));
 const browser = await chromium.launch({executablePath: browserPath, args: ["--no-sandbox"]});
 const page = await browser.newPage({viewport: {width: 1100, height: 700}});
 page.setDefaultTimeout(30_000);
 
 /** The timer of the background writes. @type {NodeJS.Timeout | undefined} */
-let traffic;
+let trafficTimer;
 
 /** @type {string[]} */
-const faults = [];
-watch(page, faults);
+const pageErrors = [];
+recordPageErrors(page, pageErrors);
 
 /** @param {string} path */
 const open = async (path) => {
   await page.goto(`${cluster.admin}/ui/#/${path}`);
 };
 /** @param {string | RegExp} text */
-const see = (text) => page.getByText(text).first().waitFor();
+const waitForText = (text) => page.getByText(text).first().waitFor();
 /** @param {string} name */
 const press = (name) => page.getByRole("button", {name, exact: true}).first().click();
 
 /** @param {string} name the name of the screenshot for the documentation */
-async function picture(name) {
-  if (pictures) {
+async function screenshot(name) {
+  if (screenshotFolder) {
     await page.mouse.move(0, 0);
     await page.waitForTimeout(300);
-    await page.screenshot({path: join(pictures, `${name}.png`)});
+    await page.screenshot({path: join(screenshotFolder, `${name}.png`)});
   }
 }
 
 /** @type {[string, () => Promise<void>][]} */
 const steps = [
-  ...regionSteps({page, cluster, open, see, press, picture}),
+  ...regionSteps({page, cluster, open, waitForText, press, screenshot}),
   [
     "a new node is staged with its cost, committed and tracked",
     async () => {
@@ -52,20 +52,20 @@ const steps = [
       await cluster.local("add");
       await open("changes");
       await press("Add n3");
-      await see(/partition replicas will move/u);
-      await picture("changes");
-      await cluster.ask("/v1/admin/plan/weight", {method: "POST", body: '{"node": "n1", "weight": 2}'}, 2);
+      await waitForText(/partition replicas will move/u);
+      await screenshot("changes");
+      await cluster.request("/v1/admin/plan/weight", {method: "POST", body: '{"node": "n1", "weight": 2}'}, 2);
       const elsewhere = page.getByRole("region", {name: /^Staged on n2/u});
       await elsewhere.getByRole("button", {name: "Discard"}).click();
       await elsewhere.waitFor({state: "detached"});
       await press("Commit");
-      await see(/Committed as ring version/u);
+      await waitForText(/Committed as ring version/u);
       await open("ring");
       await page.locator(".wheel .dot").nth(2).waitFor();
       await page.waitForFunction(() => !document.querySelector(".wheel .moving"), null, {timeout: 60_000});
       await open("history");
-      await see("plan commit (join n3)");
-      await picture("history");
+      await waitForText("plan commit (join n3)");
+      await screenshot("history");
       await cluster.local("down", "--purge");
     },
   ],
@@ -73,13 +73,13 @@ const steps = [
     "a healthy cluster is reported as healthy, with load charts",
     async () => {
       await cluster.up(3);
-      traffic = setInterval(
+      trafficTimer = setInterval(
         () => void cluster.put(`orders/${Math.floor(Math.random() * 500)}`, "x").catch(() => {}),
         40,
       );
       await page.reload();
       await open("");
-      await see("The cluster is healthy");
+      await waitForText("The cluster is healthy");
       await page.locator(".chart .line[d*=L]").first().waitFor({state: "attached"});
     },
   ],
@@ -94,12 +94,12 @@ const steps = [
       await cluster.put("shop/%FF%00raw", new Uint8Array([0, 255, 65]), "application/octet-stream");
       await cluster.put("shop/large", "x".repeat(1_000_000));
       await open("keys/shop");
-      await see("<img src=x onerror=alert(1)>");
+      await waitForText("<img src=x onerror=alert(1)>");
       await page.getByRole("link", {name: "<img src=x onerror=alert(1)>"}).click();
-      await see("<script>alert(2)</script>");
-      await see("\\x00\\u{202e}");
+      await waitForText("<script>alert(2)</script>");
+      await waitForText("\\x00\\u{202e}");
       await open("keys/shop/%FF%00raw");
-      await see("\\x00\\xff");
+      await waitForText("\\x00\\xff");
       await open("keys/shop/large");
       await press("Show all");
       await page.waitForFunction(() => document.querySelector(".value")?.textContent?.length === 1_000_000);
@@ -119,38 +119,38 @@ const steps = [
         "application/json",
       );
       await open("keys/shop/basket");
-      await see(/2 siblings, written concurrently/u);
+      await waitForText(/2 siblings, written concurrently/u);
       assert.deepEqual(
         (await page.locator(".differs").allTextContents()).map((line) => line.trim()),
         ['"bread"', '"pears"'],
       );
-      await picture("conflict");
+      await screenshot("conflict");
       await page.getByRole("article").nth(1).getByRole("button", {name: "Keep this one"}).click();
-      await see(/^Stored, durable on/u);
-      const left = await cluster.ask("/v1/kv/shop/basket");
-      assert.equal(left.status, 200);
-      const hours = (Date.parse(left.headers.get("Gramme-Expires") ?? "") - Date.now()) / 3_600_000;
+      await waitForText(/^Stored, durable on/u);
+      const resolved = await cluster.request("/v1/kv/shop/basket");
+      assert.equal(resolved.status, 200);
+      const hours = (Date.parse(resolved.headers.get("Gramme-Expires") ?? "") - Date.now()) / 3_600_000;
       assert.ok(hours > 1.9 && hours < 2.1, "the kept sibling must keep its expiry time");
-      assert.equal(await left.text(), '{"items":["apples","pears"],"for":"Sunday","id":12345678901234567890}');
+      assert.equal(await resolved.text(), '{"items":["apples","pears"],"for":"Sunday","id":12345678901234567890}');
     },
   ],
   [
     "a hot key and the slowest requests are shown",
     async () => {
-      await Promise.all(Array.from({length: 60}, () => cluster.ask("/v1/kv/shop/basket")));
+      await Promise.all(Array.from({length: 60}, () => cluster.request("/v1/kv/shop/basket")));
       await open("requests");
       await page.getByRole("table", {name: "Most requested keys"}).getByRole("link", {name: "shop / basket"}).waitFor();
       await page.getByRole("table", {name: "Slowest requests"}).getByRole("row").nth(1).waitFor();
-      await picture("requests");
+      await screenshot("requests");
       // Pick a write, because all writes here are traced and other slow requests may not be.
-      const written = page.getByRole("table", {name: "Slowest requests"}).getByRole("row", {name: /put/u}).first();
-      await written.locator("summary").click();
-      await written.getByText(TRACE).waitFor();
-      await written.getByRole("button", {name: "Copy"}).click();
-      await written.getByText("Copied.").waitFor();
+      const writeRow = page.getByRole("table", {name: "Slowest requests"}).getByRole("row", {name: /put/u}).first();
+      await writeRow.locator("summary").click();
+      await writeRow.getByText(TRACE_ID).waitFor();
+      await writeRow.getByRole("button", {name: "Copy"}).click();
+      await writeRow.getByText("Copied.").waitFor();
       const first = page.getByRole("table", {name: "Most requested keys"}).getByRole("row").nth(1);
       await first.hover();
-      await Promise.all(Array.from({length: 150}, () => cluster.ask("/v1/kv/shop/hotter")));
+      await Promise.all(Array.from({length: 150}, () => cluster.request("/v1/kv/shop/hotter")));
       await page.waitForTimeout(7_000);
       assert.match((await first.textContent()) ?? "", /basket/u, "a row moved while it was hovered");
       await page.mouse.move(0, 0);
@@ -174,8 +174,8 @@ const steps = [
       };
       /** @param {string} key */
       const stored = async (key) => {
-        await see(/^Stored, durable/u);
-        const answer = await cluster.ask(`/v1/kv/edits/${key}`);
+        await waitForText(/^Stored, durable/u);
+        const answer = await cluster.request(`/v1/kv/edits/${key}`);
         return {bytes: String.fromCharCode(...new Uint8Array(await answer.arrayBuffer())), headers: answer.headers};
       };
       await cluster.put("edits/lines?ttl=1h", "\ufeffa\r\nb\nc\r\n");
@@ -186,7 +186,7 @@ const steps = [
 
       await cluster.put("edits/latin", "tea", "text/plain; charset=iso-8859-1");
       await store("latin", "€");
-      await see(/cannot encode "€" in iso-8859-1/u);
+      await waitForText(/cannot encode "€" in iso-8859-1/u);
       await store("latin", "café");
       const latin = await stored("latin");
       assert.equal(latin.bytes, "caf\xe9");
@@ -194,16 +194,16 @@ const steps = [
 
       await cluster.put("edits/flag", '{"on":true}', "application/json");
       await store("flag", '{"on": false,}');
-      await see(/this is not valid JSON/u);
-      assert.equal(await (await cluster.ask("/v1/kv/edits/flag")).text(), '{"on":true}');
+      await waitForText(/this is not valid JSON/u);
+      assert.equal(await (await cluster.request("/v1/kv/edits/flag")).text(), '{"on":true}');
       await press("Store");
       assert.equal((await stored("flag")).bytes, '{"on": false,}');
       await page.reload();
     },
   ],
-  ...collectionSteps({page, cluster, open, see, press, picture}),
-  ...strongSteps({page, cluster, open, see, press, picture}),
-  ...documentSteps({page, cluster, open, see, press, picture}),
+  ...collectionSteps({page, cluster, open, waitForText, press, screenshot}),
+  ...strongSteps({page, cluster, open, waitForText, press, screenshot}),
+  ...documentSteps({page, cluster, open, waitForText, press, screenshot}),
   [
     "a bucket's settings are changed and appear in the audit log",
     async () => {
@@ -216,11 +216,11 @@ const steps = [
       // Pages are redrawn constantly, which must not reset the user's input.
       await page.waitForTimeout(2_500);
       await press("Save");
-      await see(/^Saved/u);
-      await see(/of 99.5 % availability/u);
-      await picture("buckets");
+      await waitForText(/^Saved/u);
+      await waitForText(/of 99.5 % availability/u);
+      await screenshot("buckets");
       await open("history");
-      await see(/bucket set shop ttl=30d requireContext=false/u);
+      await waitForText(/bucket set shop ttl=30d requireContext=false/u);
     },
   ],
   [
@@ -228,19 +228,19 @@ const steps = [
     async () => {
       await open("");
       await cluster.local("kill", "3");
-      await see("Degraded, but serving");
-      await see(/n3 is dead/u);
-      await see(/hints? pending for/u);
-      await picture("overview");
+      await waitForText("Degraded, but serving");
+      await waitForText(/n3 is dead/u);
+      await waitForText(/hints? pending for/u);
+      await screenshot("overview");
       await open("ring");
       await page.locator(".wheel .hint .arrow").first().waitFor();
-      await picture("ring");
+      await screenshot("ring");
       await open("nodes");
-      await see("dead");
-      await picture("nodes");
+      await waitForText("dead");
+      await screenshot("nodes");
       await page.getByRole("link", {name: "n2", exact: true}).click();
       await press("Drain");
-      await see("Stop serving clients on n2?");
+      await waitForText("Stop serving clients on n2?");
       await press("No");
       await page.waitForFunction(() => document.activeElement?.textContent === "Drain");
     },
@@ -251,17 +251,17 @@ const steps = [
       await open("history");
       await page.evaluate(() => document.body.setAttribute("data-same", "yes"));
       await cluster.local("kill", "1");
-      await see(/n1 has not responded since/u);
+      await waitForText(/n1 has not responded since/u);
       await cluster.local("start");
       await page.getByRole("alert").waitFor({state: "detached"});
-      await see(/As seen by each node; new events appear/u);
+      await waitForText(/As seen by each node; new events appear/u);
       await open("");
-      await see("The cluster is healthy");
-      await see(/n3 \(.*\) is alive/u);
+      await waitForText("The cluster is healthy");
+      await waitForText(/n3 \(.*\) is alive/u);
       assert.equal(await page.evaluate(() => document.body.getAttribute("data-same")), "yes");
     },
   ],
-  ...feedSteps({page, cluster, open, see, press, picture}),
+  ...feedSteps({page, cluster, open, waitForText, press, screenshot}),
   [
     "nothing overflows on a phone in dark mode, and every field has a label",
     async () => {
@@ -287,17 +287,17 @@ const steps = [
         await page
           .locator(/\/$|^feed/u.test(path) ? "table:is([aria-label=Items], [aria-label=Events])" : "h1")
           .waitFor();
-        const found = await page.evaluate(() => ({
-          over: document.documentElement.scrollWidth - innerWidth,
-          nameless: [...document.querySelectorAll("input, select, textarea")].filter(
+        const layout = await page.evaluate(() => ({
+          overflow: document.documentElement.scrollWidth - innerWidth,
+          unlabelled: [...document.querySelectorAll("input, select, textarea")].filter(
             (field) => !(/** @type {HTMLInputElement} */ (field).labels?.length),
           ).length,
         }));
-        assert.deepEqual(found, {over: 0, nameless: 0}, path);
+        assert.deepEqual(layout, {overflow: 0, unlabelled: 0}, path);
       }
       await open("");
       await page.locator(".chart").first().waitFor();
-      await picture("phone");
+      await screenshot("phone");
       await page.emulateMedia({colorScheme: "light"});
       await page.setViewportSize({width: 1100, height: 700});
     },
@@ -317,7 +317,7 @@ const steps = [
       await page.keyboard.press("Tab");
       await page.keyboard.type("basket");
       await page.keyboard.press("Enter");
-      await see("All owners have the same versions.");
+      await waitForText("All owners have the same versions.");
     },
   ],
   [
@@ -328,41 +328,41 @@ const steps = [
       await page.getByLabel("admin").check();
       await page.getByLabel("write").check();
       await press("Create");
-      await see(/The token root is shown only once/u);
+      await waitForText(/The token root is shown only once/u);
       cluster.token = (await page.locator(".made .value").textContent()) ?? "";
-      await see("Last used");
-      await picture("tokens");
+      await waitForText("Last used");
+      await screenshot("tokens");
       await press("Sign out");
-      await see("This cluster requires an access token.");
+      await waitForText("This cluster requires an access token.");
       await page.getByLabel("Token").fill("wrong");
       await press("Sign in");
-      await see(/the token is unknown to this node/u);
+      await waitForText(/the token is unknown to this node/u);
       await page.getByLabel("Token").fill(cluster.token);
       await press("Sign in");
-      await see("Last used");
-      const made = await cluster.ask("/v1/admin/tokens", {
+      await waitForText("Last used");
+      const created = await cluster.request("/v1/admin/tokens", {
         method: "POST",
         body: '{"name": "guest", "allow": ["read"], "buckets": ["shop"]}',
       });
       await press("Sign out");
-      await page.getByLabel("Token").fill((await made.json()).token);
+      await page.getByLabel("Token").fill((await created.json()).token);
       await press("Sign in");
-      await see("may not write or administer; only shop");
+      await waitForText("may not write or administer; only shop");
       await open("keys/shop/basket");
       await press("Save as a file");
       assert.equal(await page.getByRole("button", {name: "Delete"}).count(), 0);
       await open("keys/shop/orders/");
       await press("Count");
-      await see(/^1 item, about/u);
+      await waitForText(/^1 item, about/u);
       assert.equal(await page.getByRole("button", {name: "Clear"}).count(), 0);
       await open("feed/orders");
-      await see(/^Stopped: /u);
+      await waitForText(/^Stopped: /u);
       await open("feed/shop");
-      await see("Following.");
+      await waitForText("Following.");
       await cluster.put("shop/followed", "with a token");
-      await see("with a token");
-      await cluster.ask("/v1/admin/tokens/guest", {method: "DELETE"});
-      await see(/^The token was rejected/u);
+      await waitForText("with a token");
+      await cluster.request("/v1/admin/tokens/guest", {method: "DELETE"});
+      await waitForText(/^The token was rejected/u);
     },
   ],
 ];
@@ -370,12 +370,12 @@ const steps = [
 let passed = 0;
 let failed = 0;
 for (const [name, step] of steps) {
-  const begun = Date.now();
+  const startedAt = Date.now();
   try {
     await step();
-    assert.deepEqual(faults, []);
+    assert.deepEqual(pageErrors, []);
     passed++;
-    console.log(`ok   ${name} (${((Date.now() - begun) / 1000).toFixed(1)} s)`);
+    console.log(`ok   ${name} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);
   } catch (error) {
     failed = 1;
     await page.screenshot({path: join(folder, "../failed.png"), fullPage: true}).catch(() => {});
@@ -383,7 +383,7 @@ for (const [name, step] of steps) {
     break;
   }
 }
-clearInterval(traffic);
+clearInterval(trafficTimer);
 await browser.close();
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed;

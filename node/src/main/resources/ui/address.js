@@ -59,7 +59,7 @@ export function hashOf(address, page = address.strong ? "#/strong" : "#/keys") {
  * @param {Record<string, any>} document
  * @returns {string} the segments of the entry's address, joined by slashes
  */
-export const pathIn = (document) =>
+export const encodedPathOf = (document) =>
   [nameIn(document, "bucket"), nameIn(document, "key"), nameIn(document, "sort")].filter(Boolean).join("/");
 
 /** Browsers normalise the segments `.` and `..` away, however they are encoded. @param {Address} address */

@@ -3,15 +3,15 @@ import {change} from "./state.js";
 
 /** Relative, because a proxy may add a path prefix. */
 const ROOT = new URL("..", document.baseURI);
-const PLACE = "gramme.token";
-const PATIENCE = 8_000;
+const TOKEN_STORAGE_KEY = "gramme.token";
+const TIMEOUT_MILLIS = 8_000;
 /** The timeout for transfers that may be megabytes on a mobile network. */
-export const LONG = 60_000;
+export const LONG_TIMEOUT_MILLIS = 60_000;
 /** The timeout of a stream. The node sends a heartbeat at least every 15 seconds. */
-const SILENCE = 40_000;
+const IDLE_TIMEOUT_MILLIS = 40_000;
 
 /** A failed request, with the node's error message. */
-export class Refusal extends Error {
+export class ApiError extends Error {
   /**
    * @param {number} status 0 if there was no response
    * @param {string} type the problem type
@@ -27,12 +27,12 @@ export class Refusal extends Error {
 }
 
 /**
- * @typedef {object} Ask
+ * @typedef {object} Options
  * @property {string} [method]
  * @property {string} [node] the target node; this one by default
  * @property {Record<string, string>} [headers]
  * @property {BodyInit | object} [body] an object is sent as JSON
- * @property {number} [patience] the timeout in milliseconds; 0 for none
+ * @property {number} [timeoutMillis] the timeout in milliseconds; 0 for none
  * @property {AbortSignal} [signal]
  */
 
@@ -44,7 +44,7 @@ export const pause = (millis) =>
 
 /** @returns {string} */
 export function token() {
-  return sessionStorage.getItem(PLACE) ?? "";
+  return sessionStorage.getItem(TOKEN_STORAGE_KEY) ?? "";
 }
 
 /**
@@ -53,63 +53,65 @@ export function token() {
  */
 export function keepToken(text) {
   if (text) {
-    sessionStorage.setItem(PLACE, text);
+    sessionStorage.setItem(TOKEN_STORAGE_KEY, text);
   } else {
-    sessionStorage.removeItem(PLACE);
+    sessionStorage.removeItem(TOKEN_STORAGE_KEY);
   }
 }
 
-/** @param {Ask["body"]} body */
+/** @param {Options["body"]} body */
 function isPlain(body) {
   return typeof body === "object" && Object.getPrototypeOf(body) === Object.prototype;
 }
 
 /**
- * Sends a request. A failure is thrown as a {@link Refusal}.
+ * Sends a request. A failure is thrown as a {@link ApiError}.
  * @param {string} path percent-encoded, without the leading slash
- * @param {Ask} [ask]
+ * @param {Options} [options]
  * @returns {Promise<Response>}
  */
-export async function send(path, ask = {}) {
+export async function send(path, options = {}) {
   const used = token();
   const url = new URL(path, ROOT);
-  if (ask.node) {
-    url.searchParams.set("node", ask.node);
+  if (options.node) {
+    url.searchParams.set("node", options.node);
   }
   /** @type {Record<string, string>} */
-  const headers = {...ask.headers};
+  const headers = {...options.headers};
   if (used) {
     headers.Authorization = `Bearer ${used}`;
   }
-  const patience = ask.patience ?? PATIENCE;
-  const signal = ask.signal ?? (patience > 0 ? AbortSignal.timeout(patience) : undefined);
-  const body = isPlain(ask.body) ? JSON.stringify(ask.body) : /** @type {BodyInit | undefined} */ (ask.body);
+  const timeoutMillis = options.timeoutMillis ?? TIMEOUT_MILLIS;
+  const signal = options.signal ?? (timeoutMillis > 0 ? AbortSignal.timeout(timeoutMillis) : undefined);
+  const body = isPlain(options.body)
+    ? JSON.stringify(options.body)
+    : /** @type {BodyInit | undefined} */ (options.body);
   /** @type {Response} */
   let answer;
   try {
     answer = await fetch(url, {
-      method: ask.method ?? "GET",
+      method: options.method ?? "GET",
       headers,
       body,
       signal,
       redirect: "error",
       credentials: "omit",
     });
-  } catch (fault) {
-    const late = fault instanceof DOMException && fault.name === "TimeoutError";
+  } catch (error) {
+    const late = error instanceof DOMException && error.name === "TimeoutError";
     const what = late ? "the node did not respond in time" : "the node cannot be reached";
-    const order = (ask.method ?? "GET") !== "GET";
-    throw new Refusal(
+    const isWrite = (options.method ?? "GET") !== "GET";
+    throw new ApiError(
       0,
       "unreachable",
-      order ? `${what}; the change may have taken effect, so check before you retry` : what,
+      isWrite ? `${what}; the change may have taken effect, so check before you retry` : what,
     );
   }
   // Status 300 (siblings) is a success too.
   if (answer.ok || answer.status === 300) {
     return answer;
   }
-  const refused = refusalOf(
+  const refused = errorOf(
     answer.status,
     await answer.json().catch(() => ({})),
     answer.headers.get("Gramme-Context") ?? "",
@@ -124,38 +126,38 @@ export async function send(path, ask = {}) {
  * @param {number} status
  * @param {Record<string, any>} problem
  */
-export function refusalOf(status, problem, context = "") {
+export function errorOf(status, problem, context = "") {
   const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${status}`;
-  return new Refusal(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
+  return new ApiError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
 }
 
 /**
- * Reads a stream of messages until it ends or falls silent. It uses fetch, because EventSource cannot send a token.
+ * Reads a stream of messages until it ends or times out. It uses fetch, because EventSource cannot send a token.
  * @param {string} path
- * @param {Ask & {signal: AbortSignal}} ask
+ * @param {Options & {signal: AbortSignal}} options
  * @param {string} separator
  * @param {(messages: string[]) => void} receive is first called without messages, when the response begins
  */
-export async function stream(path, ask, separator, receive) {
+export async function stream(path, options, separator, receive) {
   const ending = new AbortController();
   const end = () => ending.abort();
-  ask.signal.addEventListener("abort", end);
-  let silence = setTimeout(end, SILENCE);
+  options.signal.addEventListener("abort", end);
+  let silence = setTimeout(end, IDLE_TIMEOUT_MILLIS);
   try {
-    const answer = await send(path, {...ask, signal: ending.signal});
+    const answer = await send(path, {...options, signal: ending.signal});
     receive([]);
     const reader = /** @type {ReadableStream<Uint8Array>} */ (answer.body).getReader();
     const decoder = new TextDecoder();
     let text = "";
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       clearTimeout(silence);
-      silence = setTimeout(end, SILENCE);
+      silence = setTimeout(end, IDLE_TIMEOUT_MILLIS);
       const messages = (text + decoder.decode(part.value, {stream: true})).split(separator);
       text = messages.pop() ?? "";
       receive(messages);
     }
   } finally {
-    ask.signal.removeEventListener("abort", end);
+    options.signal.removeEventListener("abort", end);
     clearTimeout(silence);
     end();
   }
@@ -164,11 +166,11 @@ export async function stream(path, ask, separator, receive) {
 /**
  * Like {@link send}, but parses the response as JSON.
  * @param {string} path
- * @param {Ask} [ask]
+ * @param {Options} [options]
  * @returns {Promise<any>}
  */
-export async function json(path, ask) {
-  const answer = await send(path, ask);
+export async function json(path, options) {
+  const answer = await send(path, options);
   return answer.status === 204 ? null : answer.json();
 }
 
@@ -180,7 +182,7 @@ export async function json(path, ask) {
  * @param {(answer: Response) => Promise<T>} read
  * @returns {Promise<{answers: Record<string, T>, silent: string[]}>}
  */
-export async function everywhere(path, nodes, read) {
+export async function queryNodes(path, nodes, read) {
   /** @type {Record<string, T>} */
   const answers = {};
   /** @type {string[]} */

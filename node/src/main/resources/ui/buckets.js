@@ -1,9 +1,9 @@
 /** Buckets and their settings. */
-import {everywhere, json} from "./api.js";
+import {queryNodes, json} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {budgets} from "./metrics.js";
 import {
-  arrive,
+  autofocus,
   button,
   choice,
   empty,
@@ -11,22 +11,22 @@ import {
   form,
   head,
   members,
-  narrow,
+  filterList,
   outcome,
-  risky,
+  confirmButton,
   run,
   table,
   visit,
 } from "./parts.js";
 import {mayIn, redraw} from "./state.js";
-import {brief, bytes, bytesOf, decoded, name, nameIn, number, segment, span} from "./text.js";
+import {formatLatency, bytes, bytesOf, decoded, name, nameIn, number, segment, span} from "./text.js";
 
-const OFTEN = 15_000;
+const REFRESH_MILLIS = 15_000;
 
 /** The settings, by percent-encoded bucket name. @type {Map<string, Record<string, any>>} */
-let found = new Map();
+let settingsByBucket = new Map();
 /** The error budgets, by percent-encoded bucket name. @type {ReturnType<typeof budgets>} */
-let kept = new Map();
+let budgetsByBucket = new Map();
 /** The bucket whose settings are being edited. @type {Record<string, any> | null} */
 let edited = null;
 
@@ -34,14 +34,14 @@ async function load() {
   const nodes = members().flatMap((member) => (member.reachable ? member.name : []));
   const [{buckets}, {answers}] = await Promise.all([
     json("v1/buckets"),
-    everywhere("v1/admin/objectives", nodes, (answer) => answer.json()),
+    queryNodes("v1/admin/objectives", nodes, (answer) => answer.json()),
   ]);
-  found = new Map(buckets.map((/** @type {Record<string, any>} */ one) => [nameIn(one, "bucket"), one]));
-  kept = budgets(Object.values(answers));
+  settingsByBucket = new Map(buckets.map((/** @type {Record<string, any>} */ one) => [nameIn(one, "bucket"), one]));
+  budgetsByBucket = budgets(Object.values(answers));
 }
 
 /** @type {[string, string, string][]} */
-const NUMBERS = [
+const QUORUM_FIELDS = [
   ["r", "Responses for a read (R)", "2"],
   ["w", "Acknowledgements for a write (W)", "2"],
   ["pr", "Owners among them (PR)", "0"],
@@ -49,7 +49,7 @@ const NUMBERS = [
 ];
 
 /** @type {[string, string, [string, string][]][]} */
-const CHOICES = [
+const SELECT_FIELDS = [
   [
     "siblings",
     "Siblings",
@@ -81,7 +81,7 @@ const CHOICES = [
 ];
 
 /** @param {Record<string, any>} bucket @param {string} what */
-function shown(bucket, what) {
+function settingCell(bucket, what) {
   const value = bucket[what];
   if (value === null || value === undefined) {
     return h("span", {class: "quiet"}, "default");
@@ -105,10 +105,10 @@ async function edit(path) {
  * @param {Record<string, any>} bucket
  * @param {string} what
  */
-const written = (bucket, what) => (bucket[what] === null || bucket[what] === undefined ? "" : String(bucket[what]));
+const settingText = (bucket, what) => (bucket[what] === null || bucket[what] === undefined ? "" : String(bucket[what]));
 
 /** @type {[string, string][]} */
-const REGIONS = [
+const REGION_OPTIONS = [
   ["", "default: the local region"],
   ["local", "the local region"],
   ["majority", "a majority of the regions"],
@@ -118,36 +118,36 @@ const REGIONS = [
 /** @param {Record<string, any>} bucket */
 function settings(bucket) {
   /** @param {string} what */
-  const now = (what) => written(bucket, what);
+  const textOf = (what) => settingText(bucket, what);
   return [
-    NUMBERS.map(([what, label, placeholder]) =>
-      field(label, {name: what, inputMode: "numeric", defaultValue: now(what), placeholder}),
+    QUORUM_FIELDS.map(([what, label, placeholder]) =>
+      field(label, {name: what, inputMode: "numeric", defaultValue: textOf(what), placeholder}),
     ),
-    field("TTL of values", {name: "ttl", defaultValue: now("ttl"), placeholder: "no expiry"}, "such as 30m or 7d"),
-    field("Largest value", {name: "maxValueBytes", defaultValue: now("maxValueBytes"), placeholder: "1MiB"}),
-    CHOICES.map(([what, label, options]) => choice(label, {name: what, value: now(what)}, options)),
+    field("TTL of values", {name: "ttl", defaultValue: textOf("ttl"), placeholder: "no expiry"}, "such as 30m or 7d"),
+    field("Largest value", {name: "maxValueBytes", defaultValue: textOf("maxValueBytes"), placeholder: "1MiB"}),
+    SELECT_FIELDS.map(([what, label, options]) => choice(label, {name: what, value: textOf(what)}, options)),
     // Nodes of older releases have no objectives.
     "availability" in bucket && [
       field(
         "Availability objective",
-        {name: "availability", defaultValue: now("availability"), placeholder: "default"},
+        {name: "availability", defaultValue: textOf("availability"), placeholder: "default"},
         "such as 99.95%",
       ),
       field(
         "Latency objective (p99)",
-        {name: "latency", defaultValue: now("latency"), placeholder: "default"},
+        {name: "latency", defaultValue: textOf("latency"), placeholder: "default"},
         "such as 50ms",
       ),
     ],
     "expiryEvents" in bucket &&
-      choice("Expiry events in change feeds", {name: "expiryEvents", value: now("expiryEvents")}, [
+      choice("Expiry events in change feeds", {name: "expiryEvents", value: textOf("expiryEvents")}, [
         ["", "default: when the key is purged"],
         ["true", "within two minutes"],
         ["false", "when the key is purged"],
       ]),
     "readRegions" in bucket && [
-      choice("Regions that a read waits for", {name: "readRegions", value: now("readRegions")}, REGIONS),
-      choice("Regions that a write waits for", {name: "writeRegions", value: now("writeRegions")}, REGIONS),
+      choice("Regions that a read waits for", {name: "readRegions", value: textOf("readRegions")}, REGION_OPTIONS),
+      choice("Regions that a write waits for", {name: "writeRegions", value: textOf("writeRegions")}, REGION_OPTIONS),
     ],
   ];
 }
@@ -155,11 +155,11 @@ function settings(bucket) {
 /** @param {string} path */
 async function reset(path) {
   await json(`v1/buckets/${path}`, {method: "DELETE"});
-  await leave();
+  await closeEditor();
   return "Reset.";
 }
 
-async function leave() {
+async function closeEditor() {
   edited = null;
   await load();
 }
@@ -171,10 +171,10 @@ async function leave() {
  */
 async function save(bucket, fields) {
   const path = nameIn(bucket, "bucket");
-  const changed = Object.entries(fields).filter(([what, value]) => value.trim() !== written(bucket, what));
-  const wish = Object.fromEntries(changed.map(([what, value]) => [what, value.trim() || null]));
-  const {pendingNodes = []} = await json(`v1/buckets/${path}`, {method: "PATCH", body: wish});
-  await leave();
+  const changed = Object.entries(fields).filter(([what, value]) => value.trim() !== settingText(bucket, what));
+  const body = Object.fromEntries(changed.map(([what, value]) => [what, value.trim() || null]));
+  const {pendingNodes = []} = await json(`v1/buckets/${path}`, {method: "PATCH", body: body});
+  await closeEditor();
   return pendingNodes.length > 0
     ? `Saved; ${pendingNodes.join(", ")} will receive the change later.`
     : "Saved and applied on all nodes.";
@@ -186,7 +186,7 @@ function editor(bucket) {
   return form(
     "bucket",
     (fields) => save(bucket, fields),
-    {class: "card", key: path, ref: arrive},
+    {class: "card", key: path, ref: autofocus},
     h("h2", null, "Settings of ", name(path)),
     h("p", {class: "quiet"}, "An empty field uses the default. Once it is set, Siblings cannot be changed."),
     h("div", {class: "fields"}, settings(bucket)),
@@ -194,8 +194,8 @@ function editor(bucket) {
       "p",
       {class: "buttons"},
       h("button", {class: "main"}, "Save"),
-      button("Cancel", () => void run("bucket", leave)),
-      risky("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
+      button("Cancel", () => void run("bucket", closeEditor)),
+      confirmButton("Reset to defaults", "Reset every setting except siblings?", "bucket", () => reset(path)),
     ),
   );
 }
@@ -204,12 +204,12 @@ function editor(bucket) {
  * Renders the remaining error budget.
  * @param {import("./metrics.js").Budget} budget
  */
-function budget({allowed, withinMillis, left, pace}) {
+function budget({allowed, withinMillis, left, burnRate}) {
   const share = `${number((1 - allowed) * 100, 4)} %`;
   const [tone, text] =
     left <= 0
       ? ["bad", "used up"]
-      : pace > 1
+      : burnRate > 1
         ? ["warning", `${number(left * 100)} % left, burning too fast`]
         : ["good", `${number(left * 100)} % left`];
   return h(
@@ -219,21 +219,21 @@ function budget({allowed, withinMillis, left, pace}) {
     h(
       "span",
       {class: "quiet"},
-      ` of ${share} ${withinMillis ? `within ${brief(withinMillis / 1000)}` : "availability"}`,
+      ` of ${share} ${withinMillis ? `within ${formatLatency(withinMillis / 1000)}` : "availability"}`,
     ),
   );
 }
 
 /** @param {string} path */
 function row(path) {
-  const one = found.get(path) ?? {};
+  const one = settingsByBucket.get(path) ?? {};
   const text = decoded(bytesOf(path));
   return {
     key: path,
     cells: [
       path ? h("a", {href: `#/keys/${path}`}, name(path)) : "all others",
-      ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((what) => shown(one, what)),
-      kept.get(path)?.map(budget),
+      ...["r", "w", "siblings", "ttl", "maxValueBytes"].map((what) => settingCell(one, what)),
+      budgetsByBucket.get(path)?.map(budget),
       path !== "" &&
         mayIn("admin", text ?? "") &&
         button("Change", () => void run("bucket", () => edit(path)), {
@@ -245,12 +245,12 @@ function row(path) {
 }
 
 export function buckets() {
-  visit("buckets", load, OFTEN);
+  visit("buckets", load, REFRESH_MILLIS);
   // The entry for all other buckets has an empty name and comes last.
-  const all = [...new Set([...found.keys(), ...kept.keys()])].sort(
+  const all = [...new Set([...settingsByBucket.keys(), ...budgetsByBucket.keys()])].sort(
     (a, b) => Number(a === "") - Number(b === "") || a.localeCompare(b, "en", {numeric: true}),
   );
-  const {shown: some, control} = narrow("buckets", all, (path) => decoded(bytesOf(path)) ?? path);
+  const {shown: visible, control} = filterList("buckets", all, (path) => decoded(bytesOf(path)) ?? path);
   return [
     head(
       "Buckets",
@@ -272,7 +272,7 @@ export function buckets() {
       ? table(
           "Buckets",
           ["Bucket", ".R", ".W", "Siblings", "TTL", "Largest value", "Error budget (30 days)", ""],
-          some.map(row),
+          visible.map(row),
         )
       : empty("No bucket has its own settings, so the cluster's defaults apply."),
   ];

@@ -1,10 +1,10 @@
 /** Counts or clears a bucket or a collection, with progress. The work stops when the user leaves the page. */
 import {hashOf, query} from "./address.js";
-import {LONG, json} from "./api.js";
+import {LONG_TIMEOUT_MILLIS, json} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {arrive, button, field, form, isBusy, outcome, run} from "./parts.js";
+import {autofocus, button, field, form, isBusy, outcome, run} from "./parts.js";
 import {mayIn, redraw} from "./state.js";
-import {addUp, cleared, counted, zero} from "./steps.js";
+import {runSteps, describeClear, describeCount, emptyTotals} from "./steps.js";
 import {bytesOf, decoded, name} from "./text.js";
 
 /** @typedef {import("./address.js").Address} Address */
@@ -36,28 +36,31 @@ const placeOf = (address) => `bulk ${hashOf(address)}`;
  * @param {Totals} totals
  * @param {() => string} progress
  */
-async function perform(address, route, totals, progress) {
-  const mine = {place: placeOf(address), progress, stopped: false};
+async function runJob(address, route, totals, progress) {
+  const thisJob = {place: placeOf(address), progress, stopped: false};
   const path = `v1/${route}/${address.bucket}${address.collection ? `/${address.key}` : ""}`;
   const method = route === "clear" ? "POST" : "GET";
-  job = mine;
+  job = thisJob;
   confirming = false;
-  await addUp(
+  await runSteps(
     totals,
     (cursor) =>
-      json(path + query({prefix: address.prefix, cursor: encodeURIComponent(cursor)}), {method, patience: LONG}),
+      json(path + query({prefix: address.prefix, cursor: encodeURIComponent(cursor)}), {
+        method,
+        timeoutMillis: LONG_TIMEOUT_MILLIS,
+      }),
     () => {
       redraw();
-      return !mine.stopped;
+      return !thisJob.stopped;
     },
   );
 }
 
 /** @param {Address} address */
 async function count(address) {
-  const totals = zero();
-  const text = () => counted(totals, address.collection);
-  await perform(address, "count", totals, () => `Counting: ${text()} so far.`);
+  const totals = emptyTotals();
+  const text = () => describeCount(totals, address.collection);
+  await runJob(address, "count", totals, () => `Counting: ${text()} so far.`);
   return totals.complete ? `${text()} per replica.` : `Stopped at ${text()}. The count is incomplete.`;
 }
 
@@ -66,16 +69,16 @@ async function count(address) {
  * @param {() => void} reload
  */
 async function clear(address, reload) {
-  const totals = zero();
-  const text = () => cleared(totals, address.collection);
+  const totals = emptyTotals();
+  const text = () => describeClear(totals, address.collection);
   try {
-    await perform(address, "clear", totals, () => `Clearing: deleted ${text()} so far.`);
-  } catch (fault) {
+    await runJob(address, "clear", totals, () => `Clearing: deleted ${text()} so far.`);
+  } catch (error) {
     if (totals.deleted === 0) {
-      throw fault;
+      throw error;
     }
-    const reason = fault instanceof Error ? fault.message : String(fault);
-    throw new Error(`${reason}. Earlier steps deleted ${text()}; clear again to continue.`, {cause: fault});
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new Error(`${reason}. Earlier steps deleted ${text()}; clear again to continue.`, {cause: error});
   } finally {
     reload();
   }
@@ -96,7 +99,7 @@ function confirmation(address, reload) {
       }
       return clear(address, reload);
     },
-    {class: "card", key: "confirmation", ref: arrive},
+    {class: "card", key: "confirmation", ref: autofocus},
     h(
       "p",
       null,
@@ -131,7 +134,7 @@ export function bulk(address, reload) {
       button("Stop", stop, {disabled: job.stopped}),
     );
   }
-  const ask = () => {
+  const askToConfirm = () => {
     confirming = true;
     redraw();
   };
@@ -142,7 +145,7 @@ export function bulk(address, reload) {
           "p",
           {class: "buttons"},
           button("Count", () => void run(place, () => count(address))),
-          mayIn("read", bucket) && mayIn("write", bucket) && button("Clear", ask),
+          mayIn("read", bucket) && mayIn("write", bucket) && button("Clear", askToConfirm),
         ),
     outcome(place),
   ];

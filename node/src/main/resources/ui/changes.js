@@ -1,5 +1,5 @@
 /** The page for staging ring changes, reviewing their cost, committing them and following their progress. */
-import {everywhere, json, send} from "./api.js";
+import {queryNodes, json, send} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
   button,
@@ -11,7 +11,7 @@ import {
   members,
   nodeName,
   outcome,
-  risky,
+  confirmButton,
   run,
   section,
   table,
@@ -19,45 +19,45 @@ import {
 } from "./parts.js";
 import {movesOf} from "./ring.js";
 import {here, may, redraw, shared} from "./state.js";
-import {bytes, count, number, open, span} from "./text.js";
+import {bytes, count, number, escaped, span} from "./text.js";
 
-const OFTEN = 10_000;
+const REFRESH_MILLIS = 10_000;
 /** The staged plans, by the node on which they were staged. @type {Record<string, PlanDocument>} */
 let plans = {};
 /** Counts changes made from this page, so that stale responses can be ignored. */
-let turn = 0;
+let changeCount = 0;
 /** The action selected in the form. */
-let kind = "leave";
+let action = "leave";
 /** @type {[string, string][]} */
-const KINDS = [
+const ACTIONS = [
   ["leave", "Remove"],
   ["replace", "Replace"],
   ["weight", "Change the weight of"],
   ["zone", "Change the zone of"],
 ];
 /** The number of partitions to move when the change began, for the progress bar. */
-let most = 0;
+let initialMoveCount = 0;
 
 async function load() {
-  const begun = turn;
+  const changeCountAtStart = changeCount;
   const nodes = members().flatMap((member) => (member.reachable ? member.name : []));
   // A node without a plan returns an error, so it is skipped like an unreachable one.
-  const {answers} = await everywhere("v1/admin/plan", nodes, (answer) => answer.json());
-  if (begun === turn) {
+  const {answers} = await queryNodes("v1/admin/plan", nodes, (answer) => answer.json());
+  if (changeCountAtStart === changeCount) {
     plans = answers;
   }
 }
 
 /** @param {string} node @param {PlanDocument | null} plan */
-function keep(node, plan) {
-  turn++;
+function setPlan(node, plan) {
+  changeCount++;
   const others = Object.entries(plans).filter(([name]) => name !== node);
   plans = Object.fromEntries(plan ? [...others, [node, plan]] : others);
 }
 
-/** @param {string} what @param {Record<string, any>} wish */
-async function stage(what, wish) {
-  keep(here(), await json(`v1/admin/plan/${what}`, {method: "POST", body: wish, patience: 30_000}));
+/** @param {string} what @param {Record<string, any>} body */
+async function stage(what, body) {
+  setPlan(here(), await json(`v1/admin/plan/${what}`, {method: "POST", body: body, timeoutMillis: 30_000}));
 }
 
 /** @param {string} node @param {PlanDocument} staged @param {boolean} allowFewer */
@@ -66,27 +66,27 @@ const commit = (node, staged, allowFewer) => async () => {
     method: "POST",
     node,
     headers: {"If-Match": `"${staged.etag}"`},
-    patience: 60_000,
+    timeoutMillis: 60_000,
   });
-  keep(node, null);
+  setPlan(node, null);
   return `Committed as ring version ${answer.epoch}.`;
 };
 
 /** @param {string} node */
 const discard = (node) => async () => {
   await send("v1/admin/plan", {method: "DELETE", node});
-  keep(node, null);
+  setPlan(node, null);
 };
 
 /** @param {string} node @param {PlanDocument} staged */
-function cost(node, staged) {
+function planSection(node, staged) {
   const admin = may("admin");
   return section(
     node === here() ? "Staged, not yet committed" : `Staged on ${node}, not yet committed`,
     h(
       "ul",
       {class: "edits"},
-      staged.edits.map((edit) => h("li", {key: edit}, open(edit))),
+      staged.edits.map((edit) => h("li", {key: edit}, escaped(edit))),
     ),
     h(
       "p",
@@ -98,7 +98,7 @@ function cost(node, staged) {
             staged.bytes === 0 ? ", with no data yet." : `: ${bytes(staged.bytes)}, about ${span(staged.seconds)}.`,
           ],
     ),
-    staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, open(warning))),
+    staged.warnings.map((warning) => h("p", {key: warning, class: "remark"}, escaped(warning))),
     table(
       "Shares before and after",
       ["Node", ".Before", ".After", ".Fair share"],
@@ -112,7 +112,7 @@ function cost(node, staged) {
         "p",
         {class: "buttons"},
         staged.needsAllowFewer
-          ? risky(
+          ? confirmButton(
               "Commit with fewer replicas",
               "Keys will have fewer than N replicas. Commit anyway?",
               "plan",
@@ -126,14 +126,14 @@ function cost(node, staged) {
 
 /** Cancels the moves in progress; their partitions stay with the current owners. */
 async function cancel() {
-  const answer = await json("v1/admin/plan?cancel=true", {method: "DELETE", patience: 60_000});
+  const answer = await json("v1/admin/plan?cancel=true", {method: "DELETE", timeoutMillis: 60_000});
   return `Cancelled in ring version ${answer.epoch}.`;
 }
 
 function progress() {
   const ring = shared.ring;
   const left = ring?.targets?.filter((row) => row.length > 0).length ?? 0;
-  most = left === 0 ? 0 : Math.max(most, left);
+  initialMoveCount = left === 0 ? 0 : Math.max(initialMoveCount, left);
   if (!ring || left === 0) {
     return null;
   }
@@ -144,7 +144,11 @@ function progress() {
   const copied = incoming.reduce((sum, one) => sum + (one.copiedPercent ?? 0) / 100, 0) / Math.max(1, incoming.length);
   return section(
     "In progress",
-    h("progress", {max: most, value: most - left + left * copied, "aria-label": "Partitions that have moved"}),
+    h("progress", {
+      max: initialMoveCount,
+      value: initialMoveCount - left + left * copied,
+      "aria-label": "Partitions that have moved",
+    }),
     h(
       "p",
       {role: "status"},
@@ -166,14 +170,14 @@ function progress() {
       h(
         "p",
         {class: "buttons"},
-        risky("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel),
+        confirmButton("Cancel the moves", "Keep the remaining partitions on their current owners?", "plan", cancel),
       ),
   );
 }
 
-/** @param {{name: string, zone: string}[]} seatless */
-function offers(seatless) {
-  if (seatless.length === 0) {
+/** @param {{name: string, zone: string}[]} unjoined */
+function joinList(unjoined) {
+  if (unjoined.length === 0) {
     return h(
       "p",
       {class: "quiet"},
@@ -184,7 +188,7 @@ function offers(seatless) {
   return h(
     "ul",
     {class: "offers"},
-    seatless.map(({name, zone}) =>
+    unjoined.map(({name, zone}) =>
       h(
         "li",
         {key: name},
@@ -197,59 +201,59 @@ function offers(seatless) {
 }
 
 /** @param {any} event */
-const onKind = (event) => {
-  kind = event.currentTarget.value;
+const onActionChange = (event) => {
+  action = event.currentTarget.value;
   redraw();
 };
 
 /** @param {string[]} others the nodes that could replace a member */
-function wish(others) {
+function stageForm(others) {
   const names = members().map((member) => member.name);
   return form(
     "plan",
     ({node, by, weight, zone}) =>
-      stage(kind, {
+      stage(action, {
         node,
         ...(by && {by}),
         ...(weight && {weight: Number(weight.replace(",", "."))}),
         ...(zone && {zone}),
       }),
     {class: "row"},
-    choice("Action", {name: "kind", value: kind, onChange: onKind}, KINDS),
+    choice("Action", {name: "kind", value: action, onChange: onActionChange}, ACTIONS),
     choice("Node", {name: "node"}, names),
-    kind === "replace" && choice("By", {name: "by", required: true}, others),
-    kind === "weight" &&
+    action === "replace" && choice("By", {name: "by", required: true}, others),
+    action === "weight" &&
       field("Weight", {name: "weight", required: true, inputMode: "decimal", placeholder: "default: 1"}),
-    kind === "zone" && field("Zone", {name: "zone", required: true}),
+    action === "zone" && field("Zone", {name: "zone", required: true}),
     h("button", null, "Stage"),
   );
 }
 
-function wishes() {
+function stageSection() {
   if (!may("admin")) {
     return empty("Your token has no admin permission, so this page is read-only.");
   }
-  const seatless = shared.cluster?.withoutSeat ?? [];
+  const unjoined = shared.cluster?.withoutSeat ?? [];
   const isStaged = (/** @type {string} */ node) => plans[here()]?.edits.includes(`join ${node}`);
   return section(
     "Change the ring",
-    offers(seatless.filter((node) => !isStaged(node.name))),
-    wish(seatless.map((node) => node.name)),
-    kind === "replace" &&
-      seatless.length === 0 &&
+    joinList(unjoined.filter((node) => !isStaged(node.name))),
+    stageForm(unjoined.map((node) => node.name)),
+    action === "replace" &&
+      unjoined.length === 0 &&
       h("p", {class: "quiet"}, "No running node is available as a replacement."),
   );
 }
 
 export function changes() {
-  visit("plan", load, OFTEN);
+  visit("plan", load, REFRESH_MILLIS);
   return [
     head("Changes", "A change is staged first and shows its cost. No data moves until it is committed."),
     outcome("plan"),
     progress(),
     Object.entries(plans)
       .sort(([a], [b]) => Number(b === here()) - Number(a === here()) || a.localeCompare(b))
-      .map(([node, staged]) => cost(node, staged)),
-    wishes(),
+      .map(([node, staged]) => planSection(node, staged)),
+    stageSection(),
   ];
 }

@@ -7,7 +7,7 @@ import {clock} from "./text.js";
 const GAP = 30_000;
 
 /** The time under the cursor, in milliseconds. @type {number | null} */
-let pointed = null;
+let cursorTime = null;
 
 /**
  * @typedef {object} Line
@@ -22,28 +22,28 @@ let pointed = null;
  * @property {number[]} times in milliseconds, ascending
  * @property {Line[]} lines
  * @property {(value: number) => string} unit
- * @property {number} [least] the minimum upper end of the scale
+ * @property {number} [minTop] the minimum upper end of the scale
  * @property {(most: number) => number} [round] rounds the upper end of the scale
  * @property {number} minutes the time range
  */
 
 /**
  * Rounds up to a convenient number for a scale.
- * @param {number} most
+ * @param {number} max
  * @returns {number}
  */
-export function roundAbove(most) {
-  const power = 10 ** Math.floor(Math.log10(most));
-  return [1, 2, 4, 5, 8, 10].map((step) => step * power).find((value) => value >= most * 0.999) ?? most;
+export function roundAbove(max) {
+  const power = 10 ** Math.floor(Math.log10(max));
+  return [1, 2, 4, 5, 8, 10].map((step) => step * power).find((value) => value >= max * 0.999) ?? max;
 }
 
 /**
  * Like {@link roundAbove}, for bytes.
- * @param {number} most
+ * @param {number} max
  * @returns {number}
  */
-export function powerAbove(most) {
-  return 2 ** Math.ceil(Math.log2(most));
+export function powerAbove(max) {
+  return 2 ** Math.ceil(Math.log2(max));
 }
 
 /**
@@ -87,9 +87,9 @@ function nearest(times, moment) {
 }
 
 /** @param {number | null} moment */
-function point(moment) {
-  if (pointed !== moment) {
-    pointed = moment;
+function setCursor(moment) {
+  if (cursorTime !== moment) {
+    cursorTime = moment;
     redraw();
   }
 }
@@ -101,24 +101,31 @@ function point(moment) {
 function onKey(event, times) {
   const step = {ArrowLeft: -1, ArrowRight: 1}[event.key];
   if (step) {
-    const now = pointed === null ? times.length : nearest(times, pointed);
-    point(times[Math.max(0, Math.min(times.length - 1, now + step))] ?? null);
+    const index = cursorTime === null ? times.length : nearest(times, cursorTime);
+    setCursor(times[Math.max(0, Math.min(times.length - 1, index + step))] ?? null);
     event.preventDefault();
   } else if (event.key === "Escape") {
-    point(null);
+    setCursor(null);
   }
 }
 
 /**
  * @param {Line[]} lines
- * @param {(line: Line) => string} now formats a line's value at the cursor
+ * @param {(line: Line) => string} valueText formats a line's value at the cursor
  */
-function legend(lines, now) {
+function legend(lines, valueText) {
   return h(
     "ul",
     {class: "legend"},
     lines.map((line) =>
-      h("li", {key: line.name, class: line.tone}, h("span", {class: "key"}), line.name, " ", h("b", null, now(line))),
+      h(
+        "li",
+        {key: line.name, class: line.tone},
+        h("span", {class: "key"}),
+        line.name,
+        " ",
+        h("b", null, valueText(line)),
+      ),
     ),
   );
 }
@@ -128,7 +135,7 @@ function legend(lines, now) {
  * @param {{from: number, to: number, top: number}} scale
  * @param {number | null} x the cursor's position, in percent
  */
-function drawing({times, lines}, scale, x) {
+function plot({times, lines}, scale, x) {
   return h(
     "svg",
     {viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": "true"},
@@ -140,16 +147,16 @@ function drawing({times, lines}, scale, x) {
 
 /** @param {Chart} chart */
 export function chart(chart) {
-  const {title, times, lines, unit, least = 0, round = roundAbove, minutes} = chart;
+  const {title, times, lines, unit, minTop = 0, round = roundAbove, minutes} = chart;
   const to = times.at(-1) ?? Date.now();
   // A newly opened page fits the range to its data instead of showing an empty hour.
   const from = Math.max(to - minutes * 60_000, Math.min(times[0] ?? to, to - 60_000));
   const inside = lines.flatMap((line) => line.values.filter((value, i) => value !== null && times[i] >= from));
-  const top = round(Math.max(least, .../** @type {number[]} */ (inside)) || 1);
-  const place = pointed === null ? times.length - 1 : nearest(times, pointed);
-  const x = pointed === null || place < 0 ? null : ((times[place] - from) / (to - from)) * 100;
+  const top = round(Math.max(minTop, .../** @type {number[]} */ (inside)) || 1);
+  const place = cursorTime === null ? times.length - 1 : nearest(times, cursorTime);
+  const x = cursorTime === null || place < 0 ? null : ((times[place] - from) / (to - from)) * 100;
   /** @param {Line} line */
-  const now = (line) => {
+  const valueText = (line) => {
     const value = line.values[place];
     return value === null || value === undefined ? "–" : unit(value);
   };
@@ -157,16 +164,16 @@ export function chart(chart) {
   const onMove = (event) => {
     const area = event.currentTarget.getBoundingClientRect();
     const moment = from + ((event.clientX - area.left) / area.width) * (to - from);
-    point(times[nearest(times, moment)] ?? null);
+    setCursor(times[nearest(times, moment)] ?? null);
   };
   const attributes = {
     class: "plot",
     tabIndex: 0,
     role: "img",
-    "aria-label": `${title}: ${lines.map((line) => `${line.name} ${now(line)}`).join(", ")}. Arrow keys go back in time.`,
+    "aria-label": `${title}: ${lines.map((line) => `${line.name} ${valueText(line)}`).join(", ")}. Arrow keys go back in time.`,
     onPointerMove: onMove,
-    onPointerLeave: () => point(null),
-    onBlur: () => point(null),
+    onPointerLeave: () => setCursor(null),
+    onBlur: () => setCursor(null),
     onKeyDown: (/** @type {KeyboardEvent} */ event) => onKey(event, times),
   };
   const ticks = [h("span", {class: "tick top"}, unit(top)), h("span", {class: "tick middle"}, unit(top / 2))];
@@ -174,8 +181,8 @@ export function chart(chart) {
     "figure",
     {class: "chart", key: title},
     h("figcaption", null, h("h3", null, title), h("span", {class: "quiet"}, x === null ? "" : clock(times[place]))),
-    legend(lines, now),
-    h("div", attributes, drawing(chart, {from, to, top}, x), ticks),
+    legend(lines, valueText),
+    h("div", attributes, plot(chart, {from, to, top}, x), ticks),
     h(
       "div",
       {class: "span quiet"},

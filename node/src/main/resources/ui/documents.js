@@ -6,7 +6,7 @@ import {redraw} from "./state.js";
 import {applyPatch} from "./stored.js";
 import {count} from "./text.js";
 
-/** @typedef {import("./stored.js").Sight} Sight */
+/** @typedef {import("./stored.js").KeyView} KeyView */
 
 /** The label, the operand's label and its example, by operation. @type {Record<string, [string, string, string]>} */
 const OPERATIONS = {
@@ -16,25 +16,25 @@ const OPERATIONS = {
   merge: ["Merge fields", "JSON", '{"title": "Hello"}'],
 };
 
-/** @param {Sight} now */
-export function patchForm(now) {
-  const [, operand, placeholder] = OPERATIONS[now.operation];
+/** @param {KeyView} view */
+export function patchForm(view) {
+  const [, operand, placeholder] = OPERATIONS[view.operation];
   const onChange = (/** @type {any} */ event) => {
-    now.operation = event.currentTarget.value;
+    view.operation = event.currentTarget.value;
     redraw();
   };
   return section(
     "Patch",
     form(
       "patch",
-      async (fields) => applyPatch(now, operationPatch(fields.operation, fields.path, fields.operand)),
-      {class: "row", key: now.place},
+      async (fields) => applyPatch(view, operationPatch(fields.operation, fields.path, fields.operand)),
+      {class: "row", key: view.place},
       choice(
         "Operation",
-        {name: "operation", value: now.operation, onChange},
+        {name: "operation", value: view.operation, onChange},
         Object.entries(OPERATIONS).map(([operation, [label]]) => [operation, label]),
       ),
-      now.operation !== "merge" && field("Path", {name: "path", placeholder: "/views; empty for the root"}),
+      view.operation !== "merge" && field("Path", {name: "path", placeholder: "/views; empty for the root"}),
       field(operand, {name: "operand", required: true, placeholder}),
       h("button", {class: "main"}, "Apply"),
     ),

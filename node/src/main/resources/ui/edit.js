@@ -22,7 +22,7 @@ export const compacted = (json) => json.replace(/("(?:[^"\\]|\\.)*")|\s+/gsu, "$
  * Checks text that is about to be stored.
  * @param {string} text
  * @param {string} type
- * @returns {string | null} the parser's complaint if the type is JSON and the text is not
+ * @returns {string | null} the parser's error message if the type is JSON and the text is not
  */
 export function jsonError(text, type) {
   try {
@@ -30,8 +30,8 @@ export function jsonError(text, type) {
       JSON.parse(text);
     }
     return null;
-  } catch (fault) {
-    return fault instanceof Error ? fault.message : String(fault);
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
   }
 }
 

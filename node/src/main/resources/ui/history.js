@@ -1,19 +1,19 @@
 /** The page with the audit log and the cluster events of all nodes. */
-import {everywhere} from "./api.js";
+import {queryNodes} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {eventList} from "./overview.js";
-import {choice, empty, field, head, members, nodeName, outcome, section, steady, table, visit} from "./parts.js";
+import {choice, empty, field, head, members, nodeName, outcome, section, stableRows, table, visit} from "./parts.js";
 import {redraw, shared} from "./state.js";
-import {moment, open} from "./text.js";
+import {moment, escaped} from "./text.js";
 
-const MOST = 200;
-const OFTEN = 15_000;
+const MAX_ROWS = 200;
+const REFRESH_MILLIS = 15_000;
 
 let since = "7d";
 /** The filter text. */
-let wanted = "";
+let filter = "";
 /** The URL segment that the filter came from. */
-let asked = "";
+let filterFromUrl = "";
 /** @type {AuditDocument[]} */
 let audit = [];
 /** Events of the other nodes. @type {(EventDocument & {node: string})[]} */
@@ -22,36 +22,36 @@ let events = [];
 let silent = [];
 
 /** The time range of the entries currently shown. */
-let shown = "";
+let shownRange = "";
 
-const CHANGES = "Audit log";
+const AUDIT_TITLE = "Audit log";
 
 /** @param {AuditDocument} event */
-const named = (event) => `${event.node} ${event.at} ${event.what} ${event.outcome}`;
+const auditEventId = (event) => `${event.node} ${event.at} ${event.what} ${event.outcome}`;
 
 /** Each time range has its own status, so that a slow response is not shown for the next range. */
 const place = () => `history ${since}`;
 
 async function load() {
-  const reach = since;
+  const range = since;
   const names = members().map((member) => member.name);
-  const [changes, happened] = await Promise.all([
-    everywhere(`v1/admin/audit?since=${since}`, names, (answer) => answer.json()),
-    everywhere(
+  const [changes, eventResults] = await Promise.all([
+    queryNodes(`v1/admin/audit?since=${since}`, names, (answer) => answer.json()),
+    queryNodes(
       "v1/admin/events",
       names.filter((name) => name !== shared.cluster?.node),
       (answer) => answer.json(),
     ),
   ]);
-  if (reach !== since) {
+  if (range !== since) {
     return;
   }
   /** @type {AuditDocument[]} */
   const found = Object.values(changes.answers).flatMap((answer) => answer.events);
   found.sort((a, b) => b.at.localeCompare(a.at));
-  audit = shown === since ? steady(CHANGES, audit, found, named) : found;
-  shown = since;
-  events = Object.entries(happened.answers).flatMap(([node, answer]) =>
+  audit = shownRange === since ? stableRows(AUDIT_TITLE, audit, found, auditEventId) : found;
+  shownRange = since;
+  events = Object.entries(eventResults.answers).flatMap(([node, answer]) =>
     answer.events.map((/** @type {EventDocument} */ event) => ({...event, node})),
   );
   silent = changes.silent;
@@ -61,16 +61,16 @@ async function load() {
 function row(event) {
   const bad = event.outcome === "failed" || event.outcome === "refused";
   return {
-    key: named(event),
+    key: auditEventId(event),
     cells: [
       moment(event.at),
-      h("bdi", {class: "loose"}, open(event.who)),
-      h("span", {class: "loose"}, open(event.what)),
+      h("bdi", {class: "loose"}, escaped(event.who)),
+      h("span", {class: "loose"}, escaped(event.what)),
       h(
         "span",
         {class: bad ? "state bad" : ""},
         event.outcome,
-        event.why && h("span", {class: "loose"}, ": ", open(event.why)),
+        event.why && h("span", {class: "loose"}, ": ", escaped(event.why)),
       ),
       nodeName(event.node),
       h("span", {class: "quiet"}, event.from),
@@ -100,12 +100,12 @@ function controls() {
       ],
     ),
     field("Filter", {
-      key: `only ${asked}`,
+      key: `only ${filterFromUrl}`,
       type: "search",
-      defaultValue: wanted,
+      defaultValue: filter,
       placeholder: "plan, a name, refused…",
       onInput: (/** @type {any} */ event) => {
-        wanted = event.currentTarget.value;
+        filter = event.currentTarget.value;
         redraw();
       },
     }),
@@ -114,15 +114,18 @@ function controls() {
 
 /** @param {string[]} path the route, whose first segment is the filter */
 export function history([only = ""]) {
-  if (only !== asked) {
-    asked = only;
-    wanted = decodeURIComponent(only);
+  if (only !== filterFromUrl) {
+    filterFromUrl = only;
+    filter = decodeURIComponent(only);
   }
-  visit(place(), load, OFTEN);
+  visit(place(), load, REFRESH_MILLIS);
   const own = shared.events.map((event) => ({...event, node: shared.cluster?.node ?? ""}));
-  const fits = (/** @type {string[]} */ ...texts) => texts.join(" ").toLowerCase().includes(wanted.toLowerCase());
-  const all = [...own, ...events].filter((one) => fits(one.node, one.text)).sort((a, b) => b.at.localeCompare(a.at));
-  const changes = audit.filter((one) => fits(one.who, one.what, one.node, one.outcome));
+  const matchesFilter = (/** @type {string[]} */ ...texts) =>
+    texts.join(" ").toLowerCase().includes(filter.toLowerCase());
+  const all = [...own, ...events]
+    .filter((one) => matchesFilter(one.node, one.text))
+    .sort((a, b) => b.at.localeCompare(a.at));
+  const changes = audit.filter((one) => matchesFilter(one.who, one.what, one.node, one.outcome));
   return [
     head("History", "The audit log is stored on the nodes' disks. Events are kept until a node restarts."),
     controls(),
@@ -130,15 +133,19 @@ export function history([only = ""]) {
     silent.length > 0 &&
       h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so some audit events may be missing.`),
     section(
-      CHANGES,
+      AUDIT_TITLE,
       changes.length === 0
-        ? empty(wanted ? `No change in this period matches “${wanted}”.` : "No changes in this period.")
-        : table(CHANGES, ["Time", "Caller", "Action", "Outcome", "Node", "Source"], changes.slice(0, MOST).map(row)),
-      changes.length > MOST &&
+        ? empty(filter ? `No change in this period matches “${filter}”.` : "No changes in this period.")
+        : table(
+            AUDIT_TITLE,
+            ["Time", "Caller", "Action", "Outcome", "Node", "Source"],
+            changes.slice(0, MAX_ROWS).map(row),
+          ),
+      changes.length > MAX_ROWS &&
         h(
           "p",
           {class: "quiet"},
-          `The newest ${MOST} of ${changes.length}. To see all, run `,
+          `The newest ${MAX_ROWS} of ${changes.length}. To see all, run `,
           h("code", null, `gramme audit --since ${since}`),
         ),
     ),
@@ -150,8 +157,8 @@ export function history([only = ""]) {
         shared.following ? "As seen by each node; new events appear automatically." : "Connecting…",
       ),
       all.length === 0
-        ? empty(wanted ? `No event matches “${wanted}”.` : "No events yet.")
-        : eventList(all.slice(0, MOST)),
+        ? empty(filter ? `No event matches “${filter}”.` : "No events yet.")
+        : eventList(all.slice(0, MAX_ROWS)),
     ),
   ];
 }

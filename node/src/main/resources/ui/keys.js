@@ -1,12 +1,12 @@
 /** The pages for browsing keys, items and strong keys, inspecting their values and replicas, and resolving conflicts. */
 import {h} from "./lib/preact.module.js";
 import {cliCommand, hasDots, hashOf, parse} from "./address.js";
-import {everywhere, json} from "./api.js";
+import {queryNodes, json} from "./api.js";
 import {entriesText, patchForm} from "./documents.js";
 import {draftOf} from "./edit.js";
-import {oneBucket, oneCollection, strongBucket} from "./lists.js";
+import {keyList, itemList, strongKeyList} from "./lists.js";
 import {
-  arrive,
+  autofocus,
   choice,
   command,
   empty,
@@ -15,31 +15,31 @@ import {
   members,
   nodeName,
   outcome,
-  risky,
+  confirmButton,
   run,
   section,
   table,
-  typed,
+  nameInput,
   visit,
 } from "./parts.js";
 import {mayIn, redraw, shared} from "./state.js";
-import {list, nothing, read, remove, write, writeDocument, writeEdited} from "./stored.js";
+import {list, emptyViewState, read, remove, write, writeDocument, writeEdited} from "./stored.js";
 import {availability, heldLock, strongReplicas} from "./strong.js";
 import {bytes, bytesOf, decoded, moment, name, nameIn, segment} from "./text.js";
 import {isLong, value} from "./value.js";
 
-/** @typedef {import("./stored.js").Sight} Sight */
+/** @typedef {import("./stored.js").KeyView} KeyView */
 /** @typedef {import("./stored.js").Sibling} Sibling */
 
-/** @type {Sight} */
-let sight = {...parse([]), ...nothing()};
-let looks = 0;
+/** @type {KeyView} */
+let current = {...parse([]), ...emptyViewState()};
+let lookupCount = 0;
 /** The suggested buckets, percent-encoded. @type {string[]} */
-let known = [];
+let suggested = [];
 
 /** There is no list of all buckets, so suggest those with settings, with recent requests, or in the token's scope. */
-async function loadKnown() {
-  const {answers} = await everywhere(
+async function loadSuggested() {
+  const {answers} = await queryNodes(
     "v1/admin/top/buckets?limit=100",
     members().flatMap((member) => (member.reachable ? member.name : [])),
     (answer) => answer.json(),
@@ -47,27 +47,27 @@ async function loadKnown() {
   const {buckets} = await json("v1/buckets").catch(() => ({buckets: []}));
   const found = [...buckets, ...Object.values(answers).flatMap((top) => top.buckets)];
   const own = (shared.who?.buckets ?? []).map((bucket) => segment(bucket));
-  known = [...new Set([...own, ...found.map((one) => nameIn(one, "bucket"))])].filter(Boolean).sort();
+  suggested = [...new Set([...own, ...found.map((one) => nameIn(one, "bucket"))])].filter(Boolean).sort();
 }
 
 /** @param {string[]} path @param {boolean} strong */
-function look(path, strong) {
-  const now = {...parse(path, strong), ...nothing(), path: path.join("/"), place: `look ${++looks}`};
-  sight = now;
-  if (now.bucket !== "" && !hasDots(now)) {
-    void run(now.place, () => (now.key && !now.collection ? read(now) : list(now)));
+function lookUp(path, strong) {
+  const view = {...parse(path, strong), ...emptyViewState(), path: path.join("/"), place: `look ${++lookupCount}`};
+  current = view;
+  if (view.bucket !== "" && !hasDots(view)) {
+    void run(view.place, () => (view.key && !view.collection ? read(view) : list(view)));
   }
 }
 
-/** @param {Sight} now @param {Sibling} one */
-const edit = (now, one) => () => {
-  now.draft = one.draft;
-  now.manner = one;
+/** @param {KeyView} view @param {Sibling} one */
+const edit = (view, one) => () => {
+  view.draft = one.draft;
+  view.metadata = one;
   redraw();
 };
 
 /** @param {Sibling} one */
-function save(one) {
+function download(one) {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([/** @type {BlobPart} */ (one.bytes)]));
   link.download = `value-${one.tag}`;
@@ -75,10 +75,10 @@ function save(one) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-/** @param {Sight} now @param {Sibling} one */
-function card(now, one) {
-  const several = now.siblings.length > 1;
-  const writes = mayIn("write", decoded(bytesOf(now.bucket)) ?? "");
+/** @param {KeyView} view @param {Sibling} one */
+function card(view, one) {
+  const several = view.siblings.length > 1;
+  const writes = mayIn("write", decoded(bytesOf(view.bucket)) ?? "");
   return h(
     "article",
     {key: one.tag, class: "card sibling", "aria-label": `Written ${one.at}`},
@@ -89,13 +89,13 @@ function card(now, one) {
       moment(one.at),
       ` · ${bytes(one.bytes.length)} · `,
       h("bdi", null, one.type || "no type"),
-      now.current && ` · version ${now.current.version}`,
+      view.current && ` · version ${view.current.version}`,
       one.expires && [" · expires ", moment(one.expires)],
     ),
     Object.entries(one.meta).map(([header, text]) =>
       h("p", {key: header, class: "quiet"}, `${header}: `, h("bdi", null, text)),
     ),
-    value(one, now.difference),
+    value(one, view.difference),
     h(
       "p",
       {class: "buttons"},
@@ -106,13 +106,13 @@ function card(now, one) {
           {
             type: "button",
             class: "main",
-            onClick: () => void run("write", () => write(now, one.bytes, one)),
+            onClick: () => void run("write", () => write(view, one.bytes, one)),
           },
           "Keep this one",
         ),
       writes &&
         one.draft &&
-        h("button", {type: "button", onClick: edit(now, one)}, several ? "Start from this one" : "Change"),
+        h("button", {type: "button", onClick: edit(view, one)}, several ? "Start from this one" : "Change"),
       isLong(one) &&
         !one.whole &&
         h(
@@ -126,50 +126,50 @@ function card(now, one) {
           },
           "Show all",
         ),
-      h("button", {type: "button", onClick: () => save(one)}, "Save as a file"),
+      h("button", {type: "button", onClick: () => download(one)}, "Save as a file"),
     ),
   );
 }
 
-/** @param {Sight} now */
-function editor(now) {
-  const draft = now.draft;
+/** @param {KeyView} view */
+function editor(view) {
+  const draft = view.draft;
   if (draft === null) {
     return null;
   }
   // A new origin resets the text and type. Strong keys and documents are read again while their text is edited.
-  const origin = now.strong || now.merges ? draft.shown : now.siblings.findIndex((one) => one.draft === draft);
+  const origin = view.strong || view.merges ? draft.shown : view.siblings.findIndex((one) => one.draft === draft);
   return form(
     "write",
     (fields) =>
-      now.merges ? writeDocument(now, draft, fields.text) : writeEdited(now, draft, fields.text, fields.type),
-    {class: "card editor", key: `editor ${origin}`, ref: arrive},
+      view.merges ? writeDocument(view, draft, fields.text) : writeEdited(view, draft, fields.text, fields.type),
+    {class: "card editor", key: `editor ${origin}`, ref: autofocus},
     h(
       "label",
       {class: "field"},
       h(
         "span",
         null,
-        now.siblings.length > 1 ? "The value that replaces all siblings" : now.merges ? "Document (JSON)" : "Value",
+        view.siblings.length > 1 ? "The value that replaces all siblings" : view.merges ? "Document (JSON)" : "Value",
       ),
       h("textarea", {name: "text", rows: 10, defaultValue: draft.shown, dir: "auto", spellcheck: false}),
     ),
-    !now.merges &&
+    !view.merges &&
       choice(
         "Type",
-        {name: "type", value: now.manner.type},
-        [...new Set([now.manner.type, "application/json", "text/plain; charset=utf-8"])].map((type) => [
+        {name: "type", value: view.metadata.type},
+        [...new Set([view.metadata.type, "application/json", "text/plain; charset=utf-8"])].map((type) => [
           type,
           type || "none",
         ]),
       ),
-    now.manner.expires &&
+    view.metadata.expires &&
       h(
         "p",
         {class: "quiet"},
-        now.manner.deadline === undefined && !now.merges
+        view.metadata.deadline === undefined && !view.merges
           ? "The bucket's TTL starts again."
-          : ["It expires at ", moment(now.manner.expires), ", as before."],
+          : ["It expires at ", moment(view.metadata.expires), ", as before."],
       ),
     h(
       "p",
@@ -180,7 +180,7 @@ function editor(now) {
         {
           type: "button",
           onClick: () => {
-            now.draft = null;
+            view.draft = null;
             redraw();
           },
         },
@@ -195,7 +195,7 @@ function editor(now) {
  * @param {ReplicaDocument} replica
  * @param {Sibling[]} siblings
  */
-function holds(replica, siblings) {
+function describeVersions(replica, siblings) {
   if (replica.record?.document) {
     return (replica.record.siblings[0].tombstone ? "deleted; " : "") + entriesText(replica.record.document);
   }
@@ -231,7 +231,7 @@ function replicas(found, siblings) {
         cells: [
           nodeName(one.node),
           one.role,
-          holds(one, siblings),
+          describeVersions(one, siblings),
           h("code", null, one.record?.versionHash.slice(0, 8) ?? "–"),
           one.hint ? `for ${one.hint.keptFor.join(", ")}` : "no",
           one.lastRepair ? moment(one.lastRepair) : "not yet",
@@ -241,7 +241,7 @@ function replicas(found, siblings) {
   );
 }
 
-/** @param {Sight} now */
+/** @param {KeyView} view */
 function collectionNote({bucket, key}) {
   return h(
     "p",
@@ -251,37 +251,37 @@ function collectionNote({bucket, key}) {
   );
 }
 
-/** @param {Sight} now */
-function oneKey(now) {
-  const bucket = decoded(bytesOf(now.bucket)) ?? "";
-  const several = now.siblings.length > 1;
-  const what = now.sort ? "item" : now.merges ? "document" : "key";
+/** @param {KeyView} view */
+function keyDetails(view) {
+  const bucket = decoded(bytesOf(view.bucket)) ?? "";
+  const several = view.siblings.length > 1;
+  const what = view.sort ? "item" : view.merges ? "document" : "key";
   return [
-    now.hasItems && collectionNote(now),
+    view.hasItems && collectionNote(view),
     several &&
       h(
         "p",
         {class: "remark"},
-        h("b", null, `${now.siblings.length} siblings, written concurrently. `),
+        h("b", null, `${view.siblings.length} siblings, written concurrently. `),
         "No write was lost. Keep one, or write a merged value. ",
-        now.difference.lines.size > 0 && "Differing lines are highlighted.",
+        view.difference.lines.size > 0 && "Differing lines are highlighted.",
       ),
-    heldLock(now),
-    now.loaded &&
-      !now.lock &&
-      now.siblings.length === 0 &&
+    heldLock(view),
+    view.loaded &&
+      !view.lock &&
+      view.siblings.length === 0 &&
       empty(
-        `Nothing is stored under this ${now.sort ? "sort key" : "key"}.`,
+        `Nothing is stored under this ${view.sort ? "sort key" : "key"}.`,
         mayIn("write", bucket) &&
-          now.draft === null && [
+          view.draft === null && [
             " ",
             h(
               "button",
               {
                 type: "button",
                 onClick: () => {
-                  now.manner = {type: "text/plain; charset=utf-8", meta: {}};
-                  now.draft = draftOf(new Uint8Array(), now.manner.type);
+                  view.metadata = {type: "text/plain; charset=utf-8", meta: {}};
+                  view.draft = draftOf(new Uint8Array(), view.metadata.type);
                   redraw();
                 },
               },
@@ -292,47 +292,47 @@ function oneKey(now) {
     h(
       "div",
       {class: "siblings"},
-      now.siblings.map((one) => card(now, one)),
+      view.siblings.map((one) => card(view, one)),
     ),
-    editor(now),
+    editor(view),
     outcome("write"),
-    now.merges && now.loaded && mayIn("write", bucket) && patchForm(now),
-    now.strong ? strongReplicas(now.replicas) : replicas(now.replicas, now.siblings),
-    now.siblings.length > 0 &&
+    view.merges && view.loaded && mayIn("write", bucket) && patchForm(view),
+    view.strong ? strongReplicas(view.replicas) : replicas(view.replicas, view.siblings),
+    view.siblings.length > 0 &&
       mayIn("write", bucket) &&
       h(
         "p",
         {class: "buttons"},
-        risky("Delete", several ? "Delete all siblings?" : `Delete this ${what}?`, "write", async () => {
-          await remove(now);
+        confirmButton("Delete", several ? "Delete all siblings?" : `Delete this ${what}?`, "write", async () => {
+          await remove(view);
           return "Deleted.";
         }),
       ),
   ];
 }
 
-/** Renders the start page, which suggests buckets. @param {Sight} now */
+/** Renders the start page, which suggests buckets. @param {KeyView} view */
 function start({strong}) {
-  visit("known buckets", loadKnown);
+  visit("known buckets", loadSuggested);
   return [
     empty(
       strong
         ? "Enter a bucket to see its strong keys and locks, and a key to see its value on every replica."
         : "Enter a bucket to see its keys, a key to see its value on every replica, and a sort key to see an item.",
     ),
-    known.length > 0 &&
+    suggested.length > 0 &&
       section(
         "Buckets with settings or recent requests",
         h(
           "ul",
           {class: "keys"},
-          known.map((bucket) => h("li", {key: bucket}, h("a", {href: hashOf({bucket, strong})}, name(bucket)))),
+          suggested.map((bucket) => h("li", {key: bucket}, h("a", {href: hashOf({bucket, strong})}, name(bucket)))),
         ),
       ),
   ];
 }
 
-/** Renders the title, and links to the bucket and collection that contain the address. @param {Sight} now */
+/** Renders the title, and links to the bucket and collection that contain the address. @param {KeyView} view */
 function heading({bucket, key, sort, collection, strong}) {
   const levels = [
     bucket && {title: [strong ? "Strong keys of " : "Bucket ", name(bucket)], href: hashOf({bucket, strong})},
@@ -353,8 +353,8 @@ function heading({bucket, key, sort, collection, strong}) {
   );
 }
 
-/** @param {Sight} now @param {string[]} path */
-function addressForm(now, path) {
+/** @param {KeyView} view @param {string[]} path */
+function addressForm(view, path) {
   return form(
     "address",
     async (fields) => {
@@ -362,54 +362,54 @@ function addressForm(now, path) {
       if (sort && !key) {
         throw new Error("a sort key needs a key: enter the key of its collection");
       }
-      const to = hashOf({bucket, key, sort, collection: now.collection && sort === "", strong: now.strong});
+      const to = hashOf({bucket, key, sort, collection: view.collection && sort === "", strong: view.strong});
       if (location.hash === to) {
-        look(path, now.strong);
+        lookUp(path, view.strong);
       } else {
         location.hash = to;
       }
     },
-    {class: "row", key: now.path},
-    field("Bucket", {name: "bucket", required: true, ...typed(now.bucket, "")}),
-    field("Key", {name: "key", ...typed(now.key, "all keys")}),
-    !now.strong && field("Sort key", {name: "sort", ...typed(now.sort, "only for an item")}),
+    {class: "row", key: view.path},
+    field("Bucket", {name: "bucket", required: true, ...nameInput(view.bucket, "")}),
+    field("Key", {name: "key", ...nameInput(view.key, "all keys")}),
+    !view.strong && field("Sort key", {name: "sort", ...nameInput(view.sort, "only for an item")}),
     h("button", {class: "main"}, "Look up"),
   );
 }
 
-/** @param {Sight} now @param {string[]} path */
-function content(now, path) {
-  if (now.bucket === "") {
-    return start(now);
+/** @param {KeyView} view @param {string[]} path */
+function content(view, path) {
+  if (view.bucket === "") {
+    return start(view);
   }
-  if (hasDots(now)) {
+  if (hasDots(view)) {
     return empty(
       "A browser cannot request a bucket, key or sort key named “.” or “..”. Use the CLI: ",
-      command(cliCommand(now)),
+      command(cliCommand(view)),
     );
   }
-  if (now.strong) {
-    return now.key ? oneKey(now) : strongBucket(now);
+  if (view.strong) {
+    return view.key ? keyDetails(view) : strongKeyList(view);
   }
   // Reload only if the user is still on this page.
-  const reload = () => sight.path === now.path && !sight.strong && look(path, false);
-  return now.collection ? oneCollection(now, reload) : now.key ? oneKey(now) : oneBucket(now, reload);
+  const reload = () => current.path === view.path && !current.strong && lookUp(path, false);
+  return view.collection ? itemList(view, reload) : view.key ? keyDetails(view) : keyList(view, reload);
 }
 
 /** @param {string[]} path */
 export function keys(path, strong = false) {
   // Reload on every visit, because earlier results may be stale.
-  visit(`look ${strong} ${strong && shared.cluster?.strongKeys} ${path.join("/")}`, async () => look(path, strong));
-  const now = sight;
+  visit(`look ${strong} ${strong && shared.cluster?.strongKeys} ${path.join("/")}`, async () => lookUp(path, strong));
+  const view = current;
   if (strong && shared.cluster && !shared.cluster.strongKeys) {
-    return [heading(now), availability(shared.cluster)];
+    return [heading(view), availability(shared.cluster)];
   }
   return [
-    heading(now),
+    heading(view),
     strong && shared.cluster && availability(shared.cluster),
-    addressForm(now, path),
+    addressForm(view, path),
     outcome("address"),
-    outcome(now.place),
-    content(now, path),
+    outcome(view.place),
+    content(view, path),
   ];
 }

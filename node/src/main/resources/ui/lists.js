@@ -4,27 +4,27 @@ import {bulk} from "./bulk.js";
 import {h} from "./lib/preact.module.js";
 import {button, choice, empty, field, form, run, table} from "./parts.js";
 import {list} from "./stored.js";
-import {bytes, bytesOf, decoded, moment, name, open, segment} from "./text.js";
+import {bytes, bytesOf, decoded, moment, name, escaped, segment} from "./text.js";
 
-/** @typedef {import("./stored.js").Sight} Sight */
+/** @typedef {import("./stored.js").KeyView} KeyView */
 /** @typedef {import("./stored.js").Entry} Entry */
 
 /**
  * Renders the form that sets the prefix and one option of a list.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {string} label the label of the prefix
  * @param {preact.ComponentChildren} option a select named `option`
  */
-function filter(now, label, option) {
+function filter(view, label, option) {
   return form(
     "prefix",
     async (fields) => {
       const prefix = segment(fields.prefix);
       const [reverse, plain, locks] = ["reverse", "plain", "locks"].map((name) => fields.option === name);
-      location.hash = hashOf({...now, prefix, reverse, plain, locks});
+      location.hash = hashOf({...view, prefix, reverse, plain, locks});
     },
-    {class: "row", key: `prefix ${now.path}`},
-    field(label, {name: "prefix", defaultValue: decoded(bytesOf(now.prefix)) ?? ""}),
+    {class: "row", key: `prefix ${view.path}`},
+    field(label, {name: "prefix", defaultValue: decoded(bytesOf(view.prefix)) ?? ""}),
     option,
     h("button", null, "Show"),
   );
@@ -32,18 +32,18 @@ function filter(now, label, option) {
 
 /**
  * Renders the end of a list: a button for the next page, or a note that the list is empty.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {string} what the plural name of the entries
  */
-function ending(now, what) {
-  if (now.cursor) {
+function listFooter(view, what) {
+  if (view.cursor) {
     return h(
       "p",
       null,
-      button("More", () => void run(now.place, () => list(now))),
+      button("More", () => void run(view.place, () => list(view))),
     );
   }
-  return now.loaded && now.entries.length === 0 && empty(`No ${what} found`, now.prefix && " with this prefix", ".");
+  return view.loaded && view.entries.length === 0 && empty(`No ${what} found`, view.prefix && " with this prefix", ".");
 }
 
 /** @param {string} bucket @param {Entry} entry */
@@ -56,39 +56,39 @@ function links(bucket, {key, sort}) {
   );
 }
 
-/** @param {Sight} now @param {() => void} reload */
-export function oneBucket(now, reload) {
+/** @param {KeyView} view @param {() => void} reload */
+export function keyList(view, reload) {
   return [
     filter(
-      now,
+      view,
       "Key prefix",
-      choice("Include", {name: "option", value: now.plain ? "plain" : ""}, [
+      choice("Include", {name: "option", value: view.plain ? "plain" : ""}, [
         ["", "keys and items"],
         ["plain", "plain keys only"],
       ]),
     ),
-    h("p", null, h("a", {href: hashOf({bucket: now.bucket, prefix: now.prefix}, "#/feed")}, "Follow changes")),
-    bulk(now, reload),
+    h("p", null, h("a", {href: hashOf({bucket: view.bucket, prefix: view.prefix}, "#/feed")}, "Follow changes")),
+    bulk(view, reload),
     h(
       "ul",
       {class: "keys"},
-      now.entries.map((entry) => links(now.bucket, entry)),
+      view.entries.map((entry) => links(view.bucket, entry)),
     ),
-    ending(now, "keys"),
+    listFooter(view, "keys"),
   ];
 }
 
-/** @param {Sight} now */
-export function strongBucket(now) {
+/** @param {KeyView} view */
+export function strongKeyList(view) {
   /** @param {string} key */
-  const link = (key) => h("a", {href: hashOf({bucket: now.bucket, key, strong: true})}, name(key));
-  const locks = now.entries.flatMap(({key, lock}) =>
+  const link = (key) => h("a", {href: hashOf({bucket: view.bucket, key, strong: true})}, name(key));
+  const locks = view.entries.flatMap(({key, lock}) =>
     lock
       ? {
           key,
           cells: [
             link(key),
-            h("bdi", {class: "loose"}, open(lock.owner)),
+            h("bdi", {class: "loose"}, escaped(lock.owner)),
             h("code", null, lock.token),
             moment(lock.expires),
           ],
@@ -97,25 +97,25 @@ export function strongBucket(now) {
   );
   return [
     filter(
-      now,
+      view,
       "Key prefix",
-      choice("Include", {name: "option", value: now.locks ? "locks" : ""}, [
+      choice("Include", {name: "option", value: view.locks ? "locks" : ""}, [
         ["", "strong keys and locks"],
         ["locks", "locks only, with their holders"],
       ]),
     ),
-    now.locks
+    view.locks
       ? locks.length > 0 && table("Locks", ["Lock", "Owner", "Fencing token", "Expires"], locks)
       : h(
           "ul",
           {class: "keys"},
-          now.entries.map(({key}) => h("li", {key}, link(key))),
+          view.entries.map(({key}) => h("li", {key}, link(key))),
         ),
-    ending(now, now.locks ? "held locks" : "strong keys"),
+    listFooter(view, view.locks ? "held locks" : "strong keys"),
   ];
 }
 
-/** @param {Sight} now @param {Entry} entry */
+/** @param {KeyView} view @param {Entry} entry */
 function row({bucket, key}, {sort, siblings}) {
   const latest = siblings.map((one) => one.lastModified).sort((a, b) => Date.parse(b) - Date.parse(a))[0];
   return {
@@ -125,31 +125,31 @@ function row({bucket, key}, {sort, siblings}) {
       h("a", {href: hashOf({bucket, key, sort})}, name(sort)),
       siblings.length > 1
         ? h("b", null, `${siblings.length} siblings`)
-        : h("bdi", {class: "loose"}, open(siblings[0].contentType || "no type")),
+        : h("bdi", {class: "loose"}, escaped(siblings[0].contentType || "no type")),
       bytes(siblings.reduce((sum, one) => sum + one.size, 0)),
       moment(latest),
     ],
   };
 }
 
-/** @param {Sight} now @param {() => void} reload */
-export function oneCollection(now, reload) {
+/** @param {KeyView} view @param {() => void} reload */
+export function itemList(view, reload) {
   return [
     filter(
-      now,
+      view,
       "Sort key prefix",
-      choice("Order", {name: "option", value: now.reverse ? "reverse" : ""}, [
+      choice("Order", {name: "option", value: view.reverse ? "reverse" : ""}, [
         ["", "ascending"],
         ["reverse", "descending"],
       ]),
     ),
-    bulk(now, reload),
-    now.entries.length > 0 &&
+    bulk(view, reload),
+    view.entries.length > 0 &&
       table(
         "Items",
         ["Sort key", "Value", ".Size", "Written"],
-        now.entries.map((entry) => row(now, entry)),
+        view.entries.map((entry) => row(view, entry)),
       ),
-    ending(now, "items"),
+    listFooter(view, "items"),
   ];
 }

@@ -1,17 +1,17 @@
 /** The Feed page, which follows the change feed of a bucket. Its address is #/feed/BUCKET//PREFIX. */
 import {hasDots, hashOf, parse, query} from "./address.js";
-import {Refusal, pause, refusalOf, stream} from "./api.js";
+import {ApiError, pause, errorOf, stream} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {button, empty, field, form, head, steady, table, typed} from "./parts.js";
-import {MOST_ROWS, apply, emptyLog} from "./rows.js";
+import {button, empty, field, form, head, stableRows, table, nameInput} from "./parts.js";
+import {MAX_ROWS, apply, emptyLog} from "./rows.js";
 import {redraw} from "./state.js";
-import {bytes, clock, name, open, segment, span} from "./text.js";
+import {bytes, clock, name, escaped, segment, span} from "./text.js";
 
 /** @typedef {import("./rows.js").Row} Row */
 
 const RETRY = 2_000;
 /** A feed that is further behind is reported as delayed. An idle one is up to 2.5 s behind. */
-const DELAYED = 15_000;
+const MAX_LAG_MILLIS = 15_000;
 
 /**
  * @typedef {object} View
@@ -20,16 +20,16 @@ const DELAYED = 15_000;
  * @property {Row[]} shown
  * @property {boolean} paused
  * @property {AbortController | null} following ends the connection and its retries
- * @property {string} trouble why the page is reconnecting
+ * @property {string} reconnectReason why the page is reconnecting
  * @property {string} failure why the feed has ended
  */
 
 /** The feed of the current address. @type {View | null} */
 let view = null;
 
-/** @param {View} now @param {AbortSignal} signal */
-async function connect(now, signal) {
-  const {address, log} = now;
+/** @param {View} feed @param {AbortSignal} signal */
+async function connect(feed, signal) {
+  const {address, log} = feed;
   log.page = [];
   // The cursor of a large cluster does not fit in a URL.
   const headers = log.position ? {"Last-Event-ID": log.position.cursor} : undefined;
@@ -37,26 +37,26 @@ async function connect(now, signal) {
     for (const line of lines) {
       const problem = apply(log, line, Date.now());
       if (problem) {
-        throw refusalOf(problem.status, problem);
+        throw errorOf(problem.status, problem);
       }
     }
-    now.trouble = "";
+    feed.reconnectReason = "";
     redraw();
   });
 }
 
-/** @param {View} now @param {AbortSignal} signal */
-async function follow(now, signal) {
-  while (!signal.aborted && !now.failure) {
-    const fault = await connect(now, signal).catch((thrown) => thrown);
+/** @param {View} feed @param {AbortSignal} signal */
+async function follow(feed, signal) {
+  while (!signal.aborted && !feed.failure) {
+    const error = await connect(feed, signal).catch((thrown) => thrown);
     if (signal.aborted) {
       return;
     }
     // After a 401 in the stream, the next request is rejected too, which opens the sign-in form.
-    if (fault instanceof Refusal && fault.status >= 400 && fault.status < 500 && ![401, 429].includes(fault.status)) {
-      now.failure = fault.message;
+    if (error instanceof ApiError && error.status >= 400 && error.status < 500 && ![401, 429].includes(error.status)) {
+      feed.failure = error.message;
     } else {
-      now.trouble = fault instanceof Refusal ? fault.message : "the connection was lost";
+      feed.reconnectReason = error instanceof ApiError ? error.message : "the connection was lost";
     }
     redraw();
     await pause(RETRY);
@@ -64,7 +64,7 @@ async function follow(now, signal) {
 }
 
 /** Connects or disconnects. A paused or hidden page holds no connection, and later resumes from its cursor. */
-function adjust() {
+function updateConnection() {
   if (view && (view.paused || document.hidden)) {
     view.following?.abort();
     view.following = null;
@@ -82,47 +82,47 @@ export function closeFeed() {
 }
 
 window.addEventListener("hashchange", closeFeed);
-document.addEventListener("visibilitychange", adjust);
+document.addEventListener("visibilitychange", updateConnection);
 
-/** @param {View} now @returns {[string, string]} the tone and the text */
-function status({failure, paused, trouble, log: {position}}) {
+/** @param {View} view @returns {[string, string]} the tone and the text */
+function status({failure, paused, reconnectReason, log: {position}}) {
   if (failure) {
     return ["bad", `Stopped: ${failure}`];
   } else if (paused) {
     return ["", "Paused. Resume shows the keys that changed in the meantime."];
-  } else if (trouble) {
-    return ["warning", `Reconnecting: ${trouble}`];
+  } else if (reconnectReason) {
+    return ["warning", `Reconnecting: ${reconnectReason}`];
   } else if (!position) {
     return ["", "Connecting…"];
   }
   const silent = position.silent?.length ? ` No response from ${position.silent.join(", ")}.` : "";
-  return position.behindMillis > DELAYED ? ["warning", `Delayed.${silent}`] : ["good", `Following.${silent}`];
+  return position.behindMillis > MAX_LAG_MILLIS ? ["warning", `Delayed.${silent}`] : ["good", `Following.${silent}`];
 }
 
-/** @param {View} now */
-function controls(now) {
-  const [tone, text] = status(now);
-  const behind = now.log.position?.behindMillis ?? 0;
+/** @param {View} feed */
+function controls(feed) {
+  const [tone, text] = status(feed);
+  const behind = feed.log.position?.behindMillis ?? 0;
   const onClick = () => {
-    now.paused = !now.paused;
-    if (now.failure) {
+    feed.paused = !feed.paused;
+    if (feed.failure) {
       closeFeed();
     }
-    adjust();
+    updateConnection();
   };
   return h(
     "p",
     {class: "buttons"},
     // One key for all labels, so that the button keeps the focus.
-    button(now.failure ? "Start again" : now.paused ? "Resume" : "Pause", onClick, {key: "pause"}),
-    h("span", {class: `loose state ${tone}`, role: "status"}, open(text)),
+    button(feed.failure ? "Start again" : feed.paused ? "Resume" : "Pause", onClick, {key: "pause"}),
+    h("span", {class: `loose state ${tone}`, role: "status"}, escaped(text)),
     // Outside the status, which a screen reader announces on every change.
-    now.following && behind > DELAYED && h("span", {class: "quiet"}, `${span(behind / 1000)} behind`),
+    feed.following && behind > MAX_LAG_MILLIS && h("span", {class: "quiet"}, `${span(behind / 1000)} behind`),
   );
 }
 
 /** @param {string} bucket @param {Row} row */
-function line(bucket, {id, at, key, sort, reason, siblings, values}) {
+function tableRow(bucket, {id, at, key, sort, reason, siblings, values}) {
   return {
     key: id,
     class: siblings > 1 ? "odd" : "",
@@ -135,7 +135,7 @@ function line(bucket, {id, at, key, sort, reason, siblings, values}) {
           "ul",
           null,
           values.map(({text, size}) =>
-            h("li", text ? null : {class: "quiet"}, text ? h("bdi", {class: "name"}, open(text)) : bytes(size)),
+            h("li", text ? null : {class: "quiet"}, text ? h("bdi", {class: "name"}, escaped(text)) : bytes(size)),
           ),
         ),
     ],
@@ -146,17 +146,17 @@ function line(bucket, {id, at, key, sort, reason, siblings, values}) {
 function events(address) {
   if (view?.address.bucket !== address.bucket || view.address.prefix !== address.prefix) {
     closeFeed();
-    view = {address, log: emptyLog(), shown: [], paused: false, following: null, trouble: "", failure: ""};
-    adjust();
+    view = {address, log: emptyLog(), shown: [], paused: false, following: null, reconnectReason: "", failure: ""};
+    updateConnection();
   }
-  view.shown = steady("Events", view.shown, view.log.rows, (row) => row.id);
+  view.shown = stableRows("Events", view.shown, view.log.rows, (row) => row.id);
   return [
     controls(view),
     view.shown.length > 0
       ? table(
           "Events",
           ["Key", "Received", "Event", "Value"],
-          view.shown.map((row) => line(address.bucket, row)),
+          view.shown.map((row) => tableRow(address.bucket, row)),
         )
       : empty("No changes yet."),
   ];
@@ -166,15 +166,15 @@ function events(address) {
 export function live(path) {
   const address = parse(path);
   return [
-    head("Feed", `The last ${MOST_ROWS} changes of a bucket since you opened it here, newest first.`),
+    head("Feed", `The last ${MAX_ROWS} changes of a bucket since you opened it here, newest first.`),
     form(
       "feed",
       async (fields) => {
         location.hash = hashOf({bucket: segment(fields.bucket), prefix: segment(fields.prefix)}, "#/feed");
       },
       {class: "row", key: path.join("/")},
-      field("Bucket", {name: "bucket", required: true, ...typed(address.bucket, "")}),
-      field("Key prefix", {name: "prefix", ...typed(address.prefix, "all keys")}),
+      field("Bucket", {name: "bucket", required: true, ...nameInput(address.bucket, "")}),
+      field("Key prefix", {name: "prefix", ...nameInput(address.prefix, "all keys")}),
       h("button", {class: "main"}, "Follow"),
     ),
     hasDots(address)

@@ -1,10 +1,10 @@
 /** Load charts for the cluster or for one node. */
 import {chart, powerAbove} from "./chart.js";
 import {h} from "./lib/preact.module.js";
-import {perSecond, quantile, together} from "./metrics.js";
+import {perSecond, quantile, sumLoads} from "./metrics.js";
 import {button, empty} from "./parts.js";
 import {redraw, shared} from "./state.js";
-import {brief, bytes, number} from "./text.js";
+import {formatLatency, bytes, number} from "./text.js";
 
 const BACKGROUND = ["repair", "transfer", "hints", "compaction"];
 
@@ -15,13 +15,13 @@ const sums = new WeakMap();
 
 /** @param {import("./metrics.js").Tick} tick */
 function sum(tick) {
-  const known = sums.get(tick) ?? together(Object.values(tick.loads));
+  const known = sums.get(tick) ?? sumLoads(Object.values(tick.loads));
   sums.set(tick, known);
   return known;
 }
 
 /** @param {number} value */
-const often = (value) => `${number(value, 1)}/s`;
+const formatRate = (value) => `${number(value, 1)}/s`;
 
 /**
  * Defines the charts for the whole cluster or for one node.
@@ -42,8 +42,8 @@ function panels(node) {
   return [
     {
       title: "Requests",
-      unit: often,
-      least: 1,
+      unit: formatRate,
+      minTop: 1,
       lines: [
         {name: "Reads", tone: "tone0", values: rate("reads")},
         {name: "Writes", tone: "tone1", values: rate("writes")},
@@ -51,8 +51,8 @@ function panels(node) {
     },
     {
       title: "Latency",
-      unit: brief,
-      least: 0.001,
+      unit: formatLatency,
+      minTop: 0.001,
       lines: [
         {name: "Reads p99", tone: "tone0", values: time("reads", 0.99)},
         {name: "Writes p99", tone: "tone1", values: time("writes", 0.99)},
@@ -61,23 +61,23 @@ function panels(node) {
     },
     {
       title: "Errors",
-      unit: often,
-      least: 1,
+      unit: formatRate,
+      minTop: 1,
       lines: [{name: "Timed out, no quorum, refused", tone: "bad", values: rate("errors")}],
     },
     {
       title: "Background work",
       unit: (value) => `${bytes(value)}/s`,
-      least: 1024,
+      minTop: 1024,
       round: powerAbove,
       lines: BACKGROUND.map((task, i) => ({name: task, tone: `tone${i}`, values: rate(`background.${task}`)})),
     },
   ];
 }
 
-/** @param {number} far */
-const reach = (far) => () => {
-  minutes = far;
+/** @param {number} range */
+const selectRange = (range) => () => {
+  minutes = range;
   redraw();
 };
 
@@ -99,10 +99,10 @@ export function charts(node) {
     h(
       "p",
       {class: "choices", role: "group", "aria-label": "Time range"},
-      [10, 60].map((far) =>
-        button(far === 60 ? "1 hour" : `${far} minutes`, reach(far), {
+      [10, 60].map((range) =>
+        button(range === 60 ? "1 hour" : `${range} minutes`, selectRange(range), {
           class: "plain",
-          "aria-pressed": String(far === minutes),
+          "aria-pressed": String(range === minutes),
         }),
       ),
     ),

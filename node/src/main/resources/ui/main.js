@@ -9,7 +9,7 @@ import {h, render} from "./lib/preact.module.js";
 import {closeFeed, live} from "./live.js";
 import {nodes} from "./nodes.js";
 import {overview} from "./overview.js";
-import {empty, field, form, head, outcome, settle} from "./parts.js";
+import {empty, field, form, head, outcome, resetPageState} from "./parts.js";
 import {requests} from "./requests.js";
 import {ring} from "./ring.js";
 import {change, drawWith, redraw, shared} from "./state.js";
@@ -21,22 +21,22 @@ import {tokens} from "./tokens.js";
  * @property {string} path
  * @property {string} title
  * @property {(path: string[]) => preact.ComponentChildren} draw
- * @property {boolean} [whole] whether it requires a cluster-wide access token
+ * @property {boolean} [clusterWide] whether it requires a cluster-wide access token
  */
 
 /** @type {Page[]} */
 const PAGES = [
-  {path: "", title: "Overview", draw: overview, whole: true},
-  {path: "nodes", title: "Nodes", draw: nodes, whole: true},
-  {path: "requests", title: "Requests", draw: requests, whole: true},
-  {path: "ring", title: "Ring", draw: ring, whole: true},
+  {path: "", title: "Overview", draw: overview, clusterWide: true},
+  {path: "nodes", title: "Nodes", draw: nodes, clusterWide: true},
+  {path: "requests", title: "Requests", draw: requests, clusterWide: true},
+  {path: "ring", title: "Ring", draw: ring, clusterWide: true},
   {path: "keys", title: "Keys", draw: keys},
   {path: "strong", title: "Strong keys", draw: (path) => keys(path, true)},
   {path: "feed", title: "Feed", draw: live},
   {path: "buckets", title: "Buckets", draw: buckets},
-  {path: "changes", title: "Changes", draw: changes, whole: true},
-  {path: "history", title: "History", draw: history, whole: true},
-  {path: "tokens", title: "Tokens", draw: tokens, whole: true},
+  {path: "changes", title: "Changes", draw: changes, clusterWide: true},
+  {path: "history", title: "History", draw: history, clusterWide: true},
+  {path: "tokens", title: "Tokens", draw: tokens, clusterWide: true},
 ];
 
 /** Returns the URL segments after #/, undecoded because keys may be binary. */
@@ -45,23 +45,27 @@ function route() {
 }
 
 /** Whether the token is restricted to some buckets. */
-const isPartial = () => (shared.who?.buckets.length ?? 0) > 0;
+const isBucketScoped = () => (shared.who?.buckets.length ?? 0) > 0;
 
-/** @param {Page} now */
-function menu(now) {
-  const pages = PAGES.filter((page) => !page.whole || !isPartial());
+/** @param {Page} active */
+function menu(active) {
+  const pages = PAGES.filter((page) => !page.clusterWide || !isBucketScoped());
   return h(
     "nav",
     {"aria-label": "Pages"},
     pages.map((page) =>
-      h("a", {key: page.path, href: `#/${page.path}`, "aria-current": page === now ? "page" : undefined}, page.title),
+      h(
+        "a",
+        {key: page.path, href: `#/${page.path}`, "aria-current": page === active ? "page" : undefined},
+        page.title,
+      ),
     ),
   );
 }
 
 function health() {
-  const {cluster, trouble} = shared;
-  if (trouble) {
+  const {cluster, outage} = shared;
+  if (outage) {
     return h("a", {class: "health stale", href: "#/"}, "No response");
   }
   if (!cluster) {
@@ -98,7 +102,7 @@ function identity() {
     h("bdi", null, who.name),
     limits && h("span", {class: "quiet"}, ` ${limits}`),
     " ",
-    token() && h("button", {type: "button", class: "plain", onClick: () => become("")}, "Sign out"),
+    token() && h("button", {type: "button", class: "plain", onClick: () => switchToken("")}, "Sign out"),
   );
 }
 
@@ -106,23 +110,23 @@ function identity() {
  * Switches to another token and reloads, so that no data fetched with the old one remains.
  * @param {string} token the new token, or an empty string to sign out
  */
-function become(token) {
+function switchToken(token) {
   keepToken(token);
   location.reload();
 }
 
 /** Renders a banner with the age of the data while the node is not responding. */
-function staleness() {
-  const {trouble, cluster, heardAt} = shared;
-  if (!trouble) {
+function outageBanner() {
+  const {outage, cluster, lastResponseAt} = shared;
+  if (!outage) {
     return null;
   }
   const others = (cluster?.members ?? []).filter((member) => member.name !== cluster?.node && member.state === "alive");
   return h(
     "div",
     {class: "banner", role: "alert"},
-    h("b", null, `${cluster?.node ?? "This node"} has not responded since ${clock(trouble.since)}. `),
-    heardAt > 0 ? `The data shown is from ${clock(heardAt)}. ` : "",
+    h("b", null, `${cluster?.node ?? "This node"} has not responded since ${clock(outage.since)}. `),
+    lastResponseAt > 0 ? `The data shown is from ${clock(lastResponseAt)}. ` : "",
     "This page retries automatically.",
     others.length > 0 && [
       " The console is also available on ",
@@ -147,7 +151,7 @@ function signIn(reason) {
         if (!/^[!-~]+$/u.test(given)) {
           throw new Error("this is not a valid token: it contains spaces or invalid characters");
         }
-        become(given);
+        switchToken(given);
       },
       {class: "card"},
       field(
@@ -165,19 +169,19 @@ function signIn(reason) {
 function page() {
   const path = route();
   const wanted = PAGES.find((one) => one.path === path[0]) ?? PAGES[0];
-  return wanted.whole && isPartial() ? (PAGES.find((one) => !one.whole) ?? wanted) : wanted;
+  return wanted.clusterWide && isBucketScoped() ? (PAGES.find((one) => !one.clusterWide) ?? wanted) : wanted;
 }
 
 function app() {
-  const now = page();
+  const active = page();
   // Show problems in the title too, so they are visible while the tab is in the background.
-  const alarm = shared.trouble || shared.cluster?.healthy === false ? "▲ " : "";
-  document.title = `${alarm}${now.title} · ${shared.cluster?.clusterName ?? "Gramme"}`;
+  const alarm = shared.outage || shared.cluster?.healthy === false ? "▲ " : "";
+  document.title = `${alarm}${active.title} · ${shared.cluster?.clusterName ?? "Gramme"}`;
   if (shared.signIn !== null) {
     closeFeed();
     return signIn(shared.signIn);
   }
-  const ready = shared.who && (shared.cluster || isPartial());
+  const ready = shared.who && (shared.cluster || isBucketScoped());
   return [
     h("a", {class: "skip", href: "#page", onClick: skip}, "Skip to the page"),
     h(
@@ -192,14 +196,14 @@ function app() {
       health(),
       identity(),
     ),
-    menu(now),
+    menu(active),
     h(
       "main",
-      {id: "page", key: now.path},
-      ready ? now.draw(route().slice(1)) : empty(shared.trouble ? "" : "Loading…"),
+      {id: "page", key: active.path},
+      ready ? active.draw(route().slice(1)) : empty(shared.outage ? "" : "Loading…"),
     ),
     // The banner is below the page and always visible, so it does not shift content when it appears.
-    staleness(),
+    outageBanner(),
   ];
 }
 
@@ -210,7 +214,7 @@ function skip(event) {
 }
 
 function onRoute() {
-  settle();
+  resetPageState();
   redraw();
   // Focus the heading, so that screen readers and the Tab key continue from there.
   requestAnimationFrame(() => requestAnimationFrame(() => document.querySelector("h1")?.focus()));

@@ -1,10 +1,10 @@
 /** Pure functions that derive throughput, latency and error rates from the nodes' metrics. */
-import {pathIn} from "./address.js";
+import {encodedPathOf} from "./address.js";
 import {nameIn} from "./text.js";
 
 /**
  * A cumulative latency histogram.
- * @typedef {{bounds: number[], counts: number[]}} Times
+ * @typedef {{bounds: number[], counts: number[]}} Histogram
  */
 
 /**
@@ -14,7 +14,7 @@ import {nameIn} from "./text.js";
  * @property {number} uptime in seconds
  * @property {string} version
  * @property {Record<string, number>} counts
- * @property {Record<string, Times>} times
+ * @property {Record<string, Histogram>} times
  * @property {Record<string, number>} gauges
  */
 
@@ -23,7 +23,7 @@ import {nameIn} from "./text.js";
  * @typedef {object} Load
  * @property {number} seconds
  * @property {Record<string, number>} counts
- * @property {Record<string, Times>} times
+ * @property {Record<string, Histogram>} times
  */
 
 /**
@@ -35,7 +35,7 @@ import {nameIn} from "./text.js";
 
 const LINE = /^(\w+)(?:\{(.*)\})? (\S+)$/u;
 const LABEL = /(\w+)="((?:[^"\\]|\\.)*)"/gu;
-const FINE = new Set(["ok", "not_found", "conflict"]);
+const SUCCESS_RESULTS = new Set(["ok", "not_found", "conflict"]);
 
 /** Maps metric names to gauge names. A kind or area label is appended to the name. */
 const GAUGES = new Map([
@@ -54,14 +54,14 @@ const GAUGES = new Map([
  * @param {number} at when it was read
  * @returns {Reading}
  */
-export function reading(text, at) {
+export function parseScrape(text, at) {
   /** @type {Reading} */
   const result = {at, uptime: 0, version: "", counts: {}, times: {}, gauges: {}};
   for (const line of text.split("\n")) {
     const match = line.startsWith("#") ? null : LINE.exec(line);
     if (match) {
       const labels = Object.fromEntries(Array.from((match[2] ?? "").matchAll(LABEL), (label) => [label[1], label[2]]));
-      take(result, match[1], labels, Number(match[3]));
+      recordMetric(result, match[1], labels, Number(match[3]));
     }
   }
   return result;
@@ -73,18 +73,23 @@ export function reading(text, at) {
  * @param {Record<string, string>} labels
  * @param {number} value
  */
-function take(result, metric, labels, value) {
+function recordMetric(result, metric, labels, value) {
   const gauge = GAUGES.get(metric);
   if (gauge !== undefined) {
     const label = labels.kind ?? labels.area;
     result.gauges[label === undefined ? gauge : `${gauge}.${label}`] = value;
   } else if (metric === "gramme_coordinator_seconds_count") {
     add(result.counts, labels.op === "get" ? "reads" : "writes", value);
-    add(result.counts, FINE.has(labels.result) ? "fine" : "errors", value);
+    add(result.counts, SUCCESS_RESULTS.has(labels.result) ? "fine" : "errors", value);
   } else if (metric === "gramme_coordinator_seconds_bucket") {
-    below(result.times, labels.op === "get" ? "reads" : "writes", Number(labels.le.replace("+Inf", "Infinity")), value);
+    addToHistogram(
+      result.times,
+      labels.op === "get" ? "reads" : "writes",
+      Number(labels.le.replace("+Inf", "Infinity")),
+      value,
+    );
   } else if (metric === "gramme_log_fsync_seconds_bucket") {
-    below(result.times, "fsync", Number(labels.le.replace("+Inf", "Infinity")), value);
+    addToHistogram(result.times, "fsync", Number(labels.le.replace("+Inf", "Infinity")), value);
   } else if (metric === "gramme_background_bytes_total") {
     add(result.counts, `background.${labels.task}`, value);
   } else if (metric === "gramme_shed_total") {
@@ -106,12 +111,12 @@ function add(counts, what, value) {
 }
 
 /**
- * @param {Record<string, Times>} all
+ * @param {Record<string, Histogram>} all
  * @param {string} what
  * @param {number} bound
  * @param {number} value
  */
-function below(all, what, bound, value) {
+function addToHistogram(all, what, bound, value) {
   const times = (all[what] ??= {bounds: [], counts: []});
   const place = times.bounds.indexOf(bound);
   if (place >= 0) {
@@ -128,7 +133,7 @@ function below(all, what, bound, value) {
  * @param {Reading} after
  * @returns {Load | null} null if the node has restarted or there is no earlier reading
  */
-export function between(before, after) {
+export function loadBetween(before, after) {
   if (before === undefined || after.uptime < before.uptime || after.at <= before.at) {
     return null;
   }
@@ -152,14 +157,14 @@ export function between(before, after) {
  * @param {Load[]} loads
  * @returns {Load}
  */
-export function together(loads) {
+export function sumLoads(loads) {
   /** @type {Load} */
   const sum = {seconds: 0, counts: {}, times: {}};
   for (const load of loads) {
     sum.seconds += load.seconds;
     Object.entries(load.counts).forEach(([what, value]) => add(sum.counts, what, value));
     Object.entries(load.times).forEach(([what, times]) => {
-      times.bounds.forEach((bound, i) => below(sum.times, what, bound, times.counts[i]));
+      times.bounds.forEach((bound, i) => addToHistogram(sum.times, what, bound, times.counts[i]));
     });
   }
   return sum;
@@ -177,7 +182,7 @@ export function perSecond(loads, what) {
 
 /**
  * Estimates a latency quantile, interpolating linearly between bounds.
- * @param {Times | undefined} times
+ * @param {Histogram | undefined} times
  * @param {number} share 0.99 for the 99th percentile
  * @returns {number | null} seconds; null if the histogram is empty
  */
@@ -203,9 +208,9 @@ export function quantile(times, share) {
  * @param {number} seconds
  * @returns {Load}
  */
-export function lately(ticks, node, seconds) {
+export function recentLoad(ticks, node, seconds) {
   const from = (ticks.at(-1)?.at ?? 0) - seconds * 1000;
-  return together(ticks.filter((tick) => tick.at > from).flatMap((tick) => tick.loads[node] ?? []));
+  return sumLoads(ticks.filter((tick) => tick.at > from).flatMap((tick) => tick.loads[node] ?? []));
 }
 
 /**
@@ -214,10 +219,10 @@ export function lately(ticks, node, seconds) {
  * @param {string[]} nodes
  * @returns {{node: string, seconds: number, others: number} | null}
  */
-export function slowest(ticks, nodes) {
+export function findSlowDisk(ticks, nodes) {
   const all = nodes
     .flatMap((node) => {
-      const seconds = quantile(lately(ticks, node, 120).times.fsync, 0.99);
+      const seconds = quantile(recentLoad(ticks, node, 120).times.fsync, 0.99);
       return seconds === null ? [] : [{node, seconds}];
     })
     .sort((a, b) => b.seconds - a.seconds);
@@ -230,21 +235,21 @@ export function slowest(ticks, nodes) {
 
 /**
  * A key and its request rate.
- * @typedef {{path: string, strong: boolean, perSecond: number, share: number, writes: number}} Hot
+ * @typedef {{path: string, strong: boolean, perSecond: number, share: number, writes: number}} HotKey
  */
 
 /**
  * Merges the nodes' hot keys; each node counts only its own clients' requests.
  * @param {TopDocument[]} answers
- * @returns {Hot[]} the most requested first
+ * @returns {HotKey[]} the most requested first
  */
-export function hottest(answers) {
-  /** @type {Map<string, Hot>} */
+export function mergeHotKeys(answers) {
+  /** @type {Map<string, HotKey>} */
   const found = new Map();
   const all = answers.reduce((sum, top) => sum + top.requests / (top.seconds || 1), 0);
   for (const top of answers) {
     for (const one of top.keys) {
-      const path = pathIn(one);
+      const path = encodedPathOf(one);
       const strong = one.strong === true;
       const sum = found.get(`${strong} ${path}`) ?? {path, strong, perSecond: 0, share: 0, writes: 0};
       sum.perSecond += one.requests / (top.seconds || 1);
@@ -262,7 +267,7 @@ export function hottest(answers) {
  * @property {number} allowed the share of requests that may miss it
  * @property {number} [withinMillis] the latency threshold; absent for the availability objective
  * @property {number} left the remaining share of the error budget; negative if it is exceeded
- * @property {number} pace the burn rate of the last hour; at 1 the budget lasts exactly its period
+ * @property {number} burnRate the burn rate of the last hour; at 1 the budget lasts exactly its period
  */
 
 /**
@@ -277,7 +282,7 @@ export function budgets(answers) {
     const path = one.others ? "" : nameIn(one, "bucket");
     const bucket = sums.get(path) ?? new Map();
     const sum = bucket.get(one.objective);
-    bucket.set(one.objective, sum ? both(sum, one) : one);
+    bucket.set(one.objective, sum ? sumObjectives(sum, one) : one);
     sums.set(path, bucket);
   }
   /** @param {number} all @param {number} missed @param {number} allowed */
@@ -289,7 +294,7 @@ export function budgets(answers) {
         allowed,
         withinMillis,
         left: 1 - used(one.requests, one.missed, allowed),
-        pace: used(one.hourRequests, one.hourMissed, allowed),
+        burnRate: used(one.hourRequests, one.hourMissed, allowed),
       })),
     ]),
   );
@@ -300,7 +305,7 @@ export function budgets(answers) {
  * @param {ObjectiveDocument} other the same objective from another node
  * @returns {ObjectiveDocument}
  */
-const both = (one, other) => ({
+const sumObjectives = (one, other) => ({
   ...one,
   requests: one.requests + other.requests,
   missed: one.missed + other.missed,

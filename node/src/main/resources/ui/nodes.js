@@ -2,11 +2,11 @@
 import {json} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {charts} from "./loads.js";
-import {lately, quantile} from "./metrics.js";
-import {cause, slowness, waiting} from "./overview.js";
-import {button, command, empty, head, members, nodeName, outcome, risky, run, section, table} from "./parts.js";
+import {recentLoad, quantile} from "./metrics.js";
+import {problem, slowDiskWarning, pendingHints} from "./overview.js";
+import {button, command, empty, head, members, nodeName, outcome, confirmButton, run, section, table} from "./parts.js";
 import {may, shared} from "./state.js";
-import {brief, bytes, count, number, span} from "./text.js";
+import {formatLatency, bytes, count, number, span} from "./text.js";
 
 /** @param {MemberDocument} member */
 function state(member) {
@@ -36,23 +36,23 @@ function disk(gauges) {
 
 /**
  * @param {number | null} seconds
- * @param {number} most the maximum across all nodes, which gets a full-length bar
+ * @param {number} maxSeconds the maximum across all nodes, which gets a full-length bar
  */
-function timeBar(seconds, most) {
+function timeBar(seconds, maxSeconds) {
   return seconds === null
     ? "–"
     : h(
         "span",
         {class: "measured"},
-        brief(seconds),
-        h("span", {class: "measure", style: {width: `${Math.round((seconds / (most || 1)) * 60)}px`}}),
+        formatLatency(seconds),
+        h("span", {class: "measure", style: {width: `${Math.round((seconds / (maxSeconds || 1)) * 60)}px`}}),
       );
 }
 
 function comparison() {
   const rows = members().map((member) => {
-    const load = lately(shared.ticks, member.name, 120);
-    const reading = member.reachable && !shared.trouble ? shared.readings[member.name] : undefined;
+    const load = recentLoad(shared.ticks, member.name, 120);
+    const reading = member.reachable && !shared.outage ? shared.readings[member.name] : undefined;
     return {
       member,
       load,
@@ -61,7 +61,7 @@ function comparison() {
       fsync: quantile(load.times.fsync, 0.99),
     };
   });
-  const most = (/** @type {"writes" | "fsync"} */ what) => Math.max(...rows.map((row) => row[what] ?? 0));
+  const maxLatency = (/** @type {"writes" | "fsync"} */ what) => Math.max(...rows.map((row) => row[what] ?? 0));
   return table(
     "Nodes",
     ["Node", "State", ".Requests", ".Write p99", ".fsync p99", ".Keys", "Disk", ".Uptime"],
@@ -73,8 +73,8 @@ function comparison() {
         load.seconds > 0
           ? `${number(((load.counts.reads ?? 0) + (load.counts.writes ?? 0)) / load.seconds, 1)}/s`
           : "–",
-        timeBar(writes, most("writes")),
-        timeBar(fsync, most("fsync")),
+        timeBar(writes, maxLatency("writes")),
+        timeBar(fsync, maxLatency("fsync")),
         reading ? number(reading.gauges.keys ?? 0) : "–",
         reading ? disk(reading.gauges) : "–",
         reading ? span(reading.uptime) : "–",
@@ -84,13 +84,13 @@ function comparison() {
 }
 
 /** @param {string} node @param {string} path @param {string} done */
-const order = (node, path, done) => async () => {
-  await json(path, {method: "POST", node, patience: 60_000});
+const adminAction = (node, path, done) => async () => {
+  await json(path, {method: "POST", node, timeoutMillis: 60_000});
   return done;
 };
 
 /** @param {MemberDocument} member */
-function orders(member) {
+function actionButtons(member) {
   const node = member.name;
   if (!may("admin")) {
     return empty("Draining and repairing require a token with admin permission.");
@@ -99,19 +99,22 @@ function orders(member) {
     "p",
     {class: "buttons"},
     member.conditions.includes("draining")
-      ? button("Undrain", () => void run("node", order(node, "v1/admin/undrain", "The node is serving clients again.")))
-      : risky(
+      ? button(
+          "Undrain",
+          () => void run("node", adminAction(node, "v1/admin/undrain", "The node is serving clients again.")),
+        )
+      : confirmButton(
           "Drain",
           `Stop serving clients on ${node}?`,
           "node",
-          order(node, "v1/admin/drain", "Draining: clients will use other nodes."),
+          adminAction(node, "v1/admin/drain", "Draining: clients will use other nodes."),
         ),
     button(
       "Run repair",
       () =>
         void run(
           "node",
-          order(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
+          adminAction(node, "v1/admin/repair", "Comparing all of the node's partitions with their other owners."),
         ),
     ),
     outcome("node"),
@@ -119,7 +122,7 @@ function orders(member) {
 }
 
 /** @param {string} node the node that is not responding */
-function away(node) {
+function unreachableAdvice(node) {
   return h(
     "p",
     null,
@@ -134,11 +137,11 @@ function away(node) {
 }
 
 /** @param {MemberDocument} member */
-function one(member) {
+function nodeDetails(member) {
   const reading = member.reachable ? shared.readings[member.name] : undefined;
   const name = member.name;
   const about = (shared.cluster?.troubles ?? []).filter((trouble) => trouble.member === name);
-  const hints = waiting().filter((hint) => hint.node === name);
+  const hints = pendingHints().filter((hint) => hint.node === name);
   /** @type {[string, preact.ComponentChildren][]} */
   const facts = [
     ["State", state(member)],
@@ -154,7 +157,7 @@ function one(member) {
       ["Uptime", span(reading.uptime)],
       ["Disk", disk(reading.gauges)],
       ["Memory", bytes(reading.gauges["memory.heap"] ?? 0)],
-      ["Clock skew", brief(Math.abs(reading.gauges.skew ?? 0))],
+      ["Clock skew", formatLatency(Math.abs(reading.gauges.skew ?? 0))],
       ["Connections", number(reading.gauges.connections ?? 0)],
     );
   }
@@ -165,12 +168,12 @@ function one(member) {
       h(
         "ul",
         {class: "reasons"},
-        about.map(cause),
+        about.map(problem),
         hints.map((hint) =>
           h(
             "li",
-            {key: hint.keeper},
-            `${hint.keeper} stores ${count(hint.pending, "hint")} for this node, ${bytes(hint.bytes)}.`,
+            {key: hint.holder},
+            `${hint.holder} stores ${count(hint.pending, "hint")} for this node, ${bytes(hint.bytes)}.`,
           ),
         ),
       ),
@@ -180,7 +183,7 @@ function one(member) {
       facts.map(([what, value]) => h("div", {key: what}, h("dt", null, what), h("dd", null, value))),
     ),
     charts(name),
-    section("Actions", member.reachable ? orders(member) : away(name)),
+    section("Actions", member.reachable ? actionButtons(member) : unreachableAdvice(name)),
   ];
 }
 
@@ -188,19 +191,19 @@ function one(member) {
 export function nodes([wanted = ""]) {
   const member = members().find((one) => one.name === decodeURIComponent(wanted));
   if (member) {
-    return one(member);
+    return nodeDetails(member);
   }
-  const seatless = shared.cluster?.withoutSeat ?? [];
-  const slow = slowness();
+  const unjoined = shared.cluster?.withoutSeat ?? [];
+  const slow = slowDiskWarning();
   return [
     head("Nodes", "Requests and latencies cover the last two minutes."),
     slow && h("p", {class: "remark", role: "status"}, slow),
     comparison(),
-    seatless.length > 0 &&
+    unjoined.length > 0 &&
       h(
         "p",
         {class: "remark"},
-        `Running, but not in the ring: ${seatless.map((node) => node.name).join(", ")}. `,
+        `Running, but not in the ring: ${unjoined.map((node) => node.name).join(", ")}. `,
         h("a", {href: "#/changes"}, "Add to the ring"),
       ),
   ];

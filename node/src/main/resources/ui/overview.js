@@ -1,14 +1,14 @@
 /** The start page: the cluster's health, its problems and its load. */
 import {h} from "./lib/preact.module.js";
 import {charts} from "./loads.js";
-import {slowest} from "./metrics.js";
+import {findSlowDisk} from "./metrics.js";
 import {empty, head, members, section} from "./parts.js";
 import {regions} from "./regions.js";
 import {shared} from "./state.js";
-import {brief, count, moment, open} from "./text.js";
+import {formatLatency, count, moment, escaped} from "./text.js";
 
 /** @param {ClusterDocument} cluster */
-function sentence(cluster) {
+function healthSummary(cluster) {
   const {ok, degraded, withoutQuorum} = cluster.partitions;
   const all = ok + degraded + withoutQuorum;
   if (withoutQuorum > 0) {
@@ -29,15 +29,15 @@ function sentence(cluster) {
 }
 
 /** Lists the pending hints by storing node and target node. */
-export function waiting() {
-  return Object.entries(shared.hints).flatMap(([keeper, hints]) =>
-    hints.targets.filter((target) => target.pending > 0).map((target) => ({keeper, ...target})),
+export function pendingHints() {
+  return Object.entries(shared.hints).flatMap(([holder, hints]) =>
+    hints.targets.filter((target) => target.pending > 0).map((target) => ({holder, ...target})),
   );
 }
 
 /** Renders a warning about a node with a slow disk, if there is one. */
-export function slowness() {
-  const slow = slowest(
+export function slowDiskWarning() {
+  const slow = findSlowDisk(
     shared.ticks,
     members().map((member) => member.name),
   );
@@ -45,7 +45,7 @@ export function slowness() {
     slow && [
       h("a", {href: `#/nodes/${encodeURIComponent(slow.node)}`}, slow.node),
       h("b", null, " is slow. "),
-      `Its fsyncs take up to ${brief(slow.seconds)}, against ${brief(slow.others)} on other nodes. This delays writes that need its acknowledgement.`,
+      `Its fsyncs take up to ${formatLatency(slow.seconds)}, against ${formatLatency(slow.others)} on other nodes. This delays writes that need its acknowledgement.`,
     ]
   );
 }
@@ -76,27 +76,27 @@ function moves() {
  * Renders a node's problem with its start time and remedy.
  * @param {ClusterDocument["troubles"][number]} trouble
  */
-export function cause({member, reason, since, text, next}) {
+export function problem({member, reason, since, text, next}) {
   return h(
     "li",
     {key: `${member} ${reason}`},
     reason.startsWith("region-") ? member : h("a", {href: `#/nodes/${encodeURIComponent(member)}`}, member),
-    open(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
+    escaped(text.startsWith(`${member} `) ? text.slice(member.length) : `: ${text}`),
     " (since ",
     moment(since),
     ")",
-    next && h("p", {class: "quiet"}, "Remedy: ", open(next)),
+    next && h("p", {class: "quiet"}, "Remedy: ", escaped(next)),
   );
 }
 
 export function overview() {
   const cluster = /** @type {ClusterDocument} */ (shared.cluster);
-  const [title, about] = sentence(cluster);
-  const kept = waiting();
+  const [title, about] = healthSummary(cluster);
+  const kept = pendingHints();
   const hints = kept.reduce((sum, hint) => sum + hint.pending, 0);
   const away = [...new Set(kept.map((hint) => hint.node))].sort().join(", ");
-  const reasons = cluster.troubles.map(cause);
-  const slow = slowness();
+  const reasons = cluster.troubles.map(problem);
+  const slow = slowDiskWarning();
   const rest = [
     slow && h("li", {key: "slow"}, slow),
     hints > 0 && h("li", null, `${count(hints, "hint")} pending for ${away}. `, h("a", {href: "#/ring"}, "See where")),
@@ -134,7 +134,7 @@ export function eventList(events) {
         {key: `${event.node} ${event.sequence}`, class: event.alarm ? "alarm" : ""},
         moment(event.at),
         event.node && h("b", null, event.node),
-        h("span", null, open(event.text)),
+        h("span", null, escaped(event.text)),
       ),
     ),
   );

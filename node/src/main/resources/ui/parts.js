@@ -4,13 +4,13 @@ import {redraw, shared} from "./state.js";
 import {bytesOf, decoded} from "./text.js";
 
 /** The id of the open confirmation prompt. @type {string | null} */
-let asked = null;
+let openPrompt = null;
 
 /** The id of the prompt whose button receives the focus on the next draw. @type {string | null} */
 let focused = null;
 
 /** The status of each action, by the name of the place that displays it. @type {Map<string, {busy: boolean, good: boolean, text: string}>} */
-const works = new Map();
+const statuses = new Map();
 
 /**
  * Renders a page header.
@@ -46,23 +46,23 @@ export function command(command) {
  * @param {() => Promise<string | void>} work may return a message to display
  */
 export async function run(place, work) {
-  if (works.get(place)?.busy) {
+  if (statuses.get(place)?.busy) {
     return;
   }
-  works.set(place, {busy: true, good: true, text: ""});
-  asked = null;
+  statuses.set(place, {busy: true, good: true, text: ""});
+  openPrompt = null;
   redraw();
   try {
-    works.set(place, {busy: false, good: true, text: (await work()) ?? ""});
-  } catch (fault) {
-    works.set(place, {busy: false, good: false, text: fault instanceof Error ? fault.message : String(fault)});
+    statuses.set(place, {busy: false, good: true, text: (await work()) ?? ""});
+  } catch (error) {
+    statuses.set(place, {busy: false, good: false, text: error instanceof Error ? error.message : String(error)});
   }
   redraw();
 }
 
 /** @param {string} place */
 export function isBusy(place) {
-  return works.get(place)?.busy ?? false;
+  return statuses.get(place)?.busy ?? false;
 }
 
 /**
@@ -70,7 +70,7 @@ export function isBusy(place) {
  * @param {string} place
  */
 export function outcome(place) {
-  const work = works.get(place) ?? works.get(loading(place));
+  const work = statuses.get(place) ?? statuses.get(loading(place));
   const failed = work?.good === false;
   return h(
     "p",
@@ -83,7 +83,7 @@ export function outcome(place) {
 const loading = (place) => `load ${place}`;
 
 /** When the page's data was last requested, by place. @type {Map<string, number>} */
-const visited = new Map();
+const loadedAt = new Map();
 
 /**
  * Loads a page's data once per visit.
@@ -92,16 +92,16 @@ const visited = new Map();
  * @param {number} [every] the refresh interval in milliseconds; refreshes show neither progress nor errors
  */
 export function visit(place, work, every = Infinity) {
-  const last = visited.get(place);
+  const last = loadedAt.get(place);
   if (last === undefined) {
-    visited.set(place, Date.now());
+    loadedAt.set(place, Date.now());
     // Use a separate place, so that an action started during the load is not ignored as busy.
     void run(loading(place), work);
   } else if (Date.now() - last > every) {
     // Prevent overlapping refreshes.
-    visited.set(place, Infinity);
+    loadedAt.set(place, Infinity);
     const done = () => {
-      visited.set(place, Date.now());
+      loadedAt.set(place, Date.now());
       redraw();
     };
     void work().then(done, done);
@@ -118,7 +118,7 @@ export function visit(place, work, every = Infinity) {
  * @param {(one: T) => string} name
  * @returns {T[]}
  */
-export function steady(label, before, after, name) {
+export function stableRows(label, before, after, name) {
   // Ignore hover on touch screens, on which the last touched element stays hovered.
   const using = matchMedia("(hover: hover)").matches ? ":is(:hover, :focus-within)" : ":focus-within";
   if (before.length === 0 || !document.querySelector(`table[aria-label="${label}"]${using}`)) {
@@ -129,9 +129,9 @@ export function steady(label, before, after, name) {
 }
 
 /** The filter text of each list, by the list's name. @type {Map<string, string>} */
-const narrowed = new Map();
-const FEW = 20;
-const MOST = 100;
+const filters = new Map();
+const FILTER_THRESHOLD = 20;
+const MAX_VISIBLE_ITEMS = 100;
 
 /**
  * Truncates a long list and provides a filter field for it.
@@ -141,34 +141,34 @@ const MOST = 100;
  * @param {(one: T) => string} text
  * @returns {{shown: T[], control: preact.ComponentChildren}}
  */
-export function narrow(what, all, text) {
-  const wanted = (narrowed.get(what) ?? "").toLowerCase();
+export function filterList(what, all, text) {
+  const wanted = (filters.get(what) ?? "").toLowerCase();
   const found = wanted === "" ? all : all.filter((one) => text(one).toLowerCase().includes(wanted));
   const onInput = (/** @type {any} */ event) => {
-    narrowed.set(what, event.currentTarget.value);
+    filters.set(what, event.currentTarget.value);
     redraw();
   };
-  const control = all.length > FEW && [
-    h("div", {class: "row"}, field(`Filter ${what}`, {type: "search", defaultValue: narrowed.get(what), onInput})),
+  const control = all.length > FILTER_THRESHOLD && [
+    h("div", {class: "row"}, field(`Filter ${what}`, {type: "search", defaultValue: filters.get(what), onInput})),
     h(
       "p",
       {class: "quiet", role: "status"},
-      found.length > MOST
-        ? `The first ${MOST} of ${found.length} ${what}.`
+      found.length > MAX_VISIBLE_ITEMS
+        ? `The first ${MAX_VISIBLE_ITEMS} of ${found.length} ${what}.`
         : `${found.length} of ${all.length} ${what}.`,
     ),
   ];
-  return {shown: found.slice(0, MOST), control};
+  return {shown: found.slice(0, MAX_VISIBLE_ITEMS), control};
 }
 
 /** Clears statuses, prompts and filters on navigation. */
-export function settle() {
-  asked = null;
-  visited.clear();
-  narrowed.clear();
-  for (const [place, work] of works) {
+export function resetPageState() {
+  openPrompt = null;
+  loadedAt.clear();
+  filters.clear();
+  for (const [place, work] of statuses) {
     if (!work.busy) {
-      works.delete(place);
+      statuses.delete(place);
     }
   }
 }
@@ -189,11 +189,11 @@ export function button(label, onClick, attributes) {
  * @param {string} place the place that displays the outcome
  * @param {() => Promise<string | void>} work
  */
-export function risky(label, question, place, work) {
+export function confirmButton(label, question, place, work) {
   const id = `${place} ${question}`;
   /** @param {string | null} next the prompt to open, or null to close it */
-  const ask = (next) => () => {
-    asked = next;
+  const setPrompt = (next) => () => {
+    openPrompt = next;
     focused = id;
     redraw();
   };
@@ -204,11 +204,11 @@ export function risky(label, question, place, work) {
       element.focus();
     }
   };
-  if (asked !== id) {
-    return button(label, ask(id), {ref});
+  if (openPrompt !== id) {
+    return button(label, setPrompt(id), {ref});
   }
   const yes = () => {
-    ask(null)();
+    setPrompt(null)();
     void run(place, work);
   };
   return h(
@@ -218,12 +218,12 @@ export function risky(label, question, place, work) {
     " ",
     button(label, yes, {class: "danger", ref}),
     " ",
-    button("No", ask(null)),
+    button("No", setPrompt(null)),
   );
 }
 
 /** A ref callback for a newly opened element: focuses its first field, which scrolls it into view. @param {HTMLElement | null} opened */
-export function arrive(opened) {
+export function autofocus(opened) {
   /** @type {HTMLElement | null | undefined} */ (opened?.querySelector("textarea, input, select, button"))?.focus();
 }
 
@@ -248,7 +248,7 @@ async function copy(text) {
 }
 
 /** Renders a button that copies text and confirms it. @param {string} text */
-export function copying(text) {
+export function copyButton(text) {
   const place = `copy ${text}`;
   return [
     button(
@@ -307,7 +307,7 @@ export function field(label, attributes, hint) {
  * @param {string} path
  * @param {string} placeholder
  */
-export function typed(path, placeholder) {
+export function nameInput(path, placeholder) {
   const text = decoded(bytesOf(path));
   return text === null ? {placeholder: "binary name"} : {defaultValue: text, placeholder};
 }
@@ -318,7 +318,7 @@ export function typed(path, placeholder) {
  * @param {Record<string, any>} attributes
  * @param {(string | [string, string])[]} options values, or pairs of value and label
  */
-export function choice(label, {value: now, ...attributes}, options) {
+export function choice(label, {value: initial, ...attributes}, options) {
   return h(
     "label",
     {class: "field"},
@@ -328,7 +328,7 @@ export function choice(label, {value: now, ...attributes}, options) {
       attributes,
       options.map((option) => {
         const [value, text] = typeof option === "string" ? [option, option] : option;
-        return h("option", {key: value, value, selected: value === now}, text);
+        return h("option", {key: value, value, selected: value === initial}, text);
       }),
     ),
   );

@@ -3,21 +3,21 @@ import {json} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {empty, section, table, visit} from "./parts.js";
 import {shared} from "./state.js";
-import {brief, count, span} from "./text.js";
+import {formatLatency, count, span} from "./text.js";
 
 /** @type {RegionDocument[]} */
-let found = [];
+let regionList = [];
 
 async function load() {
-  found = (await json("v1/admin/regions")).regions;
+  regionList = (await json("v1/admin/regions")).regions;
 }
 
 /** @param {RegionDocument["lag"][number]} lag */
-function behind({to, seconds, partitionsDue, reportedSecondsAgo}) {
+function lagItem({to, seconds, partitionsDue, reportedSecondsAgo}) {
   return h(
     "li",
     {key: to},
-    `to ${to}: ${seconds < 10 ? brief(seconds) : span(seconds)}`,
+    `to ${to}: ${seconds < 10 ? formatLatency(seconds) : span(seconds)}`,
     partitionsDue > 0 && `, ${count(partitionsDue, "partition")} to send`,
     reportedSecondsAgo > 5 && h("span", {class: "quiet"}, ` (reported ${span(reportedSecondsAgo)} ago)`),
   );
@@ -33,8 +33,8 @@ function row({name, state, home, n, nodes, nodesAlive, roundTripMillis, progress
       progress ? `${state}, ${progress.done} of ${progress.total}` : state,
       n,
       `${nodesAlive} of ${nodes}`,
-      roundTripMillis === undefined ? "" : brief(roundTripMillis / 1000),
-      h("ul", null, lag.map(behind)),
+      roundTripMillis === undefined ? "" : formatLatency(roundTripMillis / 1000),
+      h("ul", null, lag.map(lagItem)),
     ],
   };
 }
@@ -46,7 +46,11 @@ export function regions() {
   visit("regions", load, 1000);
   return section(
     "Regions",
-    table("Regions", ["Region", "State", ".N", ".Reachable nodes", ".Round trip", "Replication lag"], found.map(row)),
+    table(
+      "Regions",
+      ["Region", "State", ".N", ".Reachable nodes", ".Round trip", "Replication lag"],
+      regionList.map(row),
+    ),
     empty(`This node is in ${shared.ring?.region}. The partitions on these pages are those of its region.`),
   );
 }

@@ -1,21 +1,21 @@
 /** The page with the hottest keys and slowest requests of all nodes. */
-import {pathIn} from "./address.js";
-import {everywhere} from "./api.js";
+import {encodedPathOf} from "./address.js";
+import {queryNodes} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {hottest} from "./metrics.js";
-import {copying, empty, head, members, nodeName, section, steady, table, visit} from "./parts.js";
-import {brief, moment, name, number, open} from "./text.js";
+import {mergeHotKeys} from "./metrics.js";
+import {copyButton, empty, head, members, nodeName, section, stableRows, table, visit} from "./parts.js";
+import {formatLatency, moment, name, number, escaped} from "./text.js";
 
-const OFTEN = 5_000;
-const MOST = 20;
+const REFRESH_MILLIS = 5_000;
+const MAX_SLOW_REQUESTS = 20;
 /** Small enough to keep the slow requests on screen too. */
-const MOST_KEYS = 8;
+const MAX_HOT_KEYS = 8;
 const HOT = "Most requested keys";
 const SLOW = "Slowest requests";
 
 /** @typedef {SlowDocument & {node: string}} Slow */
 
-/** @type {import("./metrics.js").Hot[]} */
+/** @type {import("./metrics.js").HotKey[]} */
 let keys = [];
 /** @type {Slow[]} */
 let slow = [];
@@ -24,30 +24,30 @@ let silent = [];
 let loaded = false;
 
 /** @param {Slow} one */
-const named = (one) => `${one.node} ${one.id}`;
+const slowRequestId = (one) => `${one.node} ${one.id}`;
 
 async function load() {
   const nodes = members().map((member) => member.name);
   const [top, slowest] = await Promise.all([
-    everywhere("v1/admin/top/keys", nodes, (answer) => answer.json()),
-    everywhere(`v1/admin/slow?limit=${MOST}`, nodes, (answer) => answer.json()),
+    queryNodes("v1/admin/top/keys", nodes, (answer) => answer.json()),
+    queryNodes(`v1/admin/slow?limit=${MAX_SLOW_REQUESTS}`, nodes, (answer) => answer.json()),
   ]);
   const found = Object.entries(slowest.answers)
     .flatMap(([node, answer]) => answer.requests.map((/** @type {SlowDocument} */ one) => ({...one, node})))
     .sort((a, b) => b.millis - a.millis)
-    .slice(0, MOST);
-  keys = steady(HOT, keys, hottest(Object.values(top.answers)).slice(0, MOST_KEYS), hotName);
-  slow = steady(SLOW, slow, found, named);
+    .slice(0, MAX_SLOW_REQUESTS);
+  keys = stableRows(HOT, keys, mergeHotKeys(Object.values(top.answers)).slice(0, MAX_HOT_KEYS), hotKeyId);
+  slow = stableRows(SLOW, slow, found, slowRequestId);
   // A stalled shard may be missing even though its node responded.
-  const hanging = Object.entries(top.answers).flatMap(([node, {silentShards = []}]) =>
+  const stalledShards = Object.entries(top.answers).flatMap(([node, {silentShards = []}]) =>
     silentShards.length > 0 ? `some shards of ${node}` : [],
   );
-  silent = [...new Set([...top.silent, ...slowest.silent, ...hanging])].sort();
+  silent = [...new Set([...top.silent, ...slowest.silent, ...stalledShards])].sort();
   loaded = true;
 }
 
-/** @param {import("./metrics.js").Hot} one */
-const hotName = (one) => `${one.strong} ${one.path}`;
+/** @param {import("./metrics.js").HotKey} one */
+const hotKeyId = (one) => `${one.strong} ${one.path}`;
 
 /**
  * @param {string} path the percent-encoded bucket, key and sort key; a collection's path ends in a slash
@@ -68,7 +68,7 @@ const link = (path, strong) =>
  * Renders the time that a request spent in each phase and on each replica.
  * @param {Slow} one
  */
-function parts({id, trace, phases, replicas}) {
+function timingBreakdown({id, trace, phases, replicas}) {
   /** @type {[string, number | undefined][]} */
   const steps = [
     ["queue", phases.queue],
@@ -78,18 +78,20 @@ function parts({id, trace, phases, replicas}) {
   return h(
     "ul",
     {class: "parts"},
-    steps.map(([what, millis]) => millis !== undefined && h("li", {key: what}, `${what}: ${brief(millis / 1000)}`)),
+    steps.map(
+      ([what, millis]) => millis !== undefined && h("li", {key: what}, `${what}: ${formatLatency(millis / 1000)}`),
+    ),
     replicas.map((replica, i) =>
       h(
         "li",
         {key: i},
         `${replica.node}, ${replica.phase}: `,
-        replica.millis === undefined ? "no response" : brief(replica.millis / 1000),
+        replica.millis === undefined ? "no response" : formatLatency(replica.millis / 1000),
         replica.failure && ` (${replica.failure})`,
       ),
     ),
     trace
-      ? h("li", {class: "copied"}, "trace ", h("code", null, trace), " ", copying(trace))
+      ? h("li", {class: "copied"}, "trace ", h("code", null, trace), " ", copyButton(trace))
       : h("li", {class: "copied"}, "request ", h("code", null, id)),
   );
 }
@@ -97,28 +99,28 @@ function parts({id, trace, phases, replicas}) {
 /** @param {Slow} one */
 function row(one) {
   const {phase, node, millis} = one.longest;
-  const path = pathIn(one) + (one.operation === "range" ? "/" : "");
+  const path = encodedPathOf(one) + (one.operation === "range" ? "/" : "");
   return {
-    key: named(one),
+    key: slowRequestId(one),
     cells: [
-      h("b", null, brief(one.millis / 1000)),
+      h("b", null, formatLatency(one.millis / 1000)),
       one.operation,
       link(path, one.strong === true),
       h(
         "details",
         null,
-        h("summary", null, `${phase}${node ? ` at ${node}` : ""}, ${brief(millis / 1000)}`),
-        parts(one),
+        h("summary", null, `${phase}${node ? ` at ${node}` : ""}, ${formatLatency(millis / 1000)}`),
+        timingBreakdown(one),
       ),
       nodeName(one.node),
-      h("bdi", {class: "loose"}, open(one.who)),
+      h("bdi", {class: "loose"}, escaped(one.who)),
       moment(one.at),
     ],
   };
 }
 
 export function requests() {
-  visit("requests", load, OFTEN);
+  visit("requests", load, REFRESH_MILLIS);
   return [
     head("Requests"),
     silent.length > 0 &&
@@ -130,7 +132,7 @@ export function requests() {
             HOT,
             ["Key", ".Share of requests", ".Requests", ".Writes"],
             keys.map((one) => ({
-              key: hotName(one),
+              key: hotKeyId(one),
               cells: [
                 link(one.path, one.strong),
                 h("b", null, `${number(one.share * 100, 1)} %`),

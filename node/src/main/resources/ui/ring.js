@@ -1,17 +1,17 @@
 /** The ring diagram: partition ownership, moves in progress and pending hints. */
 import {json} from "./api.js";
 import {h} from "./lib/preact.module.js";
-import {waiting} from "./overview.js";
+import {pendingHints} from "./overview.js";
 import {button, field, form, head, members, nodeName, outcome, section, table, tone} from "./parts.js";
 import {redraw, shared} from "./state.js";
-import {count, number, segment, shortened} from "./text.js";
+import {count, number, segment, shortNames} from "./text.js";
 
 const OUTER = 100;
 const TRACK = 10;
 const INNER = 40;
 
 /** The node whose partitions are highlighted. @type {string | null} */
-let chosen = null;
+let selectedNode = null;
 /** The partition that is under the pointer or was looked up. @type {number | null} */
 let partition = null;
 
@@ -20,13 +20,13 @@ let partition = null;
  * @param {number} radius
  * @returns {[number, number]}
  */
-function spot(turn, radius) {
+function polarPoint(turn, radius) {
   const angle = turn * 2 * Math.PI;
   return [Math.sin(angle) * radius, -Math.cos(angle) * radius];
 }
 
 /** @param {number[]} place */
-const at = ([x, y]) => `${x.toFixed(2)} ${y.toFixed(2)}`;
+const xy = ([x, y]) => `${x.toFixed(2)} ${y.toFixed(2)}`;
 
 /**
  * @param {number} from a share of the circle
@@ -37,7 +37,7 @@ const at = ([x, y]) => `${x.toFixed(2)} ${y.toFixed(2)}`;
 function arc(from, to, radius) {
   // An SVG arc cannot draw a full circle.
   const end = Math.min(to, from + 0.9999);
-  return `M${at(spot(from, radius))}A${radius} ${radius} 0 ${end - from > 0.5 ? 1 : 0} 1 ${at(spot(end, radius))}`;
+  return `M${xy(polarPoint(from, radius))}A${radius} ${radius} 0 ${end - from > 0.5 ? 1 : 0} 1 ${xy(polarPoint(end, radius))}`;
 }
 
 /**
@@ -92,8 +92,8 @@ function tracks(ring) {
     runs(ring.rows.map((row) => row[slot])).map(({from, to, value}) => {
       const member = ring.members.find((one) => one.index === value);
       const name = member?.name ?? "";
-      const gone = shared.cluster?.members.some((one) => one.name === name && !one.reachable);
-      const shade = gone ? " gone" : chosen !== null && chosen !== name ? " dim" : "";
+      const unreachable = shared.cluster?.members.some((one) => one.name === name && !one.reachable);
+      const shade = unreachable ? " gone" : selectedNode !== null && selectedNode !== name ? " dim" : "";
       return h("path", {
         key: `${slot} ${from}`,
         class: `piece ${tone(name)}${shade}`,
@@ -105,49 +105,49 @@ function tracks(ring) {
 
 /**
  * Renders an arrow between two nodes, curved so that it does not overlap the reverse arrow.
- * @param {Map<string, [number, number]>} spots
+ * @param {Map<string, [number, number]>} positions
  * @param {{from: string, to: string, kind: string, text: string}} arrow
  */
-function arrow(spots, {from, to, kind, text}) {
-  const start = spots.get(from);
-  const end = spots.get(to);
+function arrow(positions, {from, to, kind, text}) {
+  const start = positions.get(from);
+  const end = positions.get(to);
   if (!start || !end || from === to) {
     return null;
   }
   const [dx, dy] = [end[0] - start[0], end[1] - start[1]];
-  const far = Math.hypot(dx, dy);
+  const distance = Math.hypot(dx, dy);
   const bend = [(start[0] + end[0]) / 2 + dy * 0.22, (start[1] + end[1]) / 2 - dx * 0.22];
-  const near = 8 / far;
+  const near = 8 / distance;
   const a = [start[0] + dx * near, start[1] + dy * near];
   const b = [end[0] - dx * near, end[1] - dy * near];
   return h(
     "g",
     {key: `${kind} ${from} ${to}`, class: kind},
-    h("path", {class: "arrow", d: `M${at(a)}Q${at(bend)} ${at(b)}`, "marker-end": `url(#${kind})`}),
+    h("path", {class: "arrow", d: `M${xy(a)}Q${xy(bend)} ${xy(b)}`, "marker-end": `url(#${kind})`}),
     h("text", {x: (a[0] + 2 * bend[0] + b[0]) / 4, y: (a[1] + 2 * bend[1] + b[1]) / 4 + 2}, text),
   );
 }
 
 /** @param {RingDocument} ring */
-function inside(ring) {
+function nodeGraph(ring) {
   const all = members();
   const radius = all.length === 1 ? 0 : INNER;
   // Shrink the dots in large clusters, so that they do not overlap.
   const size = Math.min(6.5, (Math.PI * INNER * 0.9) / all.length);
-  const labels = shortened(all.map((member) => member.name));
+  const labels = shortNames(all.map((member) => member.name));
   /** @type {Map<string, [number, number]>} */
-  const spots = new Map(all.map((member, i) => [member.name, spot(i / all.length, radius)]));
-  const hints = waiting().map((hint) => ({
-    from: hint.keeper,
+  const positions = new Map(all.map((member, i) => [member.name, polarPoint(i / all.length, radius)]));
+  const hints = pendingHints().map((hint) => ({
+    from: hint.holder,
     to: hint.node,
     kind: "hint",
     text: number(hint.pending),
   }));
   const moves = movesOf(ring).map((move) => ({...move, kind: "move", text: number(move.partitions)}));
   return [
-    [...hints, ...moves].map((one) => arrow(spots, one)),
+    [...hints, ...moves].map((one) => arrow(positions, one)),
     all.map((member, i) => {
-      const [x, y] = /** @type {[number, number]} */ (spots.get(member.name));
+      const [x, y] = /** @type {[number, number]} */ (positions.get(member.name));
       return h(
         "g",
         {key: member.name, class: `dot ${tone(member.name)}${member.reachable ? "" : " gone"}`},
@@ -162,21 +162,21 @@ function inside(ring) {
  * @param {PointerEvent & {currentTarget: SVGSVGElement}} event
  * @param {number} all
  */
-function onPoint(event, all) {
+function onPointer(event, all) {
   const area = event.currentTarget.getBoundingClientRect();
   const x = event.clientX - area.left - area.width / 2;
   const y = event.clientY - area.top - area.height / 2;
   const turn = (Math.atan2(x, -y) / (2 * Math.PI) + 1) % 1;
   const inRing = Math.hypot(x, y) > area.width * 0.28;
-  const now = inRing ? Math.min(all - 1, Math.floor(turn * all)) : null;
-  if (now !== partition) {
-    partition = now;
+  const hovered = inRing ? Math.min(all - 1, Math.floor(turn * all)) : null;
+  if (hovered !== partition) {
+    partition = hovered;
     redraw();
   }
 }
 
 /** @param {RingDocument} ring */
-function wheel(ring) {
+function ringDiagram(ring) {
   const all = ring.partitions;
   const moving = runs((ring.targets ?? []).map((row) => (row.length > 0 ? 1 : undefined)));
   /** @param {string} id */
@@ -196,8 +196,8 @@ function wheel(ring) {
       viewBox: "-108 -108 216 216",
       role: "img",
       "aria-label": `Partitions of each node: ${names}`,
-      onPointerMove: (/** @type {any} */ event) => onPoint(event, all),
-      onPointerDown: (/** @type {any} */ event) => onPoint(event, all),
+      onPointerMove: (/** @type {any} */ event) => onPointer(event, all),
+      onPointerDown: (/** @type {any} */ event) => onPointer(event, all),
     },
     h("defs", null, point("hint"), point("move")),
     tracks(ring),
@@ -205,9 +205,9 @@ function wheel(ring) {
     partition !== null &&
       h("path", {
         class: "mark",
-        d: `M${at(spot((partition + 0.5) / all, OUTER + 6))}L${at(spot((partition + 0.5) / all, INNER + 22))}`,
+        d: `M${xy(polarPoint((partition + 0.5) / all, OUTER + 6))}L${xy(polarPoint((partition + 0.5) / all, INNER + 22))}`,
       }),
-    inside(ring),
+    nodeGraph(ring),
   );
 }
 
@@ -236,14 +236,14 @@ async function find({bucket, key}) {
 }
 
 /** @param {string} node */
-const choose = (node) => () => {
-  chosen = chosen === node ? null : node;
+const toggleNode = (node) => () => {
+  selectedNode = selectedNode === node ? null : node;
   redraw();
 };
 
 /**
  * @param {RingDocument} ring
- * @param {ReturnType<typeof waiting>} hints
+ * @param {ReturnType<typeof pendingHints>} hints
  */
 function shares(ring, hints) {
   return table(
@@ -256,9 +256,9 @@ function shares(ring, hints) {
         number(partitions),
         `${number((partitions / (ring.partitions * ring.n)) * 100, 1)} %`,
         number(hints.filter((hint) => hint.node === name).reduce((sum, hint) => sum + hint.pending, 0)),
-        button("Show", choose(name), {
+        button("Show", toggleNode(name), {
           class: "plain",
-          "aria-pressed": String(chosen === name),
+          "aria-pressed": String(selectedNode === name),
           "aria-label": `Show ${name}`,
         }),
       ],
@@ -271,13 +271,14 @@ export function ring() {
   if (!ring) {
     return head("Ring");
   }
-  const hints = waiting();
-  const gone = members().filter((member) => !member.reachable);
+  const hints = pendingHints();
+  const unreachable = members().filter((member) => !member.reachable);
   const copies = `${count(ring.partitions, "partition")} with ${count(ring.n, "replica")} each, one circle per replica`;
   const legend = h(
     "ul",
     {class: "legend"},
-    gone.length > 0 && h("li", null, `pale: ${gone.map((member) => member.name).join(", ")} (not responding)`),
+    unreachable.length > 0 &&
+      h("li", null, `pale: ${unreachable.map((member) => member.name).join(", ")} (not responding)`),
     hints.length > 0 && h("li", {class: "hint"}, h("span", {class: "key"}), "hints for a node that was unreachable"),
     ring.targets && h("li", {class: "move"}, h("span", {class: "key"}), "moving partitions"),
   );
@@ -294,7 +295,7 @@ export function ring() {
     h(
       "div",
       {class: "ring"},
-      h("div", null, wheel(ring), place(ring), legend),
+      h("div", null, ringDiagram(ring), place(ring), legend),
       h("div", null, shares(ring, hints), section("Locate a key", finder, outcome("find"))),
     ),
   ];

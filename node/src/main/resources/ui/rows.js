@@ -2,9 +2,9 @@
 import {nameIn} from "./text.js";
 
 /** These limits bound the memory of a page that stays open. */
-export const MOST_ROWS = 200;
-const MOST_SIBLINGS = 3;
-const MOST_CHARACTERS = 160;
+export const MAX_ROWS = 200;
+const MAX_SIBLINGS = 3;
+const MAX_CHARACTERS = 160;
 
 /**
  * @typedef {object} Row
@@ -50,17 +50,17 @@ function inlineValues(line) {
 }
 
 /** Copies the start of a text. A slice would keep the whole text in memory. @param {string} text */
-function shortened(text) {
-  const characters = Array.from(text.slice(0, 2 * MOST_CHARACTERS + 1));
-  return characters.slice(0, MOST_CHARACTERS).join("") + (characters.length > MOST_CHARACTERS ? "…" : "");
+function truncate(text) {
+  const characters = Array.from(text.slice(0, 2 * MAX_CHARACTERS + 1));
+  return characters.slice(0, MAX_CHARACTERS).join("") + (characters.length > MAX_CHARACTERS ? "…" : "");
 }
 
 /** @param {Record<string, any>[]} siblings @param {string} line */
 function previews(siblings, line) {
   const inline = inlineValues(line);
-  return siblings.slice(0, MOST_SIBLINGS).map((one) => {
+  return siblings.slice(0, MAX_SIBLINGS).map((one) => {
     const text = "value" in one ? inline.shift() : one.text;
-    return {text: text === undefined ? null : shortened(text), size: one.size};
+    return {text: text === undefined ? null : truncate(text), size: one.size};
   });
 }
 
@@ -74,7 +74,7 @@ function previews(siblings, line) {
 export function apply(log, line, at) {
   const event = JSON.parse(line);
   if (event.type === "cursor") {
-    log.rows = [...log.page.reverse(), ...log.rows].slice(0, MOST_ROWS);
+    log.rows = [...log.page.reverse(), ...log.rows].slice(0, MAX_ROWS);
     log.page = [];
     log.position = event;
   } else if (event.type === "value" || event.type === "deleted") {
@@ -82,7 +82,7 @@ export function apply(log, line, at) {
     const names = {key: nameIn(event, "key"), sort: nameIn(event, "sort")};
     const values = previews(siblings, line);
     log.page.push({id: String(++log.received), at, ...names, reason, siblings: siblings.length, values});
-    log.page.splice(0, log.page.length - MOST_ROWS);
+    log.page.splice(0, log.page.length - MAX_ROWS);
   }
   return event.type === "error" ? event.problem : null;
 }

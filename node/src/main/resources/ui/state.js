@@ -5,8 +5,8 @@
  * @property {WhoamiDocument | null} who the access token's name and permissions; null until the node responds
  * @property {string | null} signIn the reason why a sign-in is required, or null
  * @property {ClusterDocument | null} cluster the latest response, which may be stale
- * @property {number} heardAt when it arrived, in milliseconds; 0 before the first
- * @property {{since: number} | null} trouble set while this node is not responding
+ * @property {number} lastResponseAt when it arrived, in milliseconds; 0 before the first
+ * @property {{since: number} | null} outage set while this node is not responding
  * @property {RingDocument | null} ring
  * @property {import("./metrics.js").Tick[]} ticks the load of the last hour, oldest first
  * @property {Record<string, import("./metrics.js").Reading>} readings the latest reading of each node
@@ -21,8 +21,8 @@ export const shared = {
   who: null,
   signIn: null,
   cluster: null,
-  heardAt: 0,
-  trouble: null,
+  lastResponseAt: 0,
+  outage: null,
   ring: null,
   ticks: [],
   readings: {},
@@ -33,7 +33,7 @@ export const shared = {
 };
 
 let draw = () => {};
-let waiting = false;
+let redrawScheduled = false;
 
 /** @param {() => void} drawer draws the whole page */
 export function drawWith(drawer) {
@@ -42,18 +42,18 @@ export function drawWith(drawer) {
 
 /** Schedules a redraw. */
 export function redraw() {
-  if (!waiting) {
-    waiting = true;
+  if (!redrawScheduled) {
+    redrawScheduled = true;
     requestAnimationFrame(() => {
-      waiting = false;
+      redrawScheduled = false;
       draw();
     });
   }
 }
 
-/** @param {Partial<Shared>} news */
-export function change(news) {
-  Object.assign(shared, news);
+/** @param {Partial<Shared>} changes */
+export function change(changes) {
+  Object.assign(shared, changes);
   redraw();
 }
 

@@ -13,7 +13,7 @@ import {bytes, count} from "./text.js";
  */
 
 /** @returns {Totals} */
-export const zero = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, unconfirmed: 0, complete: false});
+export const emptyTotals = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, unconfirmed: 0, complete: false});
 
 /**
  * Requests steps until the work is complete or stopped. If a step fails, `totals` keeps the sums of the earlier ones.
@@ -21,7 +21,7 @@ export const zero = () => ({keys: 0, items: 0, bytes: 0, deleted: 0, unconfirmed
  * @param {(cursor: string) => Promise<StepDocument>} step the first cursor is empty
  * @param {() => boolean} onStep called after each step; returns whether to continue
  */
-export async function addUp(totals, step, onStep) {
+export async function runSteps(totals, step, onStep) {
   let cursor = "";
   do {
     const result = await step(cursor);
@@ -38,7 +38,7 @@ export async function addUp(totals, step, onStep) {
  * @param {Totals} totals
  * @param {boolean} collection
  */
-export const counted = (totals, collection) =>
+export const describeCount = (totals, collection) =>
   `${collection ? "" : `${count(totals.keys, "key")} and `}${count(totals.items, "item")}, about ${bytes(totals.bytes)}`;
 
 /**
@@ -46,6 +46,6 @@ export const counted = (totals, collection) =>
  * @param {Totals} totals
  * @param {boolean} collection
  */
-export const cleared = (totals, collection) =>
+export const describeClear = (totals, collection) =>
   (totals.unconfirmed > 0 ? "at least " : "") +
   (collection ? count(totals.deleted, "item") : count(totals.deleted, "key or item", "keys and items"));

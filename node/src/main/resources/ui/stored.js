@@ -1,15 +1,15 @@
 /** Data access for keys, items and strong keys: loads lists, and reads, writes and patches one value. No rendering. */
 import {query, valuePath} from "./address.js";
-import {LONG, Refusal, json, send} from "./api.js";
+import {LONG_TIMEOUT_MILLIS, ApiError, json, send} from "./api.js";
 import {bytesToStore, deadlineOf, draftOf, jsonError, ttlQuery} from "./edit.js";
 import {mergePatch} from "./patch.js";
 import {may, redraw} from "./state.js";
 import {count, nameIn} from "./text.js";
-import {differing, parting, readable} from "./value.js";
+import {differing, firstDifference, readable} from "./value.js";
 
 const PAGE = 100;
 /** Longer values are not compared line by line. */
-const MOST_COMPARED = 4 << 20;
+const MAX_COMPARED_CHARACTERS = 4 << 20;
 const SIBLINGS = "application/vnd.gramme.siblings+json";
 const MERGE_PATCH = "application/merge-patch+json";
 const OPERATIONS = "application/vnd.gramme.patch+json";
@@ -17,7 +17,7 @@ const LOCK = "application/vnd.gramme.lock";
 
 /**
  * A value's metadata.
- * @typedef {object} Manner
+ * @typedef {object} Metadata
  * @property {string} type
  * @property {Record<string, string>} meta
  * @property {string} [expires] the expiry time
@@ -25,7 +25,7 @@ const LOCK = "application/vnd.gramme.lock";
  */
 
 /**
- * @typedef {object} Found
+ * @typedef {object} SiblingContent
  * @property {string} tag
  * @property {string} letter its label on the page
  * @property {string} at when it was written
@@ -36,7 +36,7 @@ const LOCK = "application/vnd.gramme.lock";
  */
 
 /** @typedef {import("./edit.js").Draft} Draft */
-/** @typedef {Manner & Found} Sibling */
+/** @typedef {Metadata & SiblingContent} Sibling */
 
 /** @typedef {{contentType?: string, size: number, lastModified: string}} Summary */
 
@@ -49,11 +49,11 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {LockDocument} [lock] in a list of locks
  */
 
-/** The state of the keys page. @typedef {import("./address.js").Address & Loaded} Sight */
+/** The state of the keys page. @typedef {import("./address.js").Address & ViewState} KeyView */
 
 /**
  * The data that has been loaded for an address.
- * @typedef {object} Loaded
+ * @typedef {object} ViewState
  * @property {string} path
  * @property {string} place the status key of this lookup; unique, so a slow response cannot affect the next lookup
  * @property {Entry[]} entries the keys or items loaded so far
@@ -70,12 +70,12 @@ const LOCK = "application/vnd.gramme.lock";
  * @property {ExplainDocument | null} replicas
  * @property {Draft | null} draft the value being edited
  * @property {string} warned the type and text of the invalid JSON that the user was last warned about
- * @property {Manner} manner the draft's metadata
+ * @property {Metadata} metadata the draft's metadata
  * @property {boolean} loaded
  */
 
-/** @returns {Loaded} */
-export const nothing = () => ({
+/** @returns {ViewState} */
+export const emptyViewState = () => ({
   path: "",
   place: "",
   entries: [],
@@ -92,13 +92,13 @@ export const nothing = () => ({
   replicas: null,
   draft: null,
   warned: "",
-  manner: {type: "", meta: {}},
+  metadata: {type: "", meta: {}},
   loaded: false,
 });
 
 /**
  * Requests one page of a bucket's list or of a collection.
- * @param {Sight} now
+ * @param {KeyView} view
  * @returns {Promise<{found: any[], next?: string}>}
  */
 async function page({bucket, key, collection, prefix, reverse, plain, cursor, strong, locks}) {
@@ -108,7 +108,7 @@ async function page({bucket, key, collection, prefix, reverse, plain, cursor, st
   }
   if (collection) {
     const path = `v1/items/${bucket}/${key}${query({limit: PAGE, prefix, reverse, cursor})}`;
-    const {items, next} = await json(path, {patience: LONG});
+    const {items, next} = await json(path, {timeoutMillis: LONG_TIMEOUT_MILLIS});
     return {found: items, next};
   }
   const listed = await json(`v1/kv/${bucket}${query({limit: PAGE, prefix, items: !plain, cursor})}`);
@@ -117,13 +117,13 @@ async function page({bucket, key, collection, prefix, reverse, plain, cursor, st
 
 /**
  * Loads the next hundred keys or items. A node limits its work per page, so this may take several requests.
- * @param {Sight} now
+ * @param {KeyView} view
  */
-export async function list(now) {
-  const until = now.entries.length + PAGE;
+export async function list(view) {
+  const until = view.entries.length + PAGE;
   const late = Date.now() + 3_000;
   do {
-    const {found, next} = await page(now);
+    const {found, next} = await page(view);
     for (const one of found) {
       // Keep only the description of each value, because values may be megabytes.
       const siblings = (one.siblings ?? []).map((/** @type {Summary} */ {contentType, size, lastModified}) => ({
@@ -131,18 +131,18 @@ export async function list(now) {
         size,
         lastModified,
       }));
-      const key = nameIn(one, now.locks ? "name" : "key");
-      now.entries.push({key, sort: nameIn(one, "sort"), siblings, lock: now.locks ? one : undefined});
+      const key = nameIn(one, view.locks ? "name" : "key");
+      view.entries.push({key, sort: nameIn(one, "sort"), siblings, lock: view.locks ? one : undefined});
     }
-    now.cursor = encodeURIComponent(next ?? "");
+    view.cursor = encodeURIComponent(next ?? "");
     redraw();
-  } while (now.cursor && now.entries.length < until && Date.now() < late);
-  now.loaded = true;
+  } while (view.cursor && view.entries.length < until && Date.now() < late);
+  view.loaded = true;
 }
 
 /**
  * Checks whether the collection that shares a plain key's name may have items. A cluster below feature level 4 has none.
- * @param {Sight} now
+ * @param {KeyView} view
  * @returns {Promise<boolean>}
  */
 const hasItems = ({bucket, key}) =>
@@ -153,15 +153,17 @@ const hasItems = ({bucket, key}) =>
 
 /**
  * Fetches one sibling's raw bytes, because parsing its inline JSON would round large numbers.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {any} found
  * @param {number} place
  * @returns {Promise<Sibling>}
  */
-async function sibling(now, found, place) {
+async function sibling(view, found, place) {
   // A document's tag changes with every patch, so a busy one is read again whole, with its context.
-  const raw = await send(valuePath(now) + (now.merges ? "" : `?sibling=${found.tag}`), {patience: LONG});
-  now.context = (now.merges && raw.headers.get("Gramme-Context")) || now.context;
+  const raw = await send(valuePath(view) + (view.merges ? "" : `?sibling=${found.tag}`), {
+    timeoutMillis: LONG_TIMEOUT_MILLIS,
+  });
+  view.context = (view.merges && raw.headers.get("Gramme-Context")) || view.context;
   return fromResponse(raw, found, place);
 }
 
@@ -201,34 +203,34 @@ async function fromResponse(raw, found, place) {
 /** @param {Sibling[]} siblings */
 function difference(siblings) {
   const texts = siblings.flatMap((one) => one.text ?? []);
-  const letters = texts.reduce((sum, text) => sum + text.length, 0);
-  const comparable = texts.length > 1 && texts.length === siblings.length && letters < MOST_COMPARED;
+  const characters = texts.reduce((sum, text) => sum + text.length, 0);
+  const comparable = texts.length > 1 && texts.length === siblings.length && characters < MAX_COMPARED_CHARACTERS;
   return {
     lines: comparable ? differing(texts) : new Set([]),
-    place: siblings.length > 1 ? parting(siblings.map((one) => one.text ?? one.bytes)) : 0,
+    place: siblings.length > 1 ? firstDifference(siblings.map((one) => one.text ?? one.bytes)) : 0,
   };
 }
 
-/** @param {Sight} now @returns {Promise<ExplainDocument | null>} */
+/** @param {KeyView} view @returns {Promise<ExplainDocument | null>} */
 async function explain({bucket, key, sort, strong}) {
   return may("read") ? json(`v1/admin/explain/${bucket}/${key}${query({sort, strong})}`).catch(() => null) : null;
 }
 
-/** @param {unknown} fault */
-function nullIfAbsent(fault) {
-  if (fault instanceof Refusal && fault.type === "key-not-found") {
+/** @param {unknown} error */
+function nullIfAbsent(error) {
+  if (error instanceof ApiError && error.type === "key-not-found") {
     return null;
   }
-  throw fault;
+  throw error;
 }
 
-/** Reads a strong key's value, or its holder if it is a lock. @param {Sight} now */
-async function readStrong(now) {
-  const raw = await send(valuePath(now), {patience: LONG}).catch(nullIfAbsent);
+/** Reads a strong key's value, or its holder if it is a lock. @param {KeyView} view */
+async function readStrong(view) {
+  const raw = await send(valuePath(view), {timeoutMillis: LONG_TIMEOUT_MILLIS}).catch(nullIfAbsent);
   /** @param {string} name */
   const header = (name) => raw?.headers.get(name) ?? "";
   const isLock = header("Content-Type") === LOCK;
-  const lock = isLock ? await send(`v1/locks/${now.bucket}/${now.key}`).catch(nullIfAbsent) : null;
+  const lock = isLock ? await send(`v1/locks/${view.bucket}/${view.key}`).catch(nullIfAbsent) : null;
   const ttl = header("Gramme-Ttl");
   const found = {
     tag: header("Gramme-Version"),
@@ -236,67 +238,67 @@ async function readStrong(now) {
     contentType: header("Content-Type"),
     expires: ttl ? new Date(Date.now() + Number.parseInt(ttl, 10)).toISOString() : undefined,
   };
-  now.siblings = raw && !isLock ? [await fromResponse(raw, found, 0)] : [];
-  now.lock = (await lock?.json()) ?? null;
+  view.siblings = raw && !isLock ? [await fromResponse(raw, found, 0)] : [];
+  view.lock = (await lock?.json()) ?? null;
   const etag = (isLock ? lock : raw)?.headers.get("ETag");
-  now.current = etag ? {etag, version: found.tag} : null;
+  view.current = etag ? {etag, version: found.tag} : null;
 }
 
-/** @param {Sight} now */
-export async function read(now) {
-  if (now.strong) {
+/** @param {KeyView} view */
+export async function read(view) {
+  if (view.strong) {
     try {
-      await readStrong(now);
+      await readStrong(view);
     } finally {
       // A read may write, so the replicas are queried afterwards. They are shown even if it found no majority.
-      now.replicas = await explain(now);
+      view.replicas = await explain(view);
     }
-    now.loaded = true;
+    view.loaded = true;
     return;
   }
-  const replicas = explain(now);
-  const items = now.sort === "" && hasItems(now);
-  now.merges ||= (await json(`v1/buckets/${now.bucket}`).catch(() => null))?.siblings === "merge";
+  const replicas = explain(view);
+  const items = view.sort === "" && hasItems(view);
+  view.merges ||= (await json(`v1/buckets/${view.bucket}`).catch(() => null))?.siblings === "merge";
   try {
-    const answer = await send(valuePath(now), {headers: {Accept: SIBLINGS}, patience: LONG});
+    const answer = await send(valuePath(view), {headers: {Accept: SIBLINGS}, timeoutMillis: LONG_TIMEOUT_MILLIS});
     const found = await answer.json();
-    now.context = found.context;
-    now.siblings = await Promise.all(
-      found.siblings.map((/** @type {any} */ one, /** @type {number} */ place) => sibling(now, one, place)),
+    view.context = found.context;
+    view.siblings = await Promise.all(
+      found.siblings.map((/** @type {any} */ one, /** @type {number} */ place) => sibling(view, one, place)),
     );
-  } catch (fault) {
-    if (!(fault instanceof Refusal) || fault.type !== "key-not-found") {
-      throw fault;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.type !== "key-not-found") {
+      throw error;
     }
-    now.siblings = [];
-    now.context = fault.context;
+    view.siblings = [];
+    view.context = error.context;
   }
-  now.difference = difference(now.siblings);
-  now.replicas = await replicas;
-  now.hasItems = await items;
-  now.loaded = true;
+  view.difference = difference(view.siblings);
+  view.replicas = await replicas;
+  view.hasItems = await items;
+  view.loaded = true;
 }
 
 /**
  * Changes a strong key only if it still is as shown, and reads it again.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {string} path
- * @param {import("./api.js").Ask} ask
+ * @param {import("./api.js").Options} options
  */
-async function compareAndSet(now, path, ask) {
+async function compareAndSet(view, path, options) {
   /** @type {Record<string, string>} */
-  const condition = now.current ? {"If-Match": now.current.etag} : {"If-None-Match": "*"};
+  const condition = view.current ? {"If-Match": view.current.etag} : {"If-None-Match": "*"};
   try {
-    return await send(path, {...ask, headers: {...ask.headers, ...condition}});
-  } catch (fault) {
-    if (!(fault instanceof Refusal) || fault.type !== "precondition-failed") {
-      throw fault;
+    return await send(path, {...options, headers: {...options.headers, ...condition}});
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.type !== "precondition-failed") {
+      throw error;
     }
-    await readStrong(now);
+    await readStrong(view);
     throw new Error(
       "Nothing was changed: another client changed the key first. Review its current state, shown above.",
       {
-        cause: fault,
+        cause: error,
       },
     );
   }
@@ -304,20 +306,20 @@ async function compareAndSet(now, path, ask) {
 
 /**
  * Sends a write. If it would overwrite increments that are not shown, the document is read again.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {string} path
- * @param {import("./api.js").Ask} ask
+ * @param {import("./api.js").Options} options
  */
-async function change(now, path, ask) {
+async function change(view, path, options) {
   try {
-    return await (now.strong ? compareAndSet(now, path, ask) : send(path, ask));
-  } catch (fault) {
-    if (!now.merges || !(fault instanceof Refusal) || fault.type !== "conflict") {
-      throw fault;
+    return await (view.strong ? compareAndSet(view, path, options) : send(path, options));
+  } catch (error) {
+    if (!view.merges || !(error instanceof ApiError) || error.type !== "conflict") {
+      throw error;
     }
-    await read(now);
+    await read(view);
     throw new Error("Nothing was changed: another client changed a counter first. Review the document, shown above.", {
-      cause: fault,
+      cause: error,
     });
   }
 }
@@ -325,62 +327,62 @@ async function change(now, path, ask) {
 /**
  * Replaces all siblings shown. A concurrent write by another client is kept as a sibling; on a strong key, it makes
  * this write fail.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {Uint8Array} bytes
- * @param {Manner} manner the metadata; its absolute expiry time is preserved
+ * @param {Metadata} manner the metadata; its absolute expiry time is preserved
  * @param {string} [method] PATCH if the bytes are a patch
  */
-export async function write(now, bytes, {type, meta, deadline}, method = "PUT") {
-  const headers = {...meta, ...(type && {"Content-Type": type}), ...(now.context && {"Gramme-Context": now.context})};
-  const path = valuePath(now) + ttlQuery(deadline, performance.now());
+export async function write(view, bytes, {type, meta, deadline}, method = "PUT") {
+  const headers = {...meta, ...(type && {"Content-Type": type}), ...(view.context && {"Gramme-Context": view.context})};
+  const path = valuePath(view) + ttlQuery(deadline, performance.now());
   const body = /** @type {BodyInit} */ (bytes);
-  const answer = await change(now, path, {method, headers, body, patience: LONG});
+  const answer = await change(view, path, {method, headers, body, timeoutMillis: LONG_TIMEOUT_MILLIS});
   const durable = Number.parseInt(answer.headers.get("Gramme-Durable") ?? "", 10);
-  now.draft = null;
-  await read(now);
+  view.draft = null;
+  await read(view);
   redraw();
-  if (now.strong) {
+  if (view.strong) {
     return `Stored as version ${answer.headers.get("Gramme-Version")}.`;
   }
-  const beside = now.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
-  return `Stored, durable on ${count(durable, "node")}.${beside}`;
+  const siblingNote = view.siblings.length > 1 ? " Another client wrote concurrently: review the siblings." : "";
+  return `Stored, durable on ${count(durable, "node")}.${siblingNote}`;
 }
 
 /**
  * Sends only the fields that the user changed, so that concurrent changes to the others are kept. A new document, and a
  * change that a merge patch cannot express, is stored whole.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {Draft} draft
  * @param {string} text
  */
-export async function writeDocument(now, draft, text) {
-  const patch = now.siblings.length > 0 ? mergePatch(draft.text, text) : null;
+export async function writeDocument(view, draft, text) {
+  const patch = view.siblings.length > 0 ? mergePatch(draft.text, text) : null;
   if (patch === "") {
-    now.draft = null;
+    view.draft = null;
     return "Nothing was changed.";
   }
-  const manner = {type: patch ? MERGE_PATCH : "application/json", meta: {}, deadline: now.manner.deadline};
-  return write(now, new TextEncoder().encode(patch ?? text), manner, patch ? "PATCH" : "PUT");
+  const metadata = {type: patch ? MERGE_PATCH : "application/json", meta: {}, deadline: view.metadata.deadline};
+  return write(view, new TextEncoder().encode(patch ?? text), metadata, patch ? "PATCH" : "PUT");
 }
 
 const RETRY_WINDOW_MILLIS = 50_000;
 
 /**
  * Applies a patch. If the user repeats one that has failed, it keeps its request id, so that it counts once.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {string} body
  */
-export async function applyPatch(now, body) {
-  const earlier = now.unconfirmed?.body === body ? now.unconfirmed : null;
+export async function applyPatch(view, body) {
+  const earlier = view.unconfirmed?.body === body ? view.unconfirmed : null;
   const patch = earlier ?? {body, id: crypto.getRandomValues(new Uint32Array(4)).join("-"), sent: Date.now()};
   const late = Date.now() - patch.sent > RETRY_WINDOW_MILLIS;
   const repeat = late ? "late" : String(earlier !== null);
   const headers = {"Content-Type": OPERATIONS, "Idempotency-Key": patch.id, "Gramme-Repeat": repeat};
   // A late repeat is only ever confirmed, so the user's next attempt is a new patch.
-  now.unconfirmed = late ? null : patch;
-  await send(valuePath(now), {method: "PATCH", headers, body});
-  now.unconfirmed = null;
-  return read(now).then(
+  view.unconfirmed = late ? null : patch;
+  await send(valuePath(view), {method: "PATCH", headers, body});
+  view.unconfirmed = null;
+  return read(view).then(
     () => "Applied.",
     () => "Applied, but the document could not be read afterwards.",
   );
@@ -388,42 +390,42 @@ export async function applyPatch(now, body) {
 
 /**
  * Stores the editor's text. Invalid JSON is stored only if the user submits it again after a warning.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {Draft} draft
  * @param {string} text
  * @param {string} type
  */
-export async function writeEdited(now, draft, text, type) {
+export async function writeEdited(view, draft, text, type) {
   const bytes = bytesToStore(draft, text, type);
   const error = jsonError(text, type);
-  if (error !== null && now.warned !== `${type}\n${text}`) {
-    now.warned = `${type}\n${text}`;
+  if (error !== null && view.warned !== `${type}\n${text}`) {
+    view.warned = `${type}\n${text}`;
     throw new Error(
       `Not stored yet: this is not valid JSON (${error}). Correct it, or press Store again to store it as it is.`,
     );
   }
-  now.warned = "";
-  return write(now, bytes, {...now.manner, type});
+  view.warned = "";
+  return write(view, bytes, {...view.metadata, type});
 }
 
 /**
  * Deletes all siblings shown, or the version of a strong key that is shown.
- * @param {Sight} now
+ * @param {KeyView} view
  */
-export async function remove(now) {
-  await change(now, valuePath(now), {method: "DELETE", headers: now.strong ? {} : {"Gramme-Context": now.context}});
-  await read(now);
+export async function remove(view) {
+  await change(view, valuePath(view), {method: "DELETE", headers: view.strong ? {} : {"Gramme-Context": view.context}});
+  await read(view);
 }
 
 /**
  * Ends the lease that is shown. It is named by its token, because every renewal changes the ETag.
- * @param {Sight} now
+ * @param {KeyView} view
  * @param {LockDocument} lock
  */
-export async function breakLock(now, {token}) {
+export async function breakLock(view, {token}) {
   try {
-    await send(`v1/locks/${now.bucket}/${now.key}${query({token})}`, {method: "DELETE"});
+    await send(`v1/locks/${view.bucket}/${view.key}${query({token})}`, {method: "DELETE"});
   } finally {
-    await read(now);
+    await read(view);
   }
 }

@@ -1,16 +1,16 @@
 /** The parts of the keys page that only strong keys have: their availability, locks, and the replicas' votes. */
 import {h} from "./lib/preact.module.js";
 import {json} from "./api.js";
-import {cause} from "./overview.js";
-import {command, empty, nodeName, outcome, risky, section, table} from "./parts.js";
+import {problem} from "./overview.js";
+import {command, empty, nodeName, outcome, confirmButton, section, table} from "./parts.js";
 import {change, may, mayIn} from "./state.js";
 import {breakLock} from "./stored.js";
-import {bytesOf, decoded, moment, open} from "./text.js";
+import {bytesOf, decoded, moment, escaped} from "./text.js";
 
-/** @typedef {import("./stored.js").Sight} Sight */
+/** @typedef {import("./stored.js").KeyView} KeyView */
 
 async function enable() {
-  await json("v1/admin/cluster/strong", {method: "POST", patience: 70_000});
+  await json("v1/admin/cluster/strong", {method: "POST", timeoutMillis: 70_000});
   change({cluster: await json("v1/admin/cluster")});
 }
 
@@ -25,19 +25,19 @@ export function availability(cluster) {
         command("gramme cluster enable strong"),
         ".",
       ),
-      may("admin") && h("p", {class: "buttons"}, risky("Enable", question, "enable", enable)),
+      may("admin") && h("p", {class: "buttons"}, confirmButton("Enable", question, "enable", enable)),
       outcome("enable"),
     ];
   }
   const troubles = cluster.troubles.filter((trouble) => trouble.reason.startsWith("strong-"));
   return troubles.length === 0
     ? h("p", {class: "quiet"}, "Strong keys are enabled, and every partition has a majority.")
-    : h("ul", {class: "reasons", "aria-label": "Problems"}, troubles.map(cause));
+    : h("ul", {class: "reasons", "aria-label": "Problems"}, troubles.map(problem));
 }
 
-/** @param {Sight} now */
-export function heldLock(now) {
-  const lock = now.lock;
+/** @param {KeyView} view */
+export function heldLock(view) {
+  const lock = view.lock;
   return (
     lock &&
     h(
@@ -47,19 +47,19 @@ export function heldLock(now) {
         "p",
         null,
         "This lock is held",
-        lock.owner && [" by ", h("b", null, h("bdi", {class: "loose"}, open(lock.owner)))],
+        lock.owner && [" by ", h("b", null, h("bdi", {class: "loose"}, escaped(lock.owner)))],
       ),
       h("p", {class: "quiet"}, `Fencing token ${lock.token} · expires `, moment(lock.expires), " unless it is renewed"),
-      mayIn("write", decoded(bytesOf(now.bucket)) ?? "") &&
+      mayIn("write", decoded(bytesOf(view.bucket)) ?? "") &&
         h(
           "p",
           {class: "buttons"},
-          risky(
+          confirmButton(
             "Break",
             "Break this lock? Its holder keeps working until its next renewal fails.",
             "write",
             async () => {
-              await breakLock(now, lock);
+              await breakLock(view, lock);
               return "The lock was broken.";
             },
           ),
@@ -69,7 +69,7 @@ export function heldLock(now) {
 }
 
 /** @param {ReplicaDocument} replica */
-function holds({record, status, reason}) {
+function describeRecord({record, status, reason}) {
   if (!record) {
     return status + (reason ? `: ${reason}` : "");
   }
@@ -95,7 +95,7 @@ export function strongReplicas(found) {
             cells: [
               nodeName(one.node),
               one.voting === false ? `${one.role}, not voting` : one.role,
-              holds(one),
+              describeRecord(one),
               code(one.record?.version),
               code(one.record?.ballot),
               code(one.promise),

@@ -2,15 +2,15 @@
 import {h} from "./lib/preact.module.js";
 
 /** Invisible characters: controls, bidirectional marks, zero-width and unassigned code points. */
-const UNSEEN = /[\p{C}\p{Zl}\p{Zp}]+/gu;
-const UNSEEN_IN_LINES = /(?:(?![\n\t])[\p{C}\p{Zl}\p{Zp}])+/gu;
+const INVISIBLE = /[\p{C}\p{Zl}\p{Zp}]+/gu;
+const INVISIBLE_IN_MULTILINE = /(?:(?![\n\t])[\p{C}\p{Zl}\p{Zp}])+/gu;
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
 /**
  * @param {string} character
  * @returns {string}
  */
-function code(character) {
+function escapeCode(character) {
   const point = character.codePointAt(0) ?? 0;
   return point < 256 ? `\\x${point.toString(16).padStart(2, "0")}` : `\\u{${point.toString(16)}}`;
 }
@@ -21,13 +21,13 @@ function code(character) {
  * @param {boolean} [lines] whether to keep line breaks and tabs
  * @returns {preact.ComponentChildren[]}
  */
-export function open(text, lines = false) {
+export function escaped(text, lines = false) {
   /** @type {preact.ComponentChildren[]} */
   const parts = [];
   let end = 0;
-  for (const match of text.matchAll(lines ? UNSEEN_IN_LINES : UNSEEN)) {
+  for (const match of text.matchAll(lines ? INVISIBLE_IN_MULTILINE : INVISIBLE)) {
     parts.push(text.slice(end, match.index));
-    parts.push(h("span", {class: "code"}, Array.from(match[0], code).join("")));
+    parts.push(h("span", {class: "code"}, Array.from(match[0], escapeCode).join("")));
     end = match.index + match[0].length;
   }
   parts.push(text.slice(end));
@@ -52,17 +52,19 @@ export function decoded(bytes) {
  * @param {boolean} [lines]
  * @returns {preact.ComponentChildren[]}
  */
-export function openBytes(bytes, lines = false) {
+export function escapedBytes(bytes, lines = false) {
   const text = decoded(bytes);
   if (text !== null) {
-    return open(text, lines);
+    return escaped(text, lines);
   }
-  // One character per byte. Non-ASCII bytes are mapped to the private use area, so that open() escapes them.
-  return open(Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xe000 + byte)).join(""), lines).map(
-    (part) =>
-      typeof part === "object" && part !== null && "props" in part
-        ? h("span", {class: "code"}, String(part.props.children).replace(/\\u\{e0(..)\}/gu, "\\x$1"))
-        : part,
+  // One character per byte. Non-ASCII bytes are mapped to the private use area, so that escaped() escapes them.
+  return escaped(
+    Array.from(bytes, (byte) => String.fromCharCode(byte < 128 ? byte : 0xe000 + byte)).join(""),
+    lines,
+  ).map((part) =>
+    typeof part === "object" && part !== null && "props" in part
+      ? h("span", {class: "code"}, String(part.props.children).replace(/\\u\{e0(..)\}/gu, "\\x$1"))
+      : part,
   );
 }
 
@@ -94,7 +96,7 @@ export function bytesOf(path) {
  * @param {string} base64
  * @returns {Uint8Array}
  */
-export function unpacked(base64) {
+export function decodeBase64(base64) {
   return Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0));
 }
 
@@ -106,7 +108,7 @@ export function unpacked(base64) {
  */
 export function nameIn(document, what) {
   const text = document[what];
-  return segment(typeof text === "string" ? text : unpacked(document[`${what}Base64`] ?? ""));
+  return segment(typeof text === "string" ? text : decodeBase64(document[`${what}Base64`] ?? ""));
 }
 
 /**
@@ -114,7 +116,7 @@ export function nameIn(document, what) {
  * @param {string} path a name encoded by {@link segment}
  */
 export function name(path) {
-  return h("bdi", {class: "name"}, openBytes(bytesOf(path)));
+  return h("bdi", {class: "name"}, escapedBytes(bytesOf(path)));
 }
 
 /**
@@ -140,7 +142,7 @@ export function bytes(value) {
  * @param {number} seconds
  * @returns {string}
  */
-export function brief(seconds) {
+export function formatLatency(seconds) {
   return seconds >= 1 ? `${number(seconds, 2)} s` : `${number(seconds * 1000, seconds < 0.01 ? 1 : 0)} ms`;
 }
 
@@ -196,7 +198,7 @@ export function count(count, one, many = `${one}s`) {
  * @param {string[]} names
  * @returns {string[]}
  */
-export function shortened(names) {
+export function shortNames(names) {
   const hosts = names.map((name) => name.split(".")[0]);
   const [first, ...others] = hosts;
   let same = 0;

@@ -1,18 +1,18 @@
 /** The page for listing, creating and revoking access tokens. */
-import {everywhere, json, keepToken} from "./api.js";
+import {queryNodes, json, keepToken} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {
-  arrive,
+  autofocus,
   button,
-  copying,
+  copyButton,
   empty,
   field,
   form,
   head,
   members,
-  narrow,
+  filterList,
   outcome,
-  risky,
+  confirmButton,
   section,
   table,
   visit,
@@ -21,9 +21,9 @@ import {change, here, may, redraw, shared} from "./state.js";
 import {moment} from "./text.js";
 
 /** @type {TokenDocument[]} */
-let found = [];
+let tokenList = [];
 /** The newly created token, which is shown only once. @type {{name: string, token: string, notes?: string[]} | null} */
-let made = null;
+let created = null;
 
 /** The nodes that did not report token usage. @type {string[]} */
 let silent = [];
@@ -33,9 +33,9 @@ async function load() {
   /** @type {TokenDocument[]} */
   const all = (await json("v1/admin/tokens")).tokens;
   const others = members().flatMap((member) => (member.name === here() ? [] : member.name));
-  const seen = await everywhere("v1/admin/tokens", others, (answer) => answer.json());
+  const seen = await queryNodes("v1/admin/tokens", others, (answer) => answer.json());
   const uses = Object.values(seen.answers).flatMap((answer) => answer.tokens);
-  found = all.map((token) => ({
+  tokenList = all.map((token) => ({
     ...token,
     lastUsed: [token, ...uses.filter((/** @type {TokenDocument} */ one) => one.name === token.name)]
       .flatMap((one) => one.lastUsed ?? [])
@@ -49,40 +49,40 @@ async function load() {
 async function create(fields, target) {
   const allow = ["read", "write", "admin"].filter((what) => fields[what]);
   const buckets = fields.buckets.split(/[\s,]+/u).filter(Boolean);
-  const wish = {
+  const body = {
     name: fields.name,
     allow,
     ...(buckets.length > 0 && {buckets}),
     ...(fields.expires && {expires: fields.expires}),
     ...(fields.requests && {requests: fields.requests}),
   };
-  made = await json("v1/admin/tokens", {method: "POST", body: wish, patience: 30_000});
+  created = await json("v1/admin/tokens", {method: "POST", body: body, timeoutMillis: 30_000});
   target.reset();
   if (shared.who?.open) {
     // The cluster now requires a token, so this page needs one too.
-    keepToken(made?.token ?? "");
+    keepToken(created?.token ?? "");
     change({who: await json("v1/whoami"), signIn: null});
   }
   await load();
 }
 
-function news() {
-  if (!made) {
+function createdCard() {
+  if (!created) {
     return null;
   }
-  const {name, token, notes = []} = made;
+  const {name, token, notes = []} = created;
   return h(
     "div",
-    {class: "card made", role: "status", ref: arrive},
+    {class: "card made", role: "status", ref: autofocus},
     h("p", null, h("b", null, `The token ${name} is shown only once. `), "Nodes keep only its hash, so save it now."),
     h("pre", {class: "value", tabIndex: 0}, token),
     notes.map((note) => h("p", {key: note}, note)),
     h(
       "p",
       {class: "buttons"},
-      copying(token),
+      copyButton(token),
       button("I have saved it", () => {
-        made = null;
+        created = null;
         redraw();
       }),
     ),
@@ -102,10 +102,10 @@ function row(token) {
       token.lastUsed ? moment(token.lastUsed) : h("span", {class: "quiet"}, "not since the nodes started"),
       token.from === "cluster" &&
         may("admin") &&
-        risky("Revoke", `Reject all clients that use ${token.name}?`, "tokens", async () => {
+        confirmButton("Revoke", `Reject all clients that use ${token.name}?`, "tokens", async () => {
           await json(`v1/admin/tokens/${encodeURIComponent(token.name)}`, {
             method: "DELETE",
-            patience: 30_000,
+            timeoutMillis: 30_000,
           });
           await load();
           return `${token.name} is revoked.`;
@@ -115,12 +115,12 @@ function row(token) {
 }
 
 /** @param {string} what @param {string} about */
-const right = (what, about) =>
+const permissionCheckbox = (what, about) =>
   h("label", {class: "check"}, h("input", {type: "checkbox", name: what}), h("b", null, what), ` ${about}`);
 
 export function tokens() {
   visit("tokens", load);
-  const {shown, control} = narrow("tokens", found, (token) => token.name);
+  const {shown, control} = filterList("tokens", tokenList, (token) => token.name);
   return [
     head(
       "Tokens",
@@ -128,12 +128,12 @@ export function tokens() {
         ? "There are no tokens, so any client has full access. The first token turns authentication on, so create it for yourself, with admin permission."
         : undefined,
     ),
-    news(),
+    createdCard(),
     outcome("tokens"),
     silent.length > 0 &&
       h("p", {class: "remark"}, `${silent.join(", ")} did not respond, so the last-used times may be incomplete.`),
     control,
-    found.length > 0 &&
+    tokenList.length > 0 &&
       table("Tokens", ["Name", "Permissions", "Buckets", "State", "Expires", "Last used", ""], shown.map(row)),
     may("admin")
       ? section(
@@ -154,9 +154,9 @@ export function tokens() {
               "fieldset",
               null,
               h("legend", null, "Permissions"),
-              right("read", "values and lists"),
-              right("write", "values and deletes"),
-              right("admin", "change settings, the ring and tokens"),
+              permissionCheckbox("read", "values and lists"),
+              permissionCheckbox("write", "values and deletes"),
+              permissionCheckbox("admin", "change settings, the ring and tokens"),
             ),
             h("button", {class: "main"}, "Create"),
             outcome("token"),

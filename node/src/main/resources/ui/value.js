@@ -1,10 +1,10 @@
 /** Formats stored values for reading and comparing. */
 import {h} from "./lib/preact.module.js";
 import {charsetOf, decode} from "./charset.js";
-import {decoded, number, open, openBytes} from "./text.js";
+import {decoded, number, escaped, escapedBytes} from "./text.js";
 
 /** Longer values are truncated until the user expands them, because rendering megabytes is slow. */
-const SHORT = 8_192;
+const PREVIEW_LENGTH = 8_192;
 
 /**
  * Indents JSON with one member per line. Only whitespace changes, so long numbers keep all digits.
@@ -53,7 +53,7 @@ export function readable(bytes, type) {
 }
 
 /** @param {string} line a trailing comma is ignored in comparisons */
-const bare = (line) => line.trim().replace(/,$/u, "");
+const normalizeLine = (line) => line.trim().replace(/,$/u, "");
 
 /**
  * Returns the lines that are missing from at least one text.
@@ -64,7 +64,7 @@ export function differing(texts) {
   /** @type {Map<string, number>} */
   const found = new Map();
   for (const text of texts) {
-    new Set(text.split("\n").map(bare)).forEach((line) => found.set(line, (found.get(line) ?? 0) + 1));
+    new Set(text.split("\n").map(normalizeLine)).forEach((line) => found.set(line, (found.get(line) ?? 0) + 1));
   }
   return new Set([...found].filter(([line, times]) => line !== "" && times < texts.length).map(([line]) => line));
 }
@@ -74,7 +74,7 @@ export function differing(texts) {
  * @param {(string | Uint8Array)[]} values
  * @returns {number} 0 for a single value or equal values
  */
-export function parting([first, ...others]) {
+export function firstDifference([first, ...others]) {
   let place = 0;
   while (others.length > 0 && place < first.length && others.every((other) => other[place] === first[place])) {
     place++;
@@ -89,16 +89,16 @@ export function parting([first, ...others]) {
  * @param {number} place
  * @returns {number}
  */
-export function beginning(content, place) {
-  if (place < SHORT / 2) {
+export function previewStart(content, place) {
+  if (place < PREVIEW_LENGTH / 2) {
     return 0;
   }
   const line = typeof content === "string" ? content.lastIndexOf("\n", place) + 1 : 0;
-  return place - line < SHORT / 8 ? line : place - 64;
+  return place - line < PREVIEW_LENGTH / 8 ? line : place - 64;
 }
 
 /** Caches rendered values, which may be megabytes, because pages are redrawn constantly. @type {WeakMap<object, {whole: boolean, drawn: preact.VNode}>} */
-const drawings = new WeakMap();
+const renderCache = new WeakMap();
 
 /**
  * @param {{text: string | null, bytes: Uint8Array, whole: boolean}} one the value, its text from {@link readable}, and whether to show it untruncated
@@ -106,12 +106,12 @@ const drawings = new WeakMap();
  * @returns {preact.VNode}
  */
 export function value(one, difference) {
-  const known = drawings.get(one);
+  const known = renderCache.get(one);
   if (known?.whole === one.whole) {
     return known.drawn;
   }
   const drawn = draw(one, difference);
-  drawings.set(one, {whole: one.whole, drawn});
+  renderCache.set(one, {whole: one.whole, drawn});
   return drawn;
 }
 
@@ -121,29 +121,29 @@ function draw({text, bytes, whole}, {lines, place}) {
     return h("p", {class: "value quiet"}, "empty");
   }
   const content = text ?? bytes;
-  const from = whole ? 0 : beginning(content, place);
-  const to = whole ? content.length : Math.min(content.length, from + SHORT);
+  const from = whole ? 0 : previewStart(content, place);
+  const to = whole ? content.length : Math.min(content.length, from + PREVIEW_LENGTH);
   const shown = content.slice(from, to);
-  /** @param {number} letters @param {string} what */
-  const left = (letters, what) => letters > 0 && h("span", {class: "left"}, `… ${number(letters)} ${what} …`);
+  /** @param {number} count @param {string} what */
+  const left = (count, what) => count > 0 && h("span", {class: "left"}, `… ${number(count)} ${what} …`);
   const unit = text === null ? "bytes" : "characters";
   return h(
     "pre",
     {class: "value", dir: "auto", tabIndex: 0},
     left(from, `identical ${unit}`),
     typeof shown !== "string"
-      ? openBytes(shown, true)
-      : lines.size > 0 && shown.length <= 4 * SHORT
+      ? escapedBytes(shown, true)
+      : lines.size > 0 && shown.length <= 4 * PREVIEW_LENGTH
         ? shown.split("\n").map((line, i) =>
             h(
               "span",
               // The first line may be truncated, and it contains the first difference.
-              {key: i, class: lines.has(bare(line)) || (from > 0 && i === 0) ? "line differs" : "line"},
-              open(line),
+              {key: i, class: lines.has(normalizeLine(line)) || (from > 0 && i === 0) ? "line differs" : "line"},
+              escaped(line),
               "\n",
             ),
           )
-        : open(shown, true),
+        : escaped(shown, true),
     left(content.length - to, `more ${unit}`),
   );
 }
@@ -152,4 +152,4 @@ function draw({text, bytes, whole}, {lines, place}) {
 export const isEditable = (text) => text !== null && !/(?!\r\n|[\n\t])\p{Cc}/u.test(text);
 
 /** @param {{text: string | null, bytes: Uint8Array}} one */
-export const isLong = ({text, bytes}) => (text ?? bytes).length > SHORT;
+export const isLong = ({text, bytes}) => (text ?? bytes).length > PREVIEW_LENGTH;
